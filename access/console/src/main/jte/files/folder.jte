@@ -24,6 +24,9 @@
         @else
           <a class="button button--quiet" href="${folder.url("/zip")}" hx-boost="false">@template.frame.icon("download")Download as ZIP</a>
           <a class="button button--quiet" href="${folder.url("", "deleted", 1)}">@template.frame.icon("delete")Deleted files</a>
+          @if(!folder.bucket().system())
+            <a class="button button--quiet" href="${folder.url("/new-rule")}">@template.frame.icon("run")Do this for every new file</a>
+          @endif
             @if(visit.caller().administrator())
               <a class="button button--quiet" href="${Url.of("/access", "place", folder.bucket() + "/" + folder.prefix())}">@template.frame.icon("people")Who has access</a>
             @endif
@@ -34,6 +37,9 @@
         @template.frame.icon("search")<input class="input" type="search" name="find" value="${view.find()}" placeholder="Find by name" aria-label="Find by name, in this folder and those in it">
       </form>
     </div>
+    @for(var rule : view.rules())
+      @template.rules.card(visit = visit, rule = rule)
+    @endfor
     @template.files.listing(visit = visit, view = view)
     @if(writes)
       <div data-upload-bucket="${folder.bucket().value()}" data-upload-folder="${Url.encode(folder.prefix())}">

@@ -2,6 +2,7 @@
 @param dev.millrace.console.live.JobList view
 @template.frame.layout(visit = visit, title = "Jobs", actions = @`
   @template.live.state()
+  <a class="button" href="/rules">Rules</a>
   <a class="button button--primary" href="/jobs/new">@template.frame.icon("plus")New job</a>
 `, content = @`
   @template.jobs.listed(visit = visit, view = view)

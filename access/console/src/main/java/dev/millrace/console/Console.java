@@ -27,6 +27,7 @@ import dev.millrace.console.jobs.JobForm;
 import dev.millrace.console.jobs.JobLogs;
 import dev.millrace.console.jobs.JobPages;
 import dev.millrace.console.jobs.ResultActions;
+import dev.millrace.console.jobs.RulePages;
 import dev.millrace.console.live.EventStream;
 import dev.millrace.console.live.LiveData;
 import dev.millrace.console.overview.OverviewPage;
@@ -61,6 +62,7 @@ public final class Console {
     LinkPages.addTo(routes);
     ColleaguePages.addTo(routes, access);
     JobForm.addTo(routes);
+    RulePages.addTo(routes);
     JobPages.addTo(routes, live);
     JobActions.addTo(routes);
     ResultActions.addTo(routes);

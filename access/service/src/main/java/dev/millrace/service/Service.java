@@ -186,7 +186,7 @@ public final class Service implements Access, AutoCloseable {
     addShares(links);
     new FirstDayRecords(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
     this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count, shared);
-    var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);
+    AnalysisRecords analyses = addAnalyses(parts, records);
     addFileOperations(parts, analyses, links);
     this.rules = addRules(parts, records, analyses);
     this.erasures =
@@ -198,8 +198,6 @@ public final class Service implements Access, AutoCloseable {
             shared);
     erasures.addTo(handlers);
     new Quotas(parts.catalog(), accounts::user, s3, audit, parts.clock()).addTo(handlers);
-    new CohortReader(guard, audit, engine).addTo(handlers);
-    new TemplateRecords(records, audit).addTo(handlers);
     this.volunteers =
         new VolunteerAdmin(
             parts.catalog(),
@@ -208,6 +206,15 @@ public final class Service implements Access, AutoCloseable {
             parts.clock(),
             random);
     volunteers.addTo(handlers);
+  }
+
+  private AnalysisRecords addAnalyses(Parts parts, Records records) {
+    Millrace engine = parts.engine();
+    var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);
+    analyses.addTo(handlers);
+    new CohortReader(guard, audit, engine).addTo(handlers);
+    new TemplateRecords(records, audit).addTo(handlers);
+    return analyses;
   }
 
   private RuleRunner addRules(Parts parts, Records records, AnalysisRecords analyses) {
@@ -245,7 +252,6 @@ public final class Service implements Access, AutoCloseable {
   private void addFileOperations(Parts parts, AnalysisRecords analyses, Links links) {
     RightCheck rights = guard;
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
-    analyses.addTo(handlers);
     new FileUses(parts.catalog(), rights, links, analyses).addTo(handlers);
     new FileMoves(parts.catalog(), guard, links, audit).addTo(handlers);
     new Trash(parts.catalog(), rights, links, audit).addTo(handlers);

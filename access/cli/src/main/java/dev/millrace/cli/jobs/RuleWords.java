@@ -9,6 +9,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.SubWords;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
+import dev.millrace.client.api.JobJson;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
@@ -97,10 +98,10 @@ final class RuleWords {
     Priority priority = arguments.value("--priority").map(Priority::parse).orElse(Priority.NORMAL);
     if (executable.given()) {
       var shipped = executable.shipped().stream().map(new ShippedUploads(session)::ship).toList();
-      return RuleDefinition.jobOf(executable.program(shipped), executable.options().with(priority));
+      return JobJson.withoutFiles(executable.program(shipped), executable.options().with(priority));
     }
     var settings = ProgramSettings.NONE.withUnpack(arguments.flag(ExecutableOptions.UNPACK));
-    return RuleDefinition.jobOf(
+    return JobJson.withoutFiles(
         new Program.Instruction(words.getFirst(), words.subList(1, words.size()), settings),
         executable.ofInstruction(Optional.empty()).with(priority));
   }

@@ -9,6 +9,9 @@ import dev.millrace.client.Files;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.RuleFilter;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.frame.Visit;
@@ -39,7 +42,8 @@ public final class FolderPages {
       ListQuery query,
       Listing listing,
       List<FolderSize> sizes,
-      Optional<Details> details) {
+      Optional<Details> details,
+      List<RuleStatus> rules) {
     public String find() {
       return query.find();
     }
@@ -130,7 +134,16 @@ public final class FolderPages {
             .optional("file")
             .map(key -> Details.of(visit, folder.bucket(), new ObjectKey(key)));
     visit.page(
-        "files/folder", new View(folder, query, listing, query.sizes(files, listing), details));
+        "files/folder",
+        new View(
+            folder,
+            query,
+            listing,
+            query.sizes(files, listing),
+            details,
+            visit
+                .call(RuleOperations.LIST_RULES, new RuleFilter(Optional.of(folder.path())))
+                .rules()));
   }
 
   private static void newFolder(Visit visit) {

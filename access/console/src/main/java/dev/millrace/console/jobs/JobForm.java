@@ -74,7 +74,7 @@ public final class JobForm {
         Picker.ofFolder(visit, near));
   }
 
-  private static Choice choice(Visit visit, String name) {
+  static Choice choice(Visit visit, String name) {
     Jobs jobs = visit.millrace().jobs();
     return new Choice(
         jobs.instructions(),
@@ -84,17 +84,24 @@ public final class JobForm {
   private static void submit(Visit visit) {
     Form form = visit.form();
     Jobs jobs = visit.millrace().jobs();
-    String name = form.required("program");
-    JobRequest request;
-    if (name.equals(COMMAND)) {
-      Program.Executable command = command(form);
-      request = request(visit, command, command.files() || form.checked("each"));
-    } else {
-      InstructionInfo instruction = jobs.instruction(name);
-      var program = new Program.Instruction(name, arguments(form, instruction), settings(form));
-      request = request(visit, program, instruction.files() || form.checked("each"));
-    }
+    Program program = program(visit);
+    boolean makesFiles =
+        switch (program) {
+          case Program.Executable command -> command.files();
+          case Program.Instruction named -> jobs.instruction(named.name()).files();
+        };
+    JobRequest request = request(visit, program, makesFiles || form.checked("each"));
     visit.redirect(JobPages.url(jobs.submit(request).job().id()));
+  }
+
+  /// The program that a form describes.
+  static Program program(Visit visit) {
+    Form form = visit.form();
+    String name = form.required("program");
+    return name.equals(COMMAND)
+        ? command(form)
+        : new Program.Instruction(
+            name, arguments(form, visit.millrace().jobs().instruction(name)), settings(form));
   }
 
   private static Program.Executable command(Form form) {

@@ -85,11 +85,7 @@ record AnalysisAction(RuleParts parts, RuleScope scope, Caller owner, Template t
     if (isUpToDate(file, inputs)) {
       return reportedFailure(file).map(file::failed).orElseGet(file::done);
     }
-    return new Recordings.Found(file.output(), place(file), List.of(main))
-        .doubts(template).stream()
-            .findFirst()
-            .map(doubt -> file.failed(doubt.message()))
-            .orElse(file);
+    return file;
   }
 
   /// A recording keeps its ending in the name when another one has the same name without it.

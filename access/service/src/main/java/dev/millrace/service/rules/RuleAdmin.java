@@ -79,8 +79,8 @@ public final class RuleAdmin {
   }
 
   private RuleStatus add(Caller caller, RuleDefinition definition) {
-    checkForm(definition);
     parts.requireRights(caller, RuleScope.of(definition));
+    checkForm(definition);
     var rule =
         new StoredRule(
             parts.ids().timeOrdered().toString(),

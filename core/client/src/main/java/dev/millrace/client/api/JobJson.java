@@ -1,5 +1,7 @@
 package dev.millrace.client.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -19,6 +21,7 @@ import dev.millrace.model.JobState;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Program;
 import dev.millrace.model.Remaining;
 import dev.millrace.model.VersionId;
 import java.util.List;
@@ -69,6 +72,21 @@ public final class JobJson {
         .with("options", ProgramJson.of(request.options()))
         .with("reuse", request.reuse().name())
         .withObjects("prefixes", request.prefixes(), JobJson::of);
+  }
+
+  /// The text of a request without inputs and output, as the definition of a rule has it.
+  public static String withoutFiles(Program program, JobOptions options) {
+    var request =
+        new JobRequest(
+            program,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            options,
+            JobRequest.Reuse.ALLOWED,
+            List.of());
+    return new String(of(request).bytes(), UTF_8);
   }
 
   public static JobRequest request(JsonObject json) {

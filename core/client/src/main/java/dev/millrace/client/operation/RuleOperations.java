@@ -1,15 +1,10 @@
 package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.SIGNED_IN;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.client.Jobs;
-import dev.millrace.client.api.JobJson;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
-import dev.millrace.model.JobOptions;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.Program;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,23 +26,7 @@ public final class RuleOperations {
       BucketName outputBucket,
       String outputFolder,
       Optional<String> template,
-      Optional<String> job) {
-
-    /// The value of `job` for a program.
-    public static String jobOf(Program program, JobOptions options) {
-      var request =
-          new Jobs.JobRequest(
-              program,
-              List.of(),
-              List.of(),
-              Optional.empty(),
-              Optional.empty(),
-              options,
-              Jobs.JobRequest.Reuse.ALLOWED,
-              List.of());
-      return new String(JobJson.of(request).bytes(), UTF_8);
-    }
-  }
+      Optional<String> job) {}
 
   public enum RuleState {
     /// It has nothing to do until a file arrives.

@@ -55,7 +55,7 @@ final class GoldenRecordsTest {
           "Suspensions",
           // It writes the kind `changed-key`.
           "ChangeFeed",
-          // Its value is not JSON. FeedTest pins it.
+          // Its value is not JSON. FeedEntryTest pins it.
           "FeedEntry",
           // Their values are not JSON. ErasedListTest pins them.
           "SourceRecords",

@@ -1,0 +1,18 @@
+@import dev.millrace.console.files.Folder
+@import dev.millrace.model.ObjectRef
+@param String title
+@param dev.millrace.model.BucketName bucket
+@param java.util.List<dev.millrace.client.operation.RuleOperations.RuleInput> files
+@if(!files.isEmpty())
+  <section class="card card--padded stack job-text" aria-label="${title}">
+    <h2>${title}</h2>
+    @for(var file : files)
+      <p>
+        <a href="${Folder.urlOf(ObjectRef.current(bucket, file.key()))}">${file.key().value()}</a><br>${file.reason()}
+        @if(file.job().isPresent())
+          (<a href="/jobs/${file.job().get().toString()}">its job</a>)
+        @endif
+      </p>
+    @endfor
+  </section>
+@endif

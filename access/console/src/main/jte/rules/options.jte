@@ -1,0 +1,24 @@
+@import dev.millrace.console.jobs.RulePages
+@param dev.millrace.console.frame.Visit visit
+@param RulePages.NewRule view
+<div class="stack" id="options">
+  @if(view.program().isEmpty())
+    <div class="field">
+      <label for="template">Template</label>
+      <select class="input" id="template" name="template">
+        @for(var one : view.templates())
+          <option selected="${one.name().equals("standard")}">${one.name()}</option>
+        @endfor
+      </select>
+    </div>
+  @elseif(view.program().get().chosen().isPresent())
+    !{var instruction = view.program().get().chosen().get();}
+    <p class="field__hint">${instruction.description()}</p>
+    @for(var option : instruction.options())
+      @template.jobs.option(option)
+    @endfor
+  @else
+    @template.frame.field(label = "Command", name = "command", hint = "It runs in a sandbox, once for each file. It reads standard input or the path {}, and writes to standard output.")
+    <label class="check"><input type="checkbox" name="files">The result is the files that the command writes</label>
+  @endif
+</div>

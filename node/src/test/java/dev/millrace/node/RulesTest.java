@@ -1,0 +1,382 @@
+package dev.millrace.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.api.JobJson;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.client.operation.RuleOperations.RuleDetails;
+import dev.millrace.client.operation.RuleOperations.RuleFilter;
+import dev.millrace.client.operation.RuleOperations.RuleInput;
+import dev.millrace.client.operation.RuleOperations.RuleName;
+import dev.millrace.client.operation.RuleOperations.RuleState;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.Program;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.net.StorePause;
+import dev.millrace.service.ServiceAlerts;
+import dev.millrace.service.feed.Feed;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Versions;
+import dev.millrace.service.rules.RuleRecords;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Rules on one node, which the tests advance step by step. Each test has a bucket of its own.
+@Timeout(180)
+final class RulesTest {
+  private static final Program COMPRESS = new Program.Instruction("compress", List.of());
+  private static final Program DECOMPRESS = new Program.Instruction("decompress", List.of());
+  private static final String TABLE = "time,HR\n2026-03-14T08:00:00,70\n2026-03-14T08:01:00,72\n";
+
+  private static Lab lab;
+  private BucketName bucket;
+
+  @BeforeAll
+  static void open(@TempDir Path home) {
+    lab = new Lab(home);
+  }
+
+  @AfterAll
+  static void close() {
+    lab.close();
+  }
+
+  @BeforeEach
+  void makeBucket() {
+    bucket = new BucketName("rules-" + lab.node().files().buckets().size());
+    lab.node().files().createBucket(bucket, Optional.empty());
+  }
+
+  @AfterEach
+  void removalLeavesNoRecord() {
+    lab.node()
+        .call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty()))
+        .rules()
+        .forEach(rule -> call(RuleOperations.REMOVE_RULE, rule.name()));
+    assertThat(records()).extracting(StoredRecord::kind).isSubsetOf("rule-addition");
+  }
+
+  @Test
+  void rulesFollowEachOtherOverOldNewAndChangedFiles() {
+    put("in/old", "old");
+    add("pack", "in/", "packed/", COMPRESS);
+    add("unpack", "packed/**.zst", "out/", DECOMPRESS);
+    settle("pack");
+    List.of("in/sub/new", "in/new.part", "in/.new.Xa3f", "in/~$new", "in/_temporary/0", "inner")
+        .forEach(key -> put(key, "first"));
+    call(RuleOperations.ADVANCE_RULE, "pack");
+    put("in/sub/new", "second");
+
+    assertThat(settle("pack").rule().done()).isEqualTo(2);
+    settle("unpack");
+    assertThat(versions("out/")).containsExactly("out/old", "out/sub/new");
+    assertThat(get("out/sub/new")).isEqualTo("second");
+    assertThatThrownBy(() -> add("back", "out/", "in/again/", COMPRESS))
+        .hasMessageContaining("back -> pack -> unpack -> back");
+  }
+
+  @Test
+  void aRuleThatCouldNeverWorkIsRefused() {
+    assertThatThrownBy(() -> add("a", "in/", "in/out/", COMPRESS)).hasMessageContaining("circle");
+    assertThatThrownBy(() -> add("a", "in", "out/", COMPRESS)).hasMessageContaining("one file");
+    assertThatThrownBy(() -> add("a b", "in/", "out/", COMPRESS)).hasMessageContaining("name");
+    assertThatThrownBy(
+            () -> add("a", "in/", "out/", new Program.Instruction("compress", List.of("--wrong"))))
+        .hasMessageContaining("--wrong");
+    add("a", "in/*.log", "in/out/", COMPRESS);
+    Lab.assertFails(ErrorCode.RECORD_EXISTS, () -> add("a", "x/", "y/", COMPRESS));
+  }
+
+  @Test
+  void aFileThatFailsIsNamedAndStopsNoOther() {
+    put("raw/a", "a");
+    put("raw/c", "c");
+    add("pack", "raw/", "in/", COMPRESS);
+    settle("pack");
+    put("in/b.zst", "not compressed");
+    add("unpack", "in/", "out/", DECOMPRESS);
+
+    assertThat(settle("unpack").failures())
+        .extracting(it -> it.key().value())
+        .containsExactly("in/b.zst");
+    assertThat(alerts()).singleElement().asString().contains("in/b.zst");
+    put("raw/b", "b");
+    settle("pack");
+    assertThat(settle("unpack").rule().done()).isEqualTo(3);
+    assertThat(versions("out/")).containsExactly("out/a", "out/b", "out/c");
+    assertThat(alerts()).isEmpty();
+  }
+
+  @Test
+  void aRecordingWaitsForItsSignalsAndIsAnalysedOnce() {
+    lab.node()
+        .call(
+            RuleOperations.ADD_RULE,
+            new RuleDefinition(
+                "beds",
+                bucket,
+                "in/",
+                List.of(),
+                List.of(),
+                bucket,
+                "out/",
+                Optional.of("standard"),
+                Optional.empty()));
+    put("in/bed.csv", TABLE);
+    put("in/doubt.csv", TABLE.replace("2026-03-14T", "03/04/2026 "));
+    put("in/wave.hea", "wave 1 1 4\nsignals.dat 16 200/bpm 16 0 0 0 0 HR\n");
+    RuleDetails first = settle("beds");
+    assertThat(first.incomplete())
+        .extracting(RuleInput::reason)
+        .containsExactly("it waits for signals.dat");
+    assertThat(first.failures()).singleElement().asString().contains("doubt.csv", "day-first");
+
+    put("in/signals.dat", "AAAAAAAA");
+    assertThat(settle("beds").rule().done()).isEqualTo(2);
+    assertThat(get("out/cohort.csv")).contains("\nbed,", "\nwave,", "\ndoubt,");
+    List<String> written = versions("out/");
+    call(RuleOperations.RETRY_RULE, "beds");
+    settle("beds");
+    assertThat(versions("out/")).isEqualTo(written);
+  }
+
+  @Test
+  void arrivalsOutlastAPauseALostFeedAndARestartAndShareAJob() {
+    add("pack", "in/", "out/", COMPRESS);
+    settle("pack");
+    call(RuleOperations.PAUSE_RULE, "pack");
+    IntStream.range(0, 20).forEach(i -> put("in/" + i, "text"));
+    new Records(lab.node().catalog())
+        .change(RecordChange.delete(FeedEntry.KIND, FeedEntry.recordKey(bucket, 1)));
+    assertThat(settle("pack").rule().waiting()).isEqualTo(20);
+    int jobs = lab.node().jobs().list().size();
+
+    call(RuleOperations.RESUME_RULE, "pack");
+    call(RuleOperations.ADVANCE_RULE, "pack");
+    forgetSubmissions();
+    lab.restart();
+
+    assertThat(settle("pack").rule().done()).isEqualTo(20);
+    assertThat(versions("out/")).hasSize(20);
+    assertThat(lab.node().jobs().list()).hasSize(jobs + 1);
+  }
+
+  /// As if the process had died right after it submitted its job.
+  private static void forgetSubmissions() {
+    StoredRecord progress =
+        records().stream()
+            .filter(it -> it.kind().equals("rule-progress"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(text(progress)).contains("\"submitted\":true");
+    new Records(lab.node().catalog())
+        .change(
+            RecordChange.put(
+                progress.kind(),
+                progress.key(),
+                Bytes.copyOf(text(progress).replace("true", "false").getBytes(UTF_8))));
+  }
+
+  @Test
+  void aRuleHasThePresentRightsAndQuotaOfItsOwner() {
+    Millrace anna = lab.user("anna");
+    var rights = new AccountOperations.Rights("anna", bucket, "", Set.of(Right.READ, Right.WRITE));
+    lab.node().call(AccountOperations.GRANT, rights);
+    anna.call(RuleOperations.ADD_RULE, definition("pack", "in/", "out/", COMPRESS));
+    put("in/a", "text");
+
+    lab.node().call(AccountOperations.REVOKE, rights);
+    assertBlocked("lacks the right");
+    lab.node().call(AccountOperations.GRANT, rights);
+    enableAnna(false);
+    assertBlocked("disabled");
+    assertThat(alerts()).singleElement().asString().contains("anna");
+    enableAnna(true);
+    limitFiles(1);
+    assertBlocked("quota");
+    limitFiles(2);
+
+    assertThat(settle("pack").rule().done()).isOne();
+    assertThat(anna.jobs().list()).hasSize(1);
+  }
+
+  @Test
+  void aNewBucketOfTheSameNameAndARestoredStoreNeedAConfirmation() {
+    add("pack", "in/", "out/", COMPRESS);
+    lab.node().files().deleteBucket(bucket);
+    lab.node().files().createBucket(bucket, Optional.empty());
+    put("in/a", "text");
+    assertBlocked("made again");
+    call(RuleOperations.RESUME_RULE, "pack");
+
+    var records = new Records(lab.node().catalog());
+    records.change(RecordChange.put(StorePause.KIND, StorePause.KEY, Bytes.EMPTY));
+    assertBlocked("restored");
+    records.change(RecordChange.delete(StorePause.KIND, StorePause.KEY));
+    assertThat(settle("pack").rule().done()).isOne();
+  }
+
+  @Test
+  void anErasureLeavesNoNameAndNoOutput() {
+    add("pack", "in/", "out/", COMPRESS);
+    put("in/miller", "secret");
+    put("in/other", "other");
+    settle("pack");
+    var erase =
+        new EraseOperations.Erase(
+            new KeyScope(bucket, "in/miller"),
+            EraseOperations.Group.OWN,
+            List.of(),
+            false,
+            Optional.empty(),
+            Optional.empty());
+    var answer = lab.node().call(EraseOperations.ERASE, erase);
+    while (answer.erasure().isEmpty()) {
+      answer = lab.node().call(EraseOperations.ERASE, erase.withTicket(answer.ticket()));
+    }
+
+    assertThat(records()).noneMatch(record -> (record.key() + text(record)).contains("miller"));
+    assertThat(settle("pack").rule().done()).isOne();
+    assertThat(versions("out/")).containsExactly("out/other.zst");
+  }
+
+  @Test
+  void theFeedKeepsChangesInOrderForItsSlowestSubscriber() {
+    var feed = new Feed(lab.node().catalog(), bucket);
+    put("unseen", "");
+    feed.subscribe("slow");
+    feed.subscribe("fast");
+    ObjectInfo file = Lab.put(lab.node(), bucket + "/a", "text");
+    lab.node().files().delete(bucket, file.key(), Optional.empty());
+    lab.node().files().destroy(file.ref());
+    new Records(lab.node().catalog()).change(Feed.advance(feed.cursor("fast").orElseThrow(), 3));
+    feed.trim();
+
+    assertThat(feed.read(0, 10).entries())
+        .extracting(FeedEntry::type)
+        .containsExactly(
+            FeedEntry.Type.CREATED, FeedEntry.Type.DELETE_MARKER_CREATED, FeedEntry.Type.REMOVED);
+    feed.unsubscribe("slow");
+    assertThat(feed.read(0, 10).missed()).isEqualTo(3);
+    feed.unsubscribe("fast");
+    put("unseen", "");
+  }
+
+  private void assertBlocked(String problem) {
+    RuleStatus rule = settle("pack").rule();
+    assertThat(rule.state()).isEqualTo(RuleState.BLOCKED);
+    assertThat(rule.problem().orElseThrow()).contains(problem);
+    assertThat(rule.running() + rule.done()).isZero();
+  }
+
+  private static void enableAnna(boolean enabled) {
+    lab.node()
+        .call(
+            AccountOperations.CHANGE_USER,
+            new AccountOperations.ChangeUser(
+                "anna", Optional.empty(), Optional.of(enabled), Optional.empty()));
+  }
+
+  private void limitFiles(long files) {
+    lab.node()
+        .call(
+            QuotaOperations.SET_BUCKET,
+            new QuotaOperations.SetBucketQuota(bucket, Optional.empty(), Optional.of(files)));
+  }
+
+  private RuleDefinition definition(String name, String input, String output, Program program) {
+    return new RuleDefinition(
+        name,
+        bucket,
+        input,
+        List.of(),
+        List.of(),
+        bucket,
+        output,
+        Optional.empty(),
+        Optional.of(JobJson.withoutFiles(program, JobOptions.USUAL)));
+  }
+
+  private void add(String name, String input, String output, Program program) {
+    lab.node().call(RuleOperations.ADD_RULE, definition(name, input, output, program));
+  }
+
+  private static <A extends Record> A call(Operation<RuleName, A> operation, String name) {
+    return lab.node().call(operation, new RuleName(name));
+  }
+
+  private static RuleDetails settle(String name) {
+    while (call(RuleOperations.ADVANCE_RULE, name).state() == RuleState.WORKING) {
+      call(RuleOperations.GET_RULE, name)
+          .jobs()
+          .forEach(job -> Lab.ended(lab.node(), lab.node().jobs().progress(job)));
+    }
+    return call(RuleOperations.GET_RULE, name);
+  }
+
+  private void put(String key, String text) {
+    Lab.put(lab.node(), bucket + "/" + key, text);
+  }
+
+  private String get(String key) {
+    return Lab.get(lab.node(), Lab.ref(bucket + "/" + key));
+  }
+
+  private List<String> versions(String folder) {
+    return new Versions(lab.node().catalog())
+        .list(new KeyScope(bucket, folder), true, Optional.empty())
+        .map(it -> it.key().value())
+        .toList();
+  }
+
+  private static Collection<String> alerts() {
+    return ServiceAlerts.and(lab.node().catalog(), told -> told).apply(Map.of()).entrySet().stream()
+        .filter(it -> it.getKey().startsWith("rule/"))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private static List<StoredRecord> records() {
+    return Stream.concat(
+            RuleRecords.kinds().stream().map(Kind::name),
+            Stream.of(FeedEntry.KIND, FeedEntry.ENABLED))
+        .flatMap(kind -> CatalogQuery.ListRecords.all(lab.node().catalog()::query, kind, ""))
+        .toList();
+  }
+
+  private static String text(StoredRecord record) {
+    return new String(record.value().toArray(), UTF_8);
+  }
+}
