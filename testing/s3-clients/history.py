@@ -2,6 +2,7 @@
 
 history.py fill COUNT          makes the buckets `kept` and `plain`; one key gets COUNT versions
 history.py change              adds versions to both, and replaces an object
+history.py remove              removes a delete marker, a newest version and an object for good
 history.py show BUCKET…        prints every version, newest first, and an empty line after each bucket
 """
 
@@ -61,6 +62,13 @@ def change() -> None:
     put("plain", "story", b"other")
 
 
+def remove() -> None:
+    for key, kind in (("story", "DeleteMarkers"), ("many", "Versions")):
+        newest = S3.list_object_versions(Bucket="kept", Prefix=key)[kind][0]
+        S3.delete_object(Bucket="kept", Key=key, VersionId=newest["VersionId"])
+    S3.delete_object(Bucket="plain", Key="story")
+
+
 def describe(bucket: str, entry: dict[str, Any]) -> str:
     if "Size" not in entry:
         return "delete marker"
@@ -68,7 +76,7 @@ def describe(bucket: str, entry: dict[str, Any]) -> str:
     answer = S3.get_object(**name)
     digest = hashlib.sha256(answer["Body"].read()).hexdigest()
     tags = S3.get_object_tagging(**name)["TagSet"] if answer.get("TagCount") else []
-    headers = [str(answer.get(header)) for header in HEADERS]
+    headers = [str(answer.get(header)) for header in (*HEADERS, "ETag", "LastModified")]
     return f"{digest} {answer['Metadata']} {sorted((tag['Key'], tag['Value']) for tag in tags)} {headers}"
 
 
@@ -78,7 +86,8 @@ def show(bucket: str) -> None:
     for page in S3.get_paginator("list_object_versions").paginate(Bucket=bucket):
         entries += page.get("Versions", []) + page.get("DeleteMarkers", [])
     for entry in sorted(entries, key=lambda it: (it["Key"], not it["IsLatest"], -it["LastModified"].timestamp())):
-        print(entry["Key"], entry["IsLatest"], describe(bucket, entry))
+        kept = [entry.get(field) for field in ("Key", "IsLatest", "VersionId", "LastModified", "ETag")]
+        print(*kept, describe(bucket, entry))
     print()
 
 
@@ -86,6 +95,8 @@ if sys.argv[1] == "fill":
     fill(int(sys.argv[2]))
 elif sys.argv[1] == "change":
     change()
+elif sys.argv[1] == "remove":
+    remove()
 else:
     for argument in sys.argv[2:]:
         show(argument)

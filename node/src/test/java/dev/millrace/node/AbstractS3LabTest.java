@@ -52,6 +52,10 @@ abstract class AbstractS3LabTest {
     return user.call(AccessKeyOperations.CREATE, new CreateKey(Optional.empty(), ""));
   }
 
+  final int s3Port() {
+    return server.port();
+  }
+
   final S3Requests request(String line) {
     return new S3Requests(server.port(), line);
   }

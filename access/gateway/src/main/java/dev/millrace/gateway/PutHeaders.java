@@ -8,6 +8,7 @@ import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.S3Attributes;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.FileJson;
+import dev.millrace.client.api.ImportJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.http.Exchange;
 import dev.millrace.model.FileAttributes;
@@ -58,10 +59,14 @@ final class PutHeaders {
 
   private static S3Attributes s3(String value) {
     JsonObject json =
-        JsonObject.parse(unBase64(ApiNames.S3_ATTRIBUTES, value)).allow(Set.of("headers", "tags"));
+        JsonObject.parse(unBase64(ApiNames.S3_ATTRIBUTES, value))
+            .allow(Set.of("headers", "tags", "imported"));
     return new S3Attributes(
         json.has("headers") ? json.textMap("headers") : Map.of(),
-        json.has("tags") ? json.textMap("tags") : Map.of());
+        json.has("tags") ? json.textMap("tags") : Map.of(),
+        json.has("imported")
+            ? Optional.of(ImportJson.read(json.object("imported")))
+            : Optional.empty());
   }
 
   private static boolean requireFull(Exchange exchange) {

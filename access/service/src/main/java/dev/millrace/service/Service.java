@@ -55,6 +55,8 @@ import dev.millrace.service.rules.RuleParts;
 import dev.millrace.service.rules.RuleRunner;
 import dev.millrace.service.s3.AccessRules;
 import dev.millrace.service.s3.BucketFindings;
+import dev.millrace.service.s3.ImportedSettings;
+import dev.millrace.service.s3.ImportedVersions;
 import dev.millrace.service.s3.Imports;
 import dev.millrace.service.s3.S3Guard;
 import dev.millrace.service.uploads.ResumableUploads;
@@ -145,7 +147,6 @@ public final class Service implements Access, AutoCloseable {
         new ResumableUploads(
             parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock(), audit);
     uploads.addTo(handlers);
-    Imports.addTo(handlers, caller -> guard.files(caller).objects());
     FileCopies.addTo(handlers, guard::files, parts.catalog(), engine::admin, shared);
     var accessRules = new AccessRules(parts.catalog(), parts.clock());
     this.accounts =
@@ -167,6 +168,7 @@ public final class Service implements Access, AutoCloseable {
             accessRules);
     this.s3 = new S3Guard(this, accounts, accessRules, audit, parts.clock());
     addAccessReviews(parts, records, accessRules);
+    addImports(parts, records, accessRules);
     RightCheck rights = guard;
     var links =
         new Links(
@@ -230,6 +232,12 @@ public final class Service implements Access, AutoCloseable {
     var runner = new RuleRunner(own);
     new RuleAdmin(own, runner, audit).addTo(handlers);
     return runner;
+  }
+
+  private void addImports(Parts parts, Records records, AccessRules accessRules) {
+    Imports.addTo(handlers, caller -> guard.files(caller).objects());
+    new ImportedVersions(parts.catalog(), guard::files, audit).addTo(handlers);
+    new ImportedSettings(this, s3, accessRules, records).addTo(handlers);
   }
 
   private void addShares(Links links) {

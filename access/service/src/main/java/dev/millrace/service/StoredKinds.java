@@ -15,6 +15,7 @@ import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.StoredBucketRules;
 import dev.millrace.service.rules.RuleRecords;
 import dev.millrace.service.s3.AccessRules;
+import dev.millrace.service.s3.ImportedSettings;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerRecords;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class StoredKinds {
             RuleRecords.kinds(),
             StoredBucketRules.kinds(),
             AccessRules.kinds(),
+            ImportedSettings.kinds(),
             ResumableUploads.kinds(),
             VolunteerRecords.kinds())
         .flatMap(List::stream)

@@ -4,8 +4,11 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Encryption;
+import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectLock;
+import dev.millrace.model.PartsDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +17,29 @@ import java.util.Optional;
 /// INVALID_ARGUMENT.
 ///
 /// @param headers of [#HEADERS]. Each character of a value is one byte, as in HTTP
-public record S3Attributes(Map<String, String> headers, Map<String, String> tags) {
+/// @param imported what a version keeps from another server. Only administrators may give it
+public record S3Attributes(
+    Map<String, String> headers, Map<String, String> tags, Optional<Imported> imported) {
+  /// What an imported version keeps.
+  ///
+  /// @param etag that of a multipart upload; absent for the MD5 of the bytes
+  /// @param partBytes the sizes of its parts, if they are known. The node then verifies the ETag
+  /// @param lock absent for the default retention of the bucket
+  public record Imported(
+      ImportOrder order, Optional<String> etag, List<Long> partBytes, Optional<ObjectLock> lock) {
+    /// The most parts of a version.
+    public static final int MOST_PARTS = 10_000;
+
+    public Imported {
+      partBytes = List.copyOf(partBytes);
+      if (!etag.map(PartsDigest::isEtag).orElse(partBytes.isEmpty())
+          || partBytes.size() > MOST_PARTS
+          || partBytes.stream().anyMatch(size -> size <= 0)) {
+        throw invalid("import: not the ETag and the parts of a multipart upload: correct them");
+      }
+    }
+  }
+
   /// The headers that are stored with a version, and come back with it.
   public static final List<String> HEADERS =
       List.of(
@@ -31,6 +56,11 @@ public record S3Attributes(Map<String, String> headers, Map<String, String> tags
   private static final int MOST_TAGS = 10;
   private static final int TAG_KEY_CHARS = 128;
   private static final int TAG_VALUE_CHARS = 256;
+
+  /// Those of a version that is not imported.
+  public S3Attributes(Map<String, String> headers, Map<String, String> tags) {
+    this(headers, tags, Optional.empty());
+  }
 
   public S3Attributes {
     headers = Map.copyOf(headers);
@@ -70,7 +100,14 @@ public record S3Attributes(Map<String, String> headers, Map<String, String> tags
 
   /// The details of a version that has only these.
   public ObjectDetails details() {
-    return new ObjectDetails(
-        headers, tags, Optional.empty(), List.of(), Encryption.NONE, ObjectLock.NONE, "");
+    List<ObjectDetails.Part> parts = new ArrayList<>();
+    ObjectLock lock = ObjectLock.NONE;
+    if (imported.isPresent()) {
+      for (long size : imported.get().partBytes()) {
+        parts.add(new ObjectDetails.Part(parts.size() + 1, size, ""));
+      }
+      lock = imported.get().lock().orElse(lock);
+    }
+    return new ObjectDetails(headers, tags, Optional.empty(), parts, Encryption.NONE, lock, "");
   }
 }

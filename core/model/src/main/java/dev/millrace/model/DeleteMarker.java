@@ -1,14 +1,29 @@
 package dev.millrace.model;
 
+import java.util.Optional;
+
 /// The version that a delete adds. It hides the key, and earlier versions of the key remain.
+
 public record DeleteMarker(
     BucketName bucket,
     ObjectKey key,
     VersionId id,
     long sequence,
     long createdMillis,
-    boolean nullVersion)
+    boolean nullVersion,
+    Optional<ImportOrigin> origin)
     implements ObjectVersion, VersionInfo {
+  /// One that was not imported.
+  public DeleteMarker(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      boolean nullVersion) {
+    this(bucket, key, id, sequence, createdMillis, nullVersion, Optional.empty());
+  }
+
   public DeleteMarker(
       BucketName bucket, ObjectKey key, VersionId id, long sequence, long createdMillis) {
     this(bucket, key, id, sequence, createdMillis, false);

@@ -17,7 +17,32 @@ public record Listed(
     String etag,
     long createdMillis,
     FileAttributes file,
-    boolean nullVersion) {
+    boolean nullVersion,
+    Optional<ImportOrigin> origin) {
+  /// One that was not imported.
+  public Listed(
+      ObjectKey key,
+      VersionId version,
+      boolean current,
+      boolean deleteMarker,
+      long sizeBytes,
+      String etag,
+      long createdMillis,
+      FileAttributes file,
+      boolean nullVersion) {
+    this(
+        key,
+        version,
+        current,
+        deleteMarker,
+        sizeBytes,
+        etag,
+        createdMillis,
+        file,
+        nullVersion,
+        Optional.empty());
+  }
+
   public Listed(
       ObjectKey key,
       VersionId version,
@@ -39,5 +64,10 @@ public record Listed(
   /// tools and the console store empty folders so.
   public boolean folderMarker() {
     return sizeBytes == 0 && key.value().endsWith("/");
+  }
+
+  /// When it was committed here. Only an imported version has another date.
+  public long storedMillis() {
+    return origin().map(ImportOrigin::importedMillis).orElse(createdMillis());
   }
 }

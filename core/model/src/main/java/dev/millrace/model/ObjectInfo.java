@@ -24,8 +24,41 @@ public record ObjectInfo(
     FileAttributes file,
     Optional<Shortfall> shortfall,
     ObjectDetails details,
-    boolean nullVersion)
+    boolean nullVersion,
+    Optional<ImportOrigin> origin)
     implements VersionInfo {
+  /// One that was not imported.
+  public ObjectInfo(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      long sizeBytes,
+      String etag,
+      Map<String, String> metadata,
+      Optional<JobId> producer,
+      FileAttributes file,
+      Optional<Shortfall> shortfall,
+      ObjectDetails details,
+      boolean nullVersion) {
+    this(
+        bucket,
+        key,
+        id,
+        sequence,
+        createdMillis,
+        sizeBytes,
+        etag,
+        metadata,
+        producer,
+        file,
+        shortfall,
+        details,
+        nullVersion,
+        Optional.empty());
+  }
+
   /// Without what only S3 shows.
   public ObjectInfo(
       BucketName bucket,
@@ -76,6 +109,7 @@ public record ObjectInfo(
             ? chunked.manifest().shortfall()
             : Optional.empty(),
         stored.details(),
-        version.nullVersion());
+        version.nullVersion(),
+        version.origin());
   }
 }

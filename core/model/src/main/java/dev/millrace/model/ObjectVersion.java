@@ -1,6 +1,9 @@
 package dev.millrace.model;
 
+import java.util.Optional;
+
 /// One version of an object, whose bytes are immutable once committed.
+
 public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
   BucketName bucket();
 
@@ -11,9 +14,18 @@ public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
   /// Position in the order of commits of the whole catalog; later commits have larger numbers.
   long sequence();
 
-  /// Milliseconds since 1970, stamped by the leader at commit.
+  /// Milliseconds since 1970, stamped by the leader at commit. An imported version has its date at
+  /// the source.
   long createdMillis();
 
   /// Whether it was stored while its bucket did not keep versions ([BucketSettings.Versioning]).
   boolean nullVersion();
+
+  /// Present when it was imported.
+  Optional<ImportOrigin> origin();
+
+  /// When it was committed here. Only an imported version has another date.
+  default long storedMillis() {
+    return origin().map(ImportOrigin::importedMillis).orElse(createdMillis());
+  }
 }

@@ -1,6 +1,9 @@
 package dev.millrace.model;
 
+import java.util.Optional;
+
 /// A version with bytes.
+
 public record StoredVersion(
     BucketName bucket,
     ObjectKey key,
@@ -8,8 +11,21 @@ public record StoredVersion(
     long sequence,
     long createdMillis,
     Stored stored,
-    boolean nullVersion)
+    boolean nullVersion,
+    Optional<ImportOrigin> origin)
     implements ObjectVersion {
+  /// One that was not imported.
+  public StoredVersion(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      Stored stored,
+      boolean nullVersion) {
+    this(bucket, key, id, sequence, createdMillis, stored, nullVersion, Optional.empty());
+  }
+
   public StoredVersion(
       BucketName bucket,
       ObjectKey key,
@@ -21,7 +37,20 @@ public record StoredVersion(
   }
 
   public StoredVersion with(Stored other) {
-    return new StoredVersion(bucket, key, id, sequence, createdMillis, other, nullVersion);
+    return new StoredVersion(bucket, key, id, sequence, createdMillis, other, nullVersion, origin);
+  }
+
+  /// The same with details that a caller has changed.
+  public StoredVersion amended(ObjectDetails details) {
+    return new StoredVersion(
+        bucket,
+        key,
+        id,
+        sequence,
+        createdMillis,
+        stored.with(details),
+        nullVersion,
+        origin.map(ImportOrigin::asAmended));
   }
 
   public long sizeBytes() {

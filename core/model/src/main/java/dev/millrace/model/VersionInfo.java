@@ -13,11 +13,15 @@ public sealed interface VersionInfo permits ObjectInfo, DeleteMarker {
   /// Position in the order of commits of the whole catalog; later commits have larger numbers.
   long sequence();
 
-  /// Milliseconds since 1970, stamped by the leader at commit.
+  /// Milliseconds since 1970, stamped by the leader at commit. An imported version has its date at
+  /// the source.
   long createdMillis();
 
   /// Whether it was stored while its bucket did not keep versions ([BucketSettings.Versioning]).
   boolean nullVersion();
+
+  /// Present when it was imported.
+  Optional<ImportOrigin> origin();
 
   /// Names exactly this version.
   default ObjectRef ref() {

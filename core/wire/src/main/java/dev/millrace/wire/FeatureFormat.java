@@ -34,7 +34,7 @@ public final class FeatureFormat {
 
   /// From this format on the catalog counts jobs, and has an index of them by owner and of those
   /// that have not ended. It also keeps the sources of each job, can redact a job, and counts and
-  /// limits what buckets and accounts hold.
+  /// limits what buckets and accounts hold. Imported versions have their origin.
   public static final int INDEXES = 9;
 
   private FeatureFormat() {}

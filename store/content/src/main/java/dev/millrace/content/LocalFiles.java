@@ -127,6 +127,9 @@ public final class LocalFiles implements Files {
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
     WriteOrder order = order(request);
+    if (request.s3().imported().isPresent()) {
+      return new ImportedPut(request, request.s3().imported().get(), order).store(body, commits);
+    }
     ContentWriter writer = content.write(order);
     FileAttributes file = request.file();
     Written written;
@@ -155,6 +158,10 @@ public final class LocalFiles implements Files {
   }
 
   ObjectInfo commit(PutRequest request, WriteOrder order, Written written) {
+    if (request.s3().imported().isPresent()) {
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED, "import: it can't use a plan: send its bytes to a gateway");
+    }
     VersionId id = order.version();
     StoredVersion committed =
         commits.commit(

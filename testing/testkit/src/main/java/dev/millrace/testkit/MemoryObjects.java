@@ -189,7 +189,9 @@ final class MemoryObjects {
   }
 
   private static boolean isNamed(ObjectVersion version, VersionId id) {
-    return version.id().equals(id) || (version.nullVersion() && id.equals(VersionId.NULL));
+    return version.id().equals(id)
+        || (version.nullVersion() && id.equals(VersionId.NULL))
+        || version.origin().flatMap(origin -> origin.alias()).equals(Optional.of(id));
   }
 
   Object decide(ObjectCommand<?> command, long now) {
@@ -241,6 +243,30 @@ final class MemoryObjects {
     @Override
     public DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id) {
       return addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id), now);
+    }
+
+    @Override
+    public long nextSequence() {
+      return sequence + 1;
+    }
+
+    @Override
+    public void append(Bucket bucket, ObjectVersion version) {
+      if (version instanceof StoredVersion stored) {
+        counts.add(stored.stored().content());
+      }
+      sequence++;
+      shelf(bucket.name())
+          .keys()
+          .computeIfAbsent(version.key(), _ -> new ArrayList<>())
+          .addFirst(version);
+      added.add(version);
+    }
+
+    @Override
+    public void move(Bucket bucket, ObjectVersion before, ObjectVersion after) {
+      append(bucket, after);
+      drop(before);
     }
 
     @Override
@@ -422,7 +448,8 @@ final class MemoryObjects {
               v.etag(),
               v.createdMillis(),
               v.stored().file(),
-              v.nullVersion());
+              v.nullVersion(),
+              v.origin());
       case DeleteMarker v ->
           new Listed(
               v.key(),
@@ -433,7 +460,8 @@ final class MemoryObjects {
               "",
               v.createdMillis(),
               FileAttributes.NONE,
-              v.nullVersion());
+              v.nullVersion(),
+              v.origin());
     };
   }
 

@@ -9,6 +9,7 @@ import dev.millrace.model.Checksum;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Encryption;
 import dev.millrace.model.Extent;
+import dev.millrace.model.ImportOrder;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
@@ -94,7 +95,21 @@ public final class RandomCalls {
             condition(),
             nouns.maybe(nouns::ref)),
         new ObjectCommand.Delete(nouns.ref(), nouns.versionId(), condition(), random.nextBoolean()),
-        new ObjectCommand.Amend(nouns.ref(), amendment()));
+        new ObjectCommand.Amend(nouns.ref(), amendment()),
+        new ObjectCommand.ImportObject(
+            nouns.bucketName(),
+            nouns.key(),
+            nouns.versionId(),
+            importOrder(Optional.empty()),
+            nouns.stored().with(details()),
+            true),
+        new ObjectCommand.ImportMarker(
+            nouns.bucketName(),
+            nouns.key(),
+            nouns.versionId(),
+            importOrder(Optional.of(nouns.versionId()))),
+        new ObjectCommand.Promote(nouns.ref(), nouns.versionId()),
+        new ObjectCommand.ImportDetails(nouns.ref(), details().tags(), details().lock()));
   }
 
   private List<CatalogCommand<?>> plainCommands() {
@@ -293,7 +308,11 @@ public final class RandomCalls {
           case CatalogCommand.DeleteBucket _ -> Done.DONE;
           case ObjectCommand.MakeBucket _, ObjectCommand.Configure _ ->
               nouns.bucket().with(settings());
-          case ObjectCommand.Put _, ObjectCommand.Amend _ ->
+          case ObjectCommand.ImportMarker _,
+              ObjectCommand.Promote _,
+              ObjectCommand.ImportDetails _ ->
+              Done.DONE;
+          case ObjectCommand.Put _, ObjectCommand.Amend _, ObjectCommand.ImportObject _ ->
               new StoredVersion(
                   nouns.bucketName(),
                   nouns.key(),
@@ -398,6 +417,11 @@ public final class RandomCalls {
                 .with(BucketSettings.Versioning.SUSPENDED)
                 .with(new Encryption(Encryption.Kind.NAMED, "")),
             BucketSettings.VERSIONED.locking(nouns.maybe(() -> retention))));
+  }
+
+  private ImportOrder importOrder(Optional<VersionId> current) {
+    return new ImportOrder(
+        "http://old/" + nouns.bucketName(), nouns.versionId().toString(), nouns.natural(), current);
   }
 
   private ObjectDetails details() {

@@ -178,7 +178,8 @@ final class CallCodecTest {
     RandomCalls calls = new RandomCalls(new SplittableRandom(1), 1);
     assertThat(classes(calls.commands()))
         .containsExactlyInAnyOrderElementsOf(
-            Stream.<Class<?>>of(CatalogCommand.class, ObjectCommand.class)
+            Stream.<Class<?>>of(
+                    CatalogCommand.class, ObjectCommand.class, ObjectCommand.Import.class)
                 .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
                 .filter(Class::isRecord)
                 .toList());

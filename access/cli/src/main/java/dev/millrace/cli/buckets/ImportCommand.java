@@ -1,24 +1,19 @@
 package dev.millrace.cli.buckets;
 
 import dev.millrace.base.Clock;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.client.Millrace;
-import dev.millrace.client.operation.ImportOperations;
-import dev.millrace.client.operation.ImportOperations.TargetBucket;
 import dev.millrace.model.BucketName;
-import dev.millrace.s3.imports.KeyImport;
+import dev.millrace.s3.imports.BucketImport;
+import dev.millrace.s3.imports.ImportRun;
 import dev.millrace.s3.imports.SourceAccess;
 import dev.millrace.s3.imports.SourceAddress;
-import dev.millrace.s3.imports.SourceListing;
 import dev.millrace.s3.imports.SourceServer;
 import java.security.SecureRandom;
 import java.util.List;
@@ -31,6 +26,8 @@ public final class ImportCommand implements Command {
     syntax
         .value("BUCKET", "Store in this bucket (default: the name at the source)", "--to")
         .flag("Only count what would be imported", "-n", "--dry-run")
+        .flag("Only compare both sides, and name each key that differs", "--check")
+        .flag("Also remove imported versions that the source does not have any more", "--mirror")
         .flag("Verify by reading twice, for a server whose ETags are not MD5s", "--ignore-etags")
         .words(
             "s3 URL",
@@ -38,7 +35,8 @@ public final class ImportCommand implements Command {
             2,
             "http[s]://HOST[:PORT] for all buckets, and after it /BUCKET or /BUCKET/PREFIX for less."
                 + " The key is in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Versions, delete"
-                + " markers, metadata, content headers and tags are copied. Run it again to"
+                + " markers, dates, ids, metadata, tags, locks and the settings of buckets are copied,"
+                + " and both sides are compared. Run it again to"
                 + " continue, or to copy what is new")
         .example("millrace import s3 http://minio:9000")
         .example("millrace import s3 http://minio:9000/photos/2024/ --to archive");
@@ -51,19 +49,28 @@ public final class ImportCommand implements Command {
     if (to.isPresent() && address.bucket().isEmpty()) {
       throw new UsageException("--to needs one bucket as the source: write URL/BUCKET");
     }
-    var options =
-        new KeyImport.Options(arguments.flag("--dry-run"), arguments.flag("--ignore-etags"));
+    ImportRun.Mode mode = mode(arguments);
     var access = SourceAccess.of(address, session.terminal().surroundings()::variable);
     var server = new SourceServer(address.server(), access, Clock.system(), session.stop()::pause);
     List<String> buckets = address.bucket().map(List::of).orElseGet(() -> all(server, address));
-    try (ImportReport report = new ImportReport(session, options.dryRun())) {
+    try (ImportReport report = new ImportReport(session, mode)) {
+      var run =
+          new ImportRun(
+              session.millrace(),
+              mode,
+              arguments.flag("--mirror"),
+              arguments.flag("--ignore-etags"),
+              new IdSource(Clock.system(), new SecureRandom()),
+              report);
       for (String bucket : buckets) {
         report.attempt(
             bucket,
             () -> {
-              var listing =
-                  new SourceListing(server, bucket, address.prefix(), server.versioned(bucket));
-              copy(listing, to.orElseGet(() -> sameName(bucket)), options, session, report);
+              BucketName target = to.orElseGet(() -> sameName(bucket));
+              var work =
+                  new BucketImport(run, server, bucket, address.prefix(), target, workers(session));
+              report.begin(target);
+              work.run();
             });
       }
       report.print();
@@ -100,44 +107,26 @@ public final class ImportCommand implements Command {
     }
   }
 
-  private static void copy(
-      SourceListing listing,
-      BucketName bucket,
-      KeyImport.Options options,
-      Session session,
-      ImportReport report) {
-    Millrace target = session.millrace();
-    if (!options.dryRun()) {
-      prepare(target, new TargetBucket(bucket, listing.versioned()));
+  private static ImportRun.Mode mode(Arguments arguments) {
+    if (!arguments.flag("--check")) {
+      return arguments.flag("--dry-run") ? ImportRun.Mode.DRY_RUN : ImportRun.Mode.IMPORT;
     }
-    report.begin(bucket);
-    IdSource ids = new IdSource(Clock.system(), new SecureRandom());
-    KeyImport keys = new KeyImport(listing, target, bucket, ids, options, report);
-    try (Parallel parallel = new Parallel(session.stop())) {
-      try {
-        listing.forEachKey(source ->
-            parallel.start(
-                source.largestBytes(),
-                () -> {
-                  try (source) {
-                    report.attempt(listing.bucket() + "/" + source.key(), () -> keys.run(source));
-                  }
-                }));
-      } finally {
-        // The failure of a transfer also stops the listing, and is the one to report.
-        parallel.finish();
-      }
+    if (arguments.flag("--dry-run") || arguments.flag("--mirror")) {
+      throw new UsageException("--check only compares: leave out --dry-run and --mirror");
     }
+    return ImportRun.Mode.CHECK;
   }
 
-  private static void prepare(Millrace target, TargetBucket wanted) {
-    boolean versioned = target.call(ImportOperations.PREPARE, wanted).versioned();
-    if (wanted.versioned() && !versioned) {
-      throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED,
-          "it has versions, and the bucket '"
-              + Text.printable(wanted.bucket().value())
-              + "' of Millrace keeps none: enable versioning there, or choose another with --to");
-    }
+  private static BucketImport.Workers workers(Session session) {
+    return producer -> {
+      try (Parallel parallel = new Parallel(session.stop())) {
+        try {
+          producer.accept((work, sizeBytes) -> parallel.start(sizeBytes, work));
+        } finally {
+          // The failure of a transfer also stops the listing, and is the one to report.
+          parallel.finish();
+        }
+      }
+    };
   }
 }

@@ -6,10 +6,12 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectInfo;
-import dev.millrace.s3.imports.KeyImport;
+import dev.millrace.s3.imports.ImportListener;
+import dev.millrace.s3.imports.ImportRun;
 import dev.millrace.s3.imports.SourceVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,19 +19,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Counts and shows what an import does. Thread-safe.
-final class ImportReport implements KeyImport.Listener, AutoCloseable {
-  private static final List<String> NOT_CARRIED_OVER =
+final class ImportReport implements ImportListener, AutoCloseable {
+  /// No import carries these over, or asks whether a bucket has them.
+  private static final List<String> NEVER_CARRIED_OVER =
       List.of(
-          "dates and ids of versions",
-          "ETags of multipart uploads",
           "checksums",
-          "object locks",
-          "policies and ACLs",
-          "lifecycle rules and other settings of buckets",
-          "unfinished uploads",
-          "users");
+          "ACLs and storage classes of objects",
+          "quotas",
+          "users",
+          "objects that the source does not list (MinIO hides a/b while an object a exists)");
 
   /// After these the import goes on with the next key or bucket.
   private static final Set<ErrorCode> OF_ONE_NAME =
@@ -39,11 +41,14 @@ final class ImportReport implements KeyImport.Listener, AutoCloseable {
           ErrorCode.INVALID_ARGUMENT,
           ErrorCode.INVALID_BUCKET_NAME,
           ErrorCode.INVALID_KEY,
+          ErrorCode.INPUT_CHANGED,
+          ErrorCode.NO_SUCH_VERSION,
+          ErrorCode.OBJECT_LOCKED,
           ErrorCode.PRECONDITION_FAILED,
           ErrorCode.TOO_LARGE);
 
   private final Session session;
-  private final boolean dryRun;
+  private final ImportRun.Mode mode;
   private final Progress progress;
 
   @GuardedBy("this")
@@ -67,9 +72,21 @@ final class ImportReport implements KeyImport.Listener, AutoCloseable {
   @GuardedBy("this")
   private long failed;
 
-  ImportReport(Session session, boolean dryRun) {
+  @GuardedBy("this")
+  private long different;
+
+  @GuardedBy("this")
+  private long repaired;
+
+  @GuardedBy("this")
+  private long removed;
+
+  @GuardedBy("this")
+  private final Set<String> omitted = new TreeSet<>();
+
+  ImportReport(Session session, ImportRun.Mode mode) {
     this.session = session;
-    this.dryRun = dryRun;
+    this.mode = mode;
     this.progress = session.progress("import", false);
   }
 
@@ -77,10 +94,11 @@ final class ImportReport implements KeyImport.Listener, AutoCloseable {
     buckets.add(bucket.value());
   }
 
-  /// Does the work for one key or bucket. A failure that concerns all others too is thrown.
-  void attempt(String name, Runnable work) {
+  @Override
+  public boolean attempt(String name, Runnable work) {
     try {
       work.run();
+      return true;
     } catch (MillraceException e) {
       if (!OF_ONE_NAME.contains(e.code())) {
         throw e;
@@ -90,12 +108,32 @@ final class ImportReport implements KeyImport.Listener, AutoCloseable {
       }
       session.report(
           new MillraceException(e.code(), Text.printable(name) + ": " + e.getMessage(), e));
+      return false;
     }
   }
 
   @Override
-  public synchronized void present(int count) {
-    present += count;
+  public void differs(String name, String how) {
+    synchronized (this) {
+      different++;
+    }
+    session.report(
+        new MillraceException(
+            ErrorCode.PRECONDITION_FAILED, Printable.of(name) + " differs: " + how));
+  }
+
+  @Override
+  public synchronized void omitted(String bucket, String what) {
+    omitted.add(Printable.of(bucket + ": " + what));
+  }
+
+  @Override
+  public synchronized void count(Count what) {
+    switch (what) {
+      case PRESENT -> present++;
+      case REPAIRED -> repaired++;
+      case REMOVED -> removed++;
+    }
     show();
   }
 
@@ -133,22 +171,54 @@ final class ImportReport implements KeyImport.Listener, AutoCloseable {
     json.put("bytes", bytes);
     json.put("present", present);
     json.put("failed", failed);
-    json.put("dryRun", dryRun);
-    json.put("notCarriedOver", NOT_CARRIED_OVER);
-    session.answer(
-        json,
-        "%s %s (%s) and %s in %s; %d imported earlier, %d failed"
+    json.put("different", different);
+    json.put("repaired", repaired);
+    json.put("removed", removed);
+    json.put("dryRun", mode == ImportRun.Mode.DRY_RUN);
+    json.put("check", mode == ImportRun.Mode.CHECK);
+    json.put(
+        "notCarriedOver", Stream.concat(omitted.stream(), NEVER_CARRIED_OVER.stream()).toList());
+    session.answer(json, summary());
+    if (session.json() || buckets.isEmpty()) {
+      return;
+    }
+    if (repaired + removed > 0) {
+      session
+          .out()
+          .line(
+              (mode == ImportRun.Mode.DRY_RUN
+                      ? "would repair %s and remove %d"
+                      : "repaired %s and removed %d")
+                  .formatted(count(repaired, "version"), removed));
+    }
+    if (mode == ImportRun.Mode.IMPORT && different > 0) {
+      session.out().line("the comparison of both sides found " + count(different, "difference"));
+    }
+    omitted.forEach(what -> session.out().line("not carried over: " + what));
+    session
+        .out()
+        .line("not carried over from any bucket: " + String.join(", ", NEVER_CARRIED_OVER));
+  }
+
+  @GuardedBy("this")
+  private String summary() {
+    String copied =
+        "%s (%s) and %s in %s; %d imported earlier, %d failed"
             .formatted(
-                dryRun ? "would import" : "imported and verified",
                 count(versions, "version"),
                 ByteUnits.format(bytes),
                 count(markers, "delete marker"),
                 count(buckets.size(), "bucket"),
                 present,
-                failed));
-    if (!session.json() && !buckets.isEmpty()) {
-      session.out().line("not carried over: " + String.join(", ", NOT_CARRIED_OVER));
-    }
+                failed);
+    return switch (mode) {
+      case IMPORT ->
+          (failed + different == 0 ? "imported and verified " : "incomplete: imported ") + copied;
+      case DRY_RUN -> "would import " + copied;
+      case CHECK ->
+          "compared %s: %s, %d failed"
+              .formatted(count(buckets.size(), "bucket"), count(different, "difference"), failed);
+    };
   }
 
   private static String count(long number, String thing) {

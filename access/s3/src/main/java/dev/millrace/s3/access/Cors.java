@@ -57,7 +57,7 @@ public final class Cors {
     call.answer(200);
   }
 
-  private static CorsRule rule(XmlElement xml) {
+  public static CorsRule rule(XmlElement xml) {
     xml.only(
         "ID", "AllowedOrigin", "AllowedMethod", "AllowedHeader", "ExposeHeader", "MaxAgeSeconds");
     Function<String, List<String>> texts =

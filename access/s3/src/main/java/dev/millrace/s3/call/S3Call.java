@@ -11,6 +11,7 @@ import dev.millrace.http.BodyWriter;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
@@ -79,9 +80,11 @@ public final class S3Call {
     this.answerHeaders = answerHeaders;
   }
 
-  /// Reads the id of a version, which may be `null`.
+  /// Reads the id of a version, which may be `null`, or the id that it had before its import.
   public static VersionId versionId(String text) {
-    return text.equals("null") ? VersionId.NULL : VersionId.parse(text);
+    return text.equals("null")
+        ? VersionId.NULL
+        : ImportOrigin.alias(text).orElseGet(() -> VersionId.parse(text));
   }
 
   public S3Request request() {

@@ -1,161 +1,170 @@
 package dev.millrace.s3.imports;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ExternalSort;
-import dev.millrace.base.Id128;
-import dev.millrace.model.DeleteMarker;
-import dev.millrace.model.VersionId;
-import dev.millrace.model.VersionInfo;
-import dev.millrace.s3.protocol.Hasher;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import dev.millrace.client.operation.ImportOperations.HistoryEntry;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what is missing of the versions of one key. An import keeps no journal: the id of an
-/// imported version says what it is a copy of, and is committed with it.
+/// Compares the versions of one key on both sides. Long histories are kept in temporary files. Not
+/// thread-safe.
 ///
-/// ```
-/// | upper half of a new id | 40 bits of a hash of the source's version | 24 bits of a hash of both |
-/// ```
-final class History {
-  private static final int CHECK_BITS = 24;
-
-  private History() {}
-
-  /// The id for a copy of `version`.
+/// The oldest versions of the source whose copies are in the same order stay in place. Each later
+/// one is copied, or its copy is promoted, so the last step makes the right version the current
+/// one.
+///
+/// A delete marker that was not imported stands in for one of the source at the same place. The
+/// same lifecycle rule adds markers on both sides, and those of release 0.2 have no origin.
+final class History implements AutoCloseable {
+  /// A version or delete marker of the source.
   ///
-  /// @param fresh a new time-ordered id
-  static VersionId idOfCopy(SourceVersion version, Id128 fresh) {
-    return id(fresh.high(), fingerprint(version));
-  }
+  /// @param place counts from the oldest
+  /// @param copy absent when it is missing or lost, and for a stand-in
+  /// @param inPlace whether the target needs no change for it
+  record Step(long place, SourceVersion version, Optional<HistoryEntry> copy, boolean inPlace) {}
 
-  static boolean isImported(VersionId id) {
-    return id.equals(id(id.value().high(), id.value().low() >>> CHECK_BITS));
-  }
-
-  /// A version or delete marker of the target.
+  /// An imported version that no step uses.
   ///
-  /// @param lost whether it can't be read
-  record Copy(VersionInfo version, boolean lost) {}
+  /// @param superseded whether the source has its original, which has or gets another copy
+  record Surplus(HistoryEntry copy, boolean superseded) {}
 
-  /// A version of either side.
+  /// @param depth 0 for the current version
+  /// @param standIns the number of delete markers directly above it that were not imported
+  record Copy(HistoryEntry entry, long depth, long standIns) {}
+
+  /// A version of the source, with its newest readable copy.
+  record Pair(long place, long fingerprint, SourceVersion version, Optional<Copy> copy) {}
+
+  private final ExternalSort<Step> steps = sort(Step.class, Step::place);
+  private final ExternalSort<Surplus> surplus = sort(Surplus.class, it -> it.copy().sequence());
+  private Optional<HistoryEntry> current = Optional.empty();
+  private long sourceCount;
+  private long targetCount;
+  private long oldestStandIns;
+  private boolean blocked;
+
+  /// Reads both sides.
   ///
-  /// @param place in the source from the oldest version on, in the target from the newest
-  private record Mark(long fingerprint, boolean ofTarget, long place, boolean lost) {}
-
-  private static final ExternalSort.Codec<Mark> MARKS =
-      new ExternalSort.Codec<>() {
-        @Override
-        public void write(Mark mark, DataOutput out) throws IOException {
-          out.writeLong(mark.fingerprint());
-          out.writeBoolean(mark.ofTarget());
-          out.writeLong(mark.place());
-          out.writeBoolean(mark.lost());
-        }
-
-        @Override
-        public Mark read(DataInput in) throws IOException {
-          return new Mark(in.readLong(), in.readBoolean(), in.readLong(), in.readBoolean());
-        }
-      };
-
-  /// How many of the oldest versions of the source need no import. They reach to the newest version
-  /// that both sides have, and over the delete markers that the target has at its end. When all
-  /// copies of a version are lost, that version is missing, and so are all later ones: only then
-  /// does the newest stay the current one.
-  ///
-  /// @param source gives its versions oldest first, as often as it is asked
+  /// @param source oldest first
   /// @param target newest first
-  static long present(Supplier<Stream<SourceVersion>> source, Stream<Copy> target) {
-    try (var marks = new ExternalSort<>(Comparator.comparingLong(Mark::fingerprint), MARKS)) {
-      long place = 0;
-      for (Iterator<SourceVersion> all = source.get().iterator(); all.hasNext(); place++) {
-        SourceVersion version = all.next();
-        if (!version.deleteMarker()) {
-          marks.add(new Mark(fingerprint(version), false, place, false));
+  /// @param imported whether an import of this bucket has written an entry
+  History(
+      Stream<SourceVersion> source, Stream<HistoryEntry> target, Predicate<HistoryEntry> imported) {
+    try (var copies = sort(Copy.class, it -> CopyIds.fingerprint(it.entry().id()));
+        var originals = sort(Pair.class, Pair::fingerprint);
+        var pairs = sort(Pair.class, Pair::place)) {
+      source.forEachOrdered(it ->
+          originals.add(new Pair(sourceCount++, CopyIds.fingerprint(it), it, Optional.empty())));
+      target.forEachOrdered(entry -> {
+        current = current.or(() -> Optional.of(entry));
+        boolean copy = imported.test(entry);
+        if (copy) {
+          copies.add(new Copy(entry, targetCount, oldestStandIns));
         }
-      }
-      long markers = 0;
-      place = 0;
-      for (Iterator<Copy> all = target.iterator(); all.hasNext(); place++) {
-        Copy copy = all.next();
-        VersionId id = copy.version().id();
-        if (copy.version() instanceof DeleteMarker) {
-          markers += markers == place ? 1 : 0;
-        } else if (isImported(id)) {
-          marks.add(new Mark(id.value().low() >>> CHECK_BITS, true, place, copy.lost()));
-        }
-      }
-      Match match = new Match();
-      marks.sorted().forEachOrdered(match::add);
-      match.endVersion();
-      return match.firstLost < match.next
-          ? match.firstLost
-          : match.next
-              + source
-                  .get()
-                  .skip(match.next)
-                  .limit(markers)
-                  .takeWhile(SourceVersion::deleteMarker)
-                  .count();
+        oldestStandIns = !copy && entry.deleteMarker() ? oldestStandIns + 1 : 0;
+        targetCount++;
+      });
+      boolean anyCopy = copies.sorted().findAny().isPresent();
+      blocked =
+          sourceCount > 0
+              && current
+                  .filter(it -> !imported.test(it) && (anyCopy || !it.deleteMarker()))
+                  .isPresent();
+      join(originals.sorted().iterator(), copies.sorted().iterator(), pairs);
+      order(
+          pairs.sorted().iterator(),
+          current.filter(it -> it.deleteMarker() && !imported.test(it)).isPresent());
     }
   }
 
-  /// Joins the marks of both sides. Those of one version come together, and the source's first.
-  private static final class Match {
-    /// The place after the source's version with the newest copy.
-    private long next;
+  private static <T> ExternalSort<T> sort(Class<T> type, ToLongFunction<T> order) {
+    return new ExternalSort<>(Comparator.comparingLong(order), new JsonCodec<>(type));
+  }
 
-    private long newestCopy = Long.MAX_VALUE;
-    private long firstLost = Long.MAX_VALUE;
-    private @Nullable Mark original;
-    private boolean copied;
-    private boolean readable;
-
-    void add(Mark mark) {
-      if (!mark.ofTarget()) {
-        endVersion();
-        original = mark;
-      } else if (original != null && original.fingerprint() == mark.fingerprint()) {
-        copied = true;
-        readable |= !mark.lost();
-        if (mark.place() < newestCopy) {
-          newestCopy = mark.place();
-          next = original.place() + 1;
+  private void join(Iterator<Pair> originals, Iterator<Copy> copies, ExternalSort<Pair> pairs) {
+    Copy copy = next(copies);
+    while (originals.hasNext()) {
+      Pair original = originals.next();
+      Optional<Copy> found = Optional.empty();
+      for (;
+          copy != null && CopyIds.fingerprint(copy.entry().id()) <= original.fingerprint();
+          copy = next(copies)) {
+        boolean same = CopyIds.fingerprint(copy.entry().id()) == original.fingerprint();
+        if (same && found.isEmpty() && !copy.entry().lost()) {
+          found = Optional.of(copy);
+        } else {
+          surplus.add(new Surplus(copy.entry(), same));
         }
       }
+      pairs.add(new Pair(original.place(), original.fingerprint(), original.version(), found));
     }
+    for (; copy != null; copy = next(copies)) {
+      surplus.add(new Surplus(copy.entry(), false));
+    }
+  }
 
-    void endVersion() {
-      if (original != null && copied && !readable) {
-        firstLost = Math.min(firstLost, original.place());
+  private static @Nullable Copy next(Iterator<Copy> copies) {
+    return copies.hasNext() ? copies.next() : null;
+  }
+
+  private void order(Iterator<Pair> pairs, boolean deletedHere) {
+    long depth = targetCount;
+    long standIns = oldestStandIns;
+    boolean inPlace = true;
+    while (pairs.hasNext()) {
+      Pair pair = pairs.next();
+      if (pair.copy().isPresent()) {
+        inPlace &= pair.copy().get().depth() < depth;
+        depth = pair.copy().get().depth();
+        standIns = pair.copy().get().standIns();
+      } else if (pair.version().deleteMarker() && !pairs.hasNext() && deletedHere && depth > 0) {
+        depth = 0;
+        blocked = false;
+      } else if (pair.version().deleteMarker() && standIns > 0) {
+        standIns--;
+        depth--;
+        blocked &= depth > 0;
+      } else {
+        inPlace = false;
+        standIns = 0;
       }
-      copied = false;
-      readable = false;
+      inPlace &= pairs.hasNext() || depth == 0;
+      steps.add(new Step(pair.place(), pair.version(), pair.copy().map(Copy::entry), inPlace));
     }
   }
 
-  /// A null version keeps its id when it is replaced, so the id alone is not enough.
-  private static long fingerprint(SourceVersion version) {
-    String id = version.id().isEmpty() ? "null" : version.id();
-    return hash(
-            id + " " + version.etag() + " " + version.sizeBytes() + " " + version.modifiedMillis())
-        >>> CHECK_BITS;
+  /// The newest version or delete marker of the target.
+  Optional<HistoryEntry> current() {
+    return current;
   }
 
-  private static VersionId id(long high, long fingerprint) {
-    long check = hash(high + " " + fingerprint) >>> (Long.SIZE - CHECK_BITS);
-    return new VersionId(new Id128(high, (fingerprint << CHECK_BITS) | check));
+  /// Whether the source has the key.
+  boolean atSource() {
+    return sourceCount > 0;
   }
 
-  private static long hash(String text) {
-    return ByteBuffer.wrap(Hasher.digest("SHA-256").finish(text.getBytes(UTF_8))).getLong();
+  /// Whether the steps would undo what someone has written or deleted in Millrace.
+  boolean blocked() {
+    return blocked;
+  }
+
+  /// Oldest first.
+  Stream<Step> steps() {
+    return steps.sorted();
+  }
+
+  /// Oldest first.
+  Stream<Surplus> surplus() {
+    return surplus.sorted();
+  }
+
+  @Override
+  public void close() {
+    steps.close();
+    surplus.close();
   }
 }

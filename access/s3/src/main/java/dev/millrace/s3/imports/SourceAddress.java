@@ -29,9 +29,11 @@ public record SourceAddress(URI server, Optional<String> bucket, String prefix) 
     try {
       String usualPort = parts.group(1).equals("http") ? ":80$" : ":443$";
       URI server = new URI(parts.group(1) + "://" + parts.group(2).replaceFirst(usualPort, ""));
-      if (server.getHost() == null
-          || server.getUserInfo() != null
-          || server.getPort() > LAST_PORT) {
+      // Containers often have an underscore in their names, which `URI` takes in no host.
+      URI strict = new URI(server.toString().replace('_', 'x'));
+      if (strict.getHost() == null
+          || strict.getUserInfo() != null
+          || strict.getPort() > LAST_PORT) {
         throw invalid(text);
       }
       return new SourceAddress(

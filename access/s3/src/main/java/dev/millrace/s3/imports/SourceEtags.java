@@ -27,6 +27,9 @@ final class SourceEtags {
       return Optional.empty();
     }
     int count = form.group(1) == null ? 0 : Integer.parseInt(form.group(1));
+    if (count == 1 && version.sizeBytes() > 0) {
+      return Optional.of(new Expected(version.etag(), List.of(version.sizeBytes())));
+    }
     List<Long> sizes = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       between.run();

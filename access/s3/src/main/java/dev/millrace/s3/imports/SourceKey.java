@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The versions and delete markers of one key of the source. Long histories are kept in temporary
 /// files. Not thread-safe.
-public final class SourceKey implements AutoCloseable {
+final class SourceKey implements AutoCloseable {
   private record Numbered(long number, SourceVersion version) {}
 
   private final String key;
@@ -61,12 +61,12 @@ public final class SourceKey implements AutoCloseable {
         });
   }
 
-  public String key() {
+  String key() {
     return key;
   }
 
   /// The size of the largest version.
-  public long largestBytes() {
+  long largestBytes() {
     return largestBytes;
   }
 

@@ -17,8 +17,8 @@ import java.util.function.UnaryOperator;
 
 /// The keys under a prefix of a bucket of the source.
 ///
-/// @param versioned as [SourceServer#versioned] says. Servers without versions can't list them
-public record SourceListing(SourceServer server, String bucket, String prefix, boolean versioned) {
+/// @param versioned whether versions are listed. Servers without versions can't list them
+record SourceListing(SourceServer server, String bucket, String prefix, boolean versioned) {
   /// @param next the parameters of the next page; none on the last
   /// @param unfinished the key whose versions may go on there
   private record Page(
@@ -26,14 +26,11 @@ public record SourceListing(SourceServer server, String bucket, String prefix, b
 
   /// Gives each key's versions and delete markers to `action`, which must close them. It holds one
   /// page in memory.
-  public void forEachKey(Consumer<SourceKey> action) {
+  void forEachKey(Consumer<SourceKey> action) {
     Map<String, SourceKey> keys = new LinkedHashMap<>();
     Map<String, String> cursor = Map.of();
     do {
       Page page = page(cursor);
-      if (!cursor.isEmpty() && page.next().equals(cursor)) {
-        throw endless();
-      }
       for (SourceVersion entry : page.entries()) {
         keys.computeIfAbsent(entry.key(), SourceKey::new).add(entry);
       }
@@ -46,14 +43,32 @@ public record SourceListing(SourceServer server, String bucket, String prefix, b
     } while (!cursor.isEmpty());
   }
 
+  /// Whether a version has an id or is a delete marker, which shows that the bucket has versioning.
+  boolean anyVersion() {
+    Map<String, String> cursor = Map.of();
+    do {
+      Page page = page(cursor);
+      if (page.entries().stream().anyMatch(it -> it.deleteMarker() || !it.isNull())) {
+        return true;
+      }
+      cursor = page.next();
+    } while (!cursor.isEmpty());
+    return false;
+  }
+
   private Page page(Map<String, String> cursor) {
     Map<String, String> query = new HashMap<>(cursor);
     query.putAll(versioned ? Map.of("versions", "") : Map.of("list-type", "2"));
     query.putAll(Map.of("prefix", prefix, "encoding-type", "url"));
-    return server.required(
-        Request.get(bucket, query),
-        versioned ? "ListVersionsResult" : "ListBucketResult",
-        this::read);
+    Page page =
+        server.required(
+            Request.get(bucket, query),
+            versioned ? "ListVersionsResult" : "ListBucketResult",
+            this::read);
+    if (!cursor.isEmpty() && page.next().equals(cursor)) {
+      throw endless();
+    }
+    return page;
   }
 
   private Page read(XmlElement xml) {

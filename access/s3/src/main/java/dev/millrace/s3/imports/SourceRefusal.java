@@ -31,6 +31,26 @@ record SourceRefusal(int status, String code, String message, Optional<String> r
     return status == 501 || status == 405 || code.equals("NotImplemented");
   }
 
+  /// Whether the key is valid, but may not do this.
+  boolean denied() {
+    return status == 403 && failure().code() == ErrorCode.BAD_INPUT;
+  }
+
+  /// Whether it says that a setting, or the lock of a version, is not set.
+  boolean unset() {
+    return code.matches("NoSuch(?!(Bucket|Key|Version)$).+|.+NotFound(Error)?");
+  }
+
+  /// Whether the source asks its callers to wait.
+  boolean busy() {
+    return status == 503 || status == 429 || code.matches("SlowDown.*|ServiceUnavailable");
+  }
+
+  /// Whether the same request may succeed a moment later.
+  boolean temporary() {
+    return RetryPolicy.temporary(status) || code.matches("InternalError|RequestTimeout");
+  }
+
   /// The failure for the user. It is BAD_INPUT when it may concern only what was asked for, and
   /// ACCESS_DENIED when every other request would fail too.
   MillraceException failure() {
@@ -50,7 +70,7 @@ record SourceRefusal(int status, String code, String message, Optional<String> r
       case "AccessDenied" ->
           failure(
               ErrorCode.BAD_INPUT,
-              "use a key that may list and read the bucket, with its versioning, versions and tags");
+              "use a key that may list and read the bucket, with its versions");
       case "NoSuchBucket" -> failure(ErrorCode.BAD_INPUT, "correct the name in the URL");
       case "NoSuchKey", "NoSuchVersion" ->
           failure(ErrorCode.BAD_INPUT, "it was removed meanwhile, so run the import again");

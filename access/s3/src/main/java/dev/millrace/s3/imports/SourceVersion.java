@@ -11,4 +11,9 @@ public record SourceVersion(
     boolean latest,
     long sizeBytes,
     String etag,
-    long modifiedMillis) {}
+    long modifiedMillis) {
+  /// Whether it was stored without versioning.
+  boolean isNull() {
+    return id.isEmpty() || id.equals("null");
+  }
+}

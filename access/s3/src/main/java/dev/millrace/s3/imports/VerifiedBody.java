@@ -3,8 +3,7 @@ package dev.millrace.s3.imports;
 import dev.millrace.base.BlockInput;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
-import dev.millrace.s3.protocol.Hasher;
+import dev.millrace.model.PartsDigest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -23,13 +22,9 @@ final class VerifiedBody extends BlockInput {
   private final long sizeBytes;
   private final Expected expected;
   private final LongConsumer progress;
-  private final Hasher whole = Hasher.digest("MD5");
-  private final Hasher ofParts = Hasher.digest("MD5");
-  private Hasher part = Hasher.digest("MD5");
-  private int partIndex;
-  private long inPartBytes;
+  private final PartsDigest digest;
   private long offset;
-  private String md5 = "";
+  private boolean verified;
   private volatile @Nullable MillraceException failure;
 
   /// @param progress is told the length of each block, and may throw
@@ -38,11 +33,7 @@ final class VerifiedBody extends BlockInput {
     this.sizeBytes = sizeBytes;
     this.expected = expected;
     this.progress = progress;
-  }
-
-  /// The MD5 of all bytes, after the last one.
-  String md5() {
-    return md5;
+    this.digest = new PartsDigest(source, expected.partBytes());
   }
 
   /// Why a read has failed. A put reports only that its body failed.
@@ -53,19 +44,12 @@ final class VerifiedBody extends BlockInput {
   @Override
   public int read(byte[] target, int at, int length) throws IOException {
     try {
-      List<Long> parts = expected.partBytes();
-      boolean inPart = partIndex < parts.size();
-      long most = inPart ? parts.get(partIndex) - inPartBytes : length;
-      int count = source.read(target, at, (int) Math.min(length, most));
+      int count = digest.read(target, at, length);
       if (count > 0) {
         offset += count;
-        whole.update(target, at, count);
-        if (inPart) {
-          addToPart(target, at, count);
-        }
         progress.accept(count);
       }
-      if (offset == sizeBytes && md5.isEmpty()) {
+      if (offset == sizeBytes && !verified) {
         verify();
       }
       return count;
@@ -75,21 +59,8 @@ final class VerifiedBody extends BlockInput {
     }
   }
 
-  private void addToPart(byte[] bytes, int at, int count) {
-    part.update(bytes, at, count);
-    inPartBytes += count;
-    if (inPartBytes == expected.partBytes().get(partIndex)) {
-      byte[] digest = part.finish();
-      ofParts.update(digest, 0, digest.length);
-      part = Hasher.digest("MD5");
-      inPartBytes = 0;
-      partIndex++;
-    }
-  }
-
   private void verify() {
-    String plain = Text.hex(whole.finish());
-    String found = partIndex == 0 ? plain : Text.hex(ofParts.finish()) + "-" + partIndex;
+    String found = digest.finish();
     if (!found.equalsIgnoreCase(expected.etag())) {
       throw new MillraceException(
           ErrorCode.DIGEST_MISMATCH,
@@ -100,7 +71,7 @@ final class VerifiedBody extends BlockInput {
               + ": repair or remove this version at the source. If the ETags of that server are"
               + " not MD5s, add --ignore-etags");
     }
-    md5 = plain;
+    verified = true;
   }
 
   @Override

@@ -127,7 +127,10 @@ public final class Lifecycles {
     call.answer(204);
   }
 
-  private static LifecycleRule rule(XmlElement xml, String unnamed) {
+  /// Reads a rule.
+  ///
+  /// @param unnamed its id, if it has none
+  public static LifecycleRule rule(XmlElement xml, String unnamed) {
     if (xml.children().stream().anyMatch(child -> child.name().endsWith("Transition"))) {
       throw S3Error.NOT_IMPLEMENTED.exception(
           "Transitions are not implemented: there is one storage class");

@@ -154,8 +154,7 @@ public final class Listings {
           .add("Key", shown(entry.key().value()))
           .add("LastModified", XmlWriter.time(entry.createdMillis()));
       if (versions) {
-        xml.add("VersionId", Versions.text(entry.version(), entry.nullVersion()))
-            .add("IsLatest", entry.current());
+        xml.add("VersionId", Versions.text(entry)).add("IsLatest", entry.current());
       }
       if (!entry.deleteMarker()) {
         boolean lost = lostVersions.contains(entry.in(call.bucket()));

@@ -142,7 +142,7 @@ public final class Locks {
     call.answer(200);
   }
 
-  private static BucketSettings.DefaultRetention defaultRetention(XmlElement xml) {
+  public static BucketSettings.DefaultRetention defaultRetention(XmlElement xml) {
     ObjectLock.Mode mode =
         mode(xml.only("Mode", "Days", "Years").required("Mode").text(), S3Error.MALFORMED_XML);
     boolean years = xml.optional("Years").isPresent();

@@ -37,7 +37,7 @@ record Source(ObjectStore.Found found, ObjectInfo info, Optional<Bytes> key) {
       throw S3Error.PRECONDITION_FAILED.exception();
     }
     if (!info.nullVersion()) {
-      call.answerHeader("x-amz-copy-source-version-id", info.id().toString());
+      call.answerHeader("x-amz-copy-source-version-id", Versions.text(info));
     }
     return new Source(found, info, key);
   }

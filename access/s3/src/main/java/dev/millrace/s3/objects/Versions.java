@@ -4,6 +4,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.ImportOrigin;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
@@ -32,10 +34,24 @@ public final class Versions {
     return nullVersion ? NULL : id.toString();
   }
 
+  static String text(VersionInfo version) {
+    return version
+        .origin()
+        .flatMap(ImportOrigin::keptId)
+        .orElseGet(() -> text(version.id(), version.nullVersion()));
+  }
+
+  static String text(Listed entry) {
+    return entry
+        .origin()
+        .flatMap(ImportOrigin::keptId)
+        .orElseGet(() -> text(entry.version(), entry.nullVersion()));
+  }
+
   /// Names the version in the answer. A null version is named only when the request names it.
   public static void announce(S3Call call, VersionInfo version) {
     if (!version.nullVersion() || call.parameter("versionId").isPresent()) {
-      call.answerHeader("x-amz-version-id", text(version.id(), version.nullVersion()));
+      call.answerHeader("x-amz-version-id", text(version));
     }
   }
 

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The source has a name that no DNS knows, so only the proxy on loopback can reach it.
 final class SourceServerTest {
   private static final String HOST = "store.invalid";
+  private static final String LATE_ERROR =
+      "<?xml version=\"1.0\"?>\n  <Error><Code>InternalError</Code></Error>";
   private static final String BUCKETS =
       "<ListAllMyBucketsResult><Buckets><Bucket><Name>lab</Name></Bucket></Buckets>"
           + "</ListAllMyBucketsResult>";
@@ -78,7 +81,10 @@ final class SourceServerTest {
     exchange.respond(
         refusal == null
             ? new Response(200, Map.of(), BUCKETS.getBytes(UTF_8))
-            : new Response(refusal, Map.of("Location", "/elsewhere"), new byte[0]));
+            : new Response(
+                refusal,
+                Map.of("Location", "/elsewhere"),
+                (refusal == 200 ? LATE_ERROR : "").getBytes(UTF_8)));
   }
 
   private SourceServer source(String host) {
@@ -102,13 +108,14 @@ final class SourceServerTest {
 
   @Test
   void aBusySourceIsAskedAgainAfterGrowingPauses() {
-    refusals.addAll(List.of(503, 429, 500));
+    refusals.addAll(List.of(503, 429, 503));
     assertThat(source(HOST).buckets()).containsExactly("lab");
     assertThat(pauses).extracting(Duration::toMillis).containsExactly(200L, 400L, 800L);
 
-    refusals.addAll(List.of(503, 503, 503, 503, 503));
+    refusals.addAll(Collections.nCopies(SourceServer.BUSY_ATTEMPTS, 503));
     assertThatThrownBy(source(HOST)::buckets).hasMessageContaining("answers 503");
     assertThat(refusals).isEmpty();
+    assertThat(pauses.stream().reduce(Duration.ZERO, Duration::plus).toMinutes()).isEqualTo(3);
   }
 
   @Test
@@ -125,5 +132,20 @@ final class SourceServerTest {
     proxy.close();
     assertThatThrownBy(source(HOST)::buckets)
         .hasMessageContainingAll("through the proxy 127.0.0.1:", "no_proxy");
+  }
+
+  @Test
+  void anErrorInsideASuccessIsRepeatedAndThenNamed() {
+    refusals.addAll(List.of(200, 500));
+    assertThat(source(HOST).buckets()).containsExactly("lab");
+
+    refusals.addAll(Collections.nCopies(SourceServer.ATTEMPTS, 200));
+    assertThatThrownBy(source(HOST)::buckets).hasMessageContaining("200 InternalError");
+  }
+
+  @Test
+  void aHostMayHaveAnUnderscore() {
+    assertThat(source("old_store.invalid:9000").url("lab"))
+        .isEqualTo("https://old_store.invalid:9000/lab");
   }
 }

@@ -22,7 +22,7 @@ record EraseOrder(KeyScope target, Group upTo, List<KeyScope> except, long store
   @Override
   public boolean names(StoredVersion version) {
     return target.covers(KeyScope.of(version.bucket(), version.key()))
-        && version.createdMillis() <= storedUntilMillis;
+        && version.storedMillis() <= storedUntilMillis;
   }
 
   @Override

@@ -142,7 +142,7 @@ public final class Erasures implements AutoCloseable {
     OptionalLong newestMillis =
         new Versions(parts.catalog())
             .list(target, true, Optional.empty())
-            .mapToLong(Listed::createdMillis)
+            .mapToLong(Listed::storedMillis)
             .max();
     long nowMillis = Math.max(parts.clock().currentMillis(), newestMillis.orElse(0));
     long untilMillis = Math.min(nowMillis, request.storedUntilMillis().orElse(nowMillis));

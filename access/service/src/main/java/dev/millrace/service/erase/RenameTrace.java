@@ -80,7 +80,7 @@ final class RenameTrace {
       return;
     }
     for (TracedVersion copy : copies) {
-      long gapMillis = marker.get().createdMillis() - copy.createdMillis();
+      long gapMillis = marker.get().storedMillis() - copy.createdMillis();
       if (copy.name().equals(source.name())
           || copy.createdMillis() < source.createdMillis()
           || gapMillis < 0

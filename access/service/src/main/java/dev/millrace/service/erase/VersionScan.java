@@ -94,7 +94,7 @@ final class VersionScan {
             version.bucket(),
             version.key(),
             version.id(),
-            version.createdMillis(),
+            version.storedMillis(),
             ContentTag.of(version),
             storage(version),
             version.stored().producer(),

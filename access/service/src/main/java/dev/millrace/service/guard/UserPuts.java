@@ -10,6 +10,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Permission;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -46,6 +47,9 @@ final class UserPuts {
 
   /// @param key takes the place of the request's key
   ObjectInfo put(PutRequest request, ObjectKey key, InputStream body) {
+    if (request.s3().imported().isPresent()) {
+      Permission.ADMINISTRATOR.check(caller, "import");
+    }
     Optional<VersionId> mark = request.version();
     if (mark.isPresent()) {
       Optional<ObjectInfo> before =

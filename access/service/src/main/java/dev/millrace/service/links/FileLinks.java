@@ -125,7 +125,7 @@ public final class FileLinks {
     boolean deleted = false;
     for (Listed entry : history) {
       if (entry.deleteMarker()) {
-        deleted |= entry.createdMillis() >= sharedMillis;
+        deleted |= entry.storedMillis() >= sharedMillis;
         continue;
       }
       deleted &= !above.contains(ContentTag.of(entry));

@@ -41,7 +41,7 @@ final class History {
     while (true) {
       ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
       for (Listed listed : page.entries()) {
-        Optional<Long> replaced = before.filter(_ -> !listed.current()).map(Listed::createdMillis);
+        Optional<Long> replaced = before.filter(_ -> !listed.current()).map(Listed::storedMillis);
         if (!visitor.test(new Entry(listed, replaced))) {
           return;
         }

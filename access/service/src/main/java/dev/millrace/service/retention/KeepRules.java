@@ -128,7 +128,7 @@ public final class KeepRules {
     Entry entry =
         found.stream().findFirst().orElseThrow(() -> Missing.version(ObjectRef.of(version)));
     Optional<Long> end =
-        rule.end(version.createdMillis(), entry.replacedMillis(), count.requests(), periodMillis);
+        rule.end(version.storedMillis(), entry.replacedMillis(), count.requests(), periodMillis);
     String reason =
         bucket.system() && !bucket.equals(BucketName.RESULTS)
             ? "the inputs, logs and pieces of jobs are kept for " + Reasons.time(periodMillis)
@@ -355,10 +355,7 @@ public final class KeepRules {
 
     private Optional<Long> end(Entry entry, Count count) {
       return rule.end(
-              entry.listed().createdMillis(),
-              entry.replacedMillis(),
-              count.requests(),
-              periodMillis)
+              entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
           .map(count::prolong);
     }
   }

@@ -204,10 +204,7 @@ final class KeyExpiry {
       Row<Count> row = counts.get(countKey(entry.listed()));
       Count count = row == null ? Count.NONE : row.value();
       return rule.end(
-              entry.listed().createdMillis(),
-              entry.replacedMillis(),
-              count.requests(),
-              periodMillis)
+              entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
           .map(count::prolong)
           .map(at ->
               at <= nowMillis && (isInUse(entry.listed().version()) || isLocked(entry.listed()))

@@ -112,6 +112,10 @@ public final class LifecycleExpiry {
     private Optional<Listed> current = Optional.empty();
     private long noncurrentSeen;
 
+    /// The date of the entry before this one. Unlike a keep rule, a lifecycle rule counts from the
+    /// dates that imported versions had at their source.
+    private long successorMillis = nowMillis;
+
     Pass(Row<StoredBucketRules.Lifecycle> row) {
       this.row = row;
       this.bucket = new BucketName(row.key());
@@ -157,7 +161,7 @@ public final class LifecycleExpiry {
         }
       } else {
         long newer = noncurrentSeen++;
-        long replacedMillis = entry.replacedMillis().orElse(nowMillis);
+        long replacedMillis = Math.max(successorMillis, listed.createdMillis());
         if (applies(
             listed,
             rule ->
@@ -167,6 +171,7 @@ public final class LifecycleExpiry {
           delete(listed, Optional.of(listed.version()));
         }
       }
+      successorMillis = listed.createdMillis();
       return !Thread.currentThread().isInterrupted();
     }
 

@@ -15,7 +15,7 @@ import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.service.records.Handlers;
 import java.util.function.Function;
 
-/// Answers [ImportOperations].
+/// Answers the two [ImportOperations] that the command of release 0.2 calls.
 public final class Imports {
   private Imports() {}
 
@@ -30,7 +30,7 @@ public final class Imports {
 
   /// Always sends a command, which a cluster refuses until all its nodes can store what an import
   /// brings.
-  private static TargetBucket prepare(ObjectStore objects, TargetBucket wanted) {
+  static TargetBucket prepare(ObjectStore objects, TargetBucket wanted) {
     Bucket bucket;
     try {
       bucket =

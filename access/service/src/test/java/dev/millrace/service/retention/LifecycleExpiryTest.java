@@ -5,22 +5,27 @@ import static dev.millrace.service.retention.MemoryStore.LAB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.BucketRules;
+import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.MultipartUpload;
 import dev.millrace.client.ObjectStore;
+import dev.millrace.client.S3Attributes;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.uploads.UploadExpiry;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -211,5 +216,28 @@ final class LifecycleExpiryTest {
             Optional::empty),
         Optional.empty());
     return upload;
+  }
+
+  @Test
+  void importedVersionsExpireByTheirDatesAtTheSource() {
+    long nowMillis = store.clock.currentMillis();
+    Optional<VersionId> current = Optional.empty();
+    for (int ageDays : new int[] {30, 20, 1}) {
+      var order =
+          new ImportOrder("http://old/lab", "v" + ageDays, nowMillis - ageDays * DAY, current);
+      var imported =
+          new S3Attributes.Imported(order, Optional.empty(), List.of(), Optional.empty());
+      var request =
+          PutRequest.of(LAB, new ObjectKey("tmp/a"))
+              .with(new S3Attributes(Map.of(), Map.of(), Optional.of(imported)));
+      current = Optional.of(store.files().put(request, InputStream.nullInputStream()).id());
+    }
+    rule(LAB, List.of(), Optional.of(new LifecycleRule.Noncurrent(5, Optional.empty())));
+
+    stepAfter(0);
+
+    List<Optional<Long>> replacedForKeepRules = new ArrayList<>();
+    History.visit(store.catalog, LAB, "", it -> replacedForKeepRules.add(it.replacedMillis()));
+    assertThat(replacedForKeepRules).containsExactly(Optional.empty(), Optional.of(nowMillis));
   }
 }

@@ -89,8 +89,9 @@ public final class ObjectHeaders {
 
   /// The form of [ApiNames#S3_ATTRIBUTES].
   public static String s3(S3Attributes s3) {
-    return base64(
-        new JsonObject().withTextMap("headers", s3.headers()).withTextMap("tags", s3.tags()));
+    JsonObject json =
+        new JsonObject().withTextMap("headers", s3.headers()).withTextMap("tags", s3.tags());
+    return base64(s3.imported().map(it -> json.with("imported", ImportJson.of(it))).orElse(json));
   }
 
   private static String base64(JsonObject json) {

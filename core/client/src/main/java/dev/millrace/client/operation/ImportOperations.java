@@ -2,10 +2,21 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
+import dev.millrace.client.BucketRules;
+import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.operation.Operation.None;
+import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ImportOrder;
+import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.VersionId;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /// What `import s3` needs in addition to puts.
 public final class ImportOperations {
@@ -16,6 +27,86 @@ public final class ImportOperations {
 
   /// A key that gets a delete marker.
   public record Marker(BucketName bucket, ObjectKey key) {}
+
+  /// What a bucket must be able to keep before versions are imported.
+  public record ImportNeeds(BucketName bucket, boolean versions, boolean locks) {}
+
+  /// Asks for the versions of a key.
+  ///
+  /// @param after the last version of the page before
+  public record HistoryRequest(BucketName bucket, ObjectKey key, Optional<VersionId> after) {}
+
+  /// A version or delete marker, as an import compares it.
+  ///
+  /// @param lost whether its bytes can't be read
+  public record HistoryEntry(
+      VersionId id,
+      long sequence,
+      boolean deleteMarker,
+      boolean nullVersion,
+      boolean lost,
+      Optional<ImportOrigin> origin,
+      Map<String, String> tags,
+      ObjectLock lock) {}
+
+  /// Versions, newest first. A key or bucket that does not exist has none.
+  public record HistoryPage(List<HistoryEntry> entries, boolean last) {}
+
+  /// A delete marker of the source.
+  public record ImportedMarker(BucketName bucket, ObjectKey key, VersionId id, ImportOrder order) {}
+
+  /// A version that becomes the newest one in place of `current`.
+  public record Promotion(BucketName bucket, ObjectKey key, VersionId id, VersionId current) {}
+
+  /// The tags and the lock that a version has at the source.
+  public record ImportedDetails(
+      BucketName bucket, ObjectKey key, VersionId id, Map<String, String> tags, ObjectLock lock) {}
+
+  /// The settings of a bucket that an import carries over.
+  public enum BucketSetting {
+    SUSPENDED_VERSIONING,
+    DEFAULT_RETENTION,
+    PUBLIC_ACCESS_BLOCK,
+    POLICY,
+    CORS_RULES,
+    LIFECYCLE_RULES,
+    BUCKET_TAGS
+  }
+
+  /// The settings of a bucket of the source.
+  public record SourceSettings(
+      boolean suspended,
+      Optional<BucketSettings.DefaultRetention> retention,
+      Optional<BucketAccess.PublicAccessBlock> block,
+      Optional<String> policy,
+      List<BucketAccess.CorsRule> cors,
+      List<LifecycleRule> lifecycle,
+      List<BucketRules.Tag> tags) {}
+
+  /// Asks to carry settings over.
+  ///
+  /// @param source the name of the bucket there
+  /// @param skipped the settings that stay as they are
+  /// @param shared whether the bucket has files that were not imported
+  public record SettingsImport(
+      BucketName bucket,
+      String source,
+      SourceSettings settings,
+      Set<BucketSetting> skipped,
+      boolean shared,
+      boolean dryRun) {}
+
+  /// A setting that was not the same on both sides.
+  ///
+  /// @param refusal why it is not carried over; absent when it is
+  public record SettingDifference(BucketSetting setting, Optional<String> refusal) {}
+
+  /// The answer to a [SettingsImport].
+  ///
+  /// @param versions whether the bucket has versioning, enabled or suspended
+  /// @param locks whether it has object lock
+  public record SettingDifferences(
+      List<SettingDifference> differences, boolean versions, boolean locks) {}
 
   public static final Operation<TargetBucket, TargetBucket> PREPARE =
       Operation.of(
@@ -35,7 +126,62 @@ public final class ImportOperations {
           None.class,
           "Adds a delete marker, also to a key that is absent or deleted");
 
-  static final List<Operation<?, ?>> ALL = List.of(PREPARE, MARK);
+  public static final Operation<ImportNeeds, None> BEGIN =
+      Operation.of(
+          "begin-import",
+          "PUT /imports/{bucket}",
+          ADMINISTRATOR,
+          ImportNeeds.class,
+          None.class,
+          "Makes a bucket unless it exists, and enables the versioning and object lock that an import needs");
+
+  public static final Operation<HistoryRequest, HistoryPage> HISTORY =
+      Operation.of(
+          "import-history",
+          "GET /imports/{bucket}/history",
+          ADMINISTRATOR,
+          HistoryRequest.class,
+          HistoryPage.class,
+          "Lists the versions of a key with their origins");
+
+  public static final Operation<ImportedMarker, None> ADD_MARKER =
+      Operation.of(
+          "import-dated-marker",
+          "POST /imports/{bucket}/history",
+          ADMINISTRATOR,
+          ImportedMarker.class,
+          None.class,
+          "Adds a delete marker with its date and id at the source");
+
+  public static final Operation<Promotion, None> PROMOTE =
+      Operation.of(
+          "import-promotion",
+          "POST /imports/{bucket}/promotions",
+          ADMINISTRATOR,
+          Promotion.class,
+          None.class,
+          "Makes a version the newest of its key");
+
+  public static final Operation<ImportedDetails, None> SET_DETAILS =
+      Operation.of(
+          "import-details",
+          "PUT /imports/{bucket}/details",
+          ADMINISTRATOR,
+          ImportedDetails.class,
+          None.class,
+          "Gives an imported version the tags and the lock of its source");
+
+  public static final Operation<SettingsImport, SettingDifferences> SET_SETTINGS =
+      Operation.of(
+          "import-settings",
+          "PUT /imports/{bucket}/settings",
+          ADMINISTRATOR,
+          SettingsImport.class,
+          SettingDifferences.class,
+          "Carries over the settings of a bucket that no one has changed here");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(PREPARE, MARK, BEGIN, HISTORY, ADD_MARKER, PROMOTE, SET_DETAILS, SET_SETTINGS);
 
   private ImportOperations() {}
 }

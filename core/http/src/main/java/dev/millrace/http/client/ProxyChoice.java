@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -36,7 +37,11 @@ public final class ProxyChoice {
   /// @throws MillraceException CONFIGURATION when the proxy is needed and can't be used
   public static Optional<InetSocketAddress> forTunnel(
       URI url, Function<String, Optional<String>> variables) {
-    String host = url.getHost().toLowerCase(Locale.ROOT);
+    // `URI` finds no host in a name with an underscore.
+    String host =
+        Objects.requireNonNullElseGet(
+                url.getHost(), () -> url.getAuthority().replaceFirst(":\\d*$", ""))
+            .toLowerCase(Locale.ROOT);
     boolean direct =
         Hosts.isLoopback(host)
             || Stream.of(variable("no_proxy", variables).orElse("").split(",", -1))

@@ -3,12 +3,15 @@ package dev.millrace.model.catalog;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -72,4 +75,38 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION; OBJECT_LOCKED for a retention that can't be
   /// changed so; INVALID_ARGUMENT for a lock in a bucket without object lock.
   record Amend(ObjectRef ref, Amendment amendment) implements ObjectCommand<StoredVersion> {}
+
+  /// The commands of an import from another S3 server. [ImportRules] decides them. Each fails with
+  /// INPUT_CHANGED when it would hide, replace or change what the import has not seen.
+  sealed interface Import<R> extends ObjectCommand<R> {}
+
+  /// Adds a version with its date and id at the source.
+  ///
+  /// @param exactLock whether its lock is that of the source, so that no default retention applies
+  record ImportObject(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      ImportOrder order,
+      Stored stored,
+      boolean exactLock)
+      implements Import<StoredVersion> {}
+
+  /// Adds a delete marker with its date and id at the source.
+  record ImportMarker(BucketName bucket, ObjectKey key, VersionId id, ImportOrder order)
+      implements Import<Done> {}
+
+  /// Makes a version or delete marker the newest of its key. It keeps its ids, date and lock.
+  ///
+  /// @param current the newest one before
+  record Promote(ObjectRef ref, VersionId current) implements Import<Done> {}
+
+  /// Gives a version the tags and the lock that it has at the source. OBJECT_LOCKED when that would
+  /// shorten a retention for compliance.
+  record ImportDetails(ObjectRef ref, Map<String, String> tags, ObjectLock lock)
+      implements Import<Done> {
+    public ImportDetails {
+      tags = Map.copyOf(tags);
+    }
+  }
 }

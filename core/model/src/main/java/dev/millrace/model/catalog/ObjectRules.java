@@ -42,6 +42,15 @@ public final class ObjectRules {
     /// Deletes a key as the settings of its bucket say.
     DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id);
 
+    /// The sequence of the next version.
+    long nextSequence();
+
+    /// Adds a version or delete marker as it is, with the next sequence. It replaces nothing.
+    void append(Bucket bucket, ObjectVersion version);
+
+    /// Replaces a version or delete marker by the same one with the next sequence.
+    void move(Bucket bucket, ObjectVersion before, ObjectVersion after);
+
     void remove(Bucket bucket, ObjectVersion version);
 
     /// Gives a version other details.
@@ -65,6 +74,7 @@ public final class ObjectRules {
       case ObjectCommand.Put put -> put(put);
       case ObjectCommand.Delete delete -> delete(delete);
       case ObjectCommand.Amend amend -> amend(amend);
+      case ObjectCommand.Import<?> step -> new ImportRules(state, nowMillis).decide(step);
     };
   }
 
@@ -172,7 +182,7 @@ public final class ObjectRules {
             yield details.with(new ObjectLock(retain.retention(), lock.legalHold()));
           }
         };
-    StoredVersion amended = version.with(version.stored().with(next));
+    StoredVersion amended = version.amended(next);
     state.replace(bucket, amended);
     return amended;
   }

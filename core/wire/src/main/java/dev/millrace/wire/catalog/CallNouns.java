@@ -85,6 +85,7 @@ final class CallNouns {
               .setEtag(entry.etag())
               .setCreatedMillis(entry.createdMillis());
       FileCodec.write(entry.file()).ifPresent(listed::setFile);
+      entry.origin().map(ImportCodec::write).ifPresent(listed::setOrigin);
       message.addEntries(listed);
     }
     page.next().map(CallNouns::write).ifPresent(message::setNext);
@@ -104,7 +105,10 @@ final class CallNouns {
               listed.getEtag(),
               listed.getCreatedMillis(),
               listed.hasFile() ? FileCodec.read(listed.getFile()) : FileAttributes.NONE,
-              listed.getNullVersion()));
+              listed.getNullVersion(),
+              listed.hasOrigin()
+                  ? Optional.of(ImportCodec.read(listed.getOrigin()))
+                  : Optional.empty()));
     }
     return new ListPage(
         entries,

@@ -4,12 +4,15 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.millrace.base.Id128;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.wire.proto.FileRow;
+import dev.millrace.wire.proto.ImportOriginRow;
 import dev.millrace.wire.proto.VersionRow;
 import java.io.IOException;
+import java.util.Optional;
 
 /// The part of a `VersionRow` that a listing needs. It is parsed without the generated code, to
 /// skip the metadata and the content. For an inline object these are most of the row.
@@ -22,7 +25,8 @@ public record ListingRow(
     long sequence,
     int masterKeyNumber,
     FileAttributes file,
-    boolean nullVersion) {
+    boolean nullVersion,
+    Optional<ImportOrigin> origin) {
 
   /// Reads this part of a row.
   ///
@@ -38,6 +42,7 @@ public record ListingRow(
     long sequence = 0;
     int masterKeyNumber = 0;
     FileAttributes file = FileAttributes.NONE;
+    Optional<ImportOrigin> origin = Optional.empty();
     try {
       CodedInputStream in = CodedInputStream.newInstance(row);
       boolean more = true;
@@ -55,6 +60,8 @@ public record ListingRow(
           case VersionRow.KEY_FIELD_NUMBER -> masterKeyNumber = masterKeyNumber(in);
           case VersionRow.FILE_FIELD_NUMBER ->
               file = FileCodec.read(FileRow.parseFrom(in.readByteArray()));
+          case VersionRow.ORIGIN_FIELD_NUMBER ->
+              origin = Optional.of(ImportCodec.read(ImportOriginRow.parseFrom(in.readByteArray())));
           default -> more = tag != 0 && in.skipField(tag);
         }
       }
@@ -70,7 +77,8 @@ public record ListingRow(
         sequence,
         masterKeyNumber,
         file,
-        nullVersion);
+        nullVersion,
+        origin);
   }
 
   private static int masterKeyNumber(CodedInputStream in) throws IOException {
@@ -84,6 +92,6 @@ public record ListingRow(
 
   public Listed listed(ObjectKey key, boolean current) {
     return new Listed(
-        key, id, current, deleteMarker, sizeBytes, etag, createdMillis, file, nullVersion);
+        key, id, current, deleteMarker, sizeBytes, etag, createdMillis, file, nullVersion, origin);
   }
 }

@@ -24,7 +24,10 @@ final class ObjectCommandCodec {
   static AnswerForm<?> form(ObjectCommand<?> command) {
     return switch (command) {
       case ObjectCommand.MakeBucket _, ObjectCommand.Configure _ -> AnswerForm.BUCKET;
-      case ObjectCommand.Put _, ObjectCommand.Amend _ -> AnswerForm.STORED;
+      case ObjectCommand.Put _, ObjectCommand.Amend _, ObjectCommand.ImportObject _ ->
+          AnswerForm.STORED;
+      case ObjectCommand.ImportMarker _, ObjectCommand.Promote _, ObjectCommand.ImportDetails _ ->
+          AnswerForm.DONE;
       case ObjectCommand.Delete _ -> DELETION;
     };
   }
@@ -45,6 +48,7 @@ final class ObjectCommandCodec {
                   .setExpected(DetailsCodec.write(configure.expected()))
                   .setNext(DetailsCodec.write(configure.next())));
       case ObjectCommand.Put put -> row.setPut(write(put));
+      case ObjectCommand.Import<?> step -> ImportCodec.write(step);
       case ObjectCommand.Delete delete ->
           row.setDelete(
               ObjectCommandRow.Delete.newBuilder()
@@ -117,6 +121,10 @@ final class ObjectCommandCodec {
               row.getDelete().getBypassGovernance());
       case AMEND ->
           new ObjectCommand.Amend(NounCodec.read(row.getAmend().getRef()), read(row.getAmend()));
+      case IMPORT_OBJECT -> ImportCodec.read(row.getImportObject());
+      case IMPORT_MARKER -> ImportCodec.read(row.getImportMarker());
+      case PROMOTE -> ImportCodec.read(row.getPromote());
+      case IMPORT_DETAILS -> ImportCodec.read(row.getImportDetails());
       case KIND_NOT_SET -> throw NounCodec.newer("a command");
     };
   }

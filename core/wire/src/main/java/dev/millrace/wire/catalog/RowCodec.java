@@ -9,6 +9,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
@@ -120,6 +121,7 @@ public final class RowCodec {
             .setCreatedMillis(version.createdMillis())
             .setSequence(version.sequence())
             .setNullVersion(version.nullVersion());
+    version.origin().map(ImportCodec::write).ifPresent(row::setOrigin);
     switch (version) {
       case StoredVersion stored -> {
         row.setSizeBytes(stored.sizeBytes()).setEtag(stored.etag());
@@ -141,9 +143,11 @@ public final class RowCodec {
 
   public static ObjectVersion noun(BucketName bucket, ObjectKey key, VersionRow row) {
     VersionId id = new VersionId(new Id128(row.getIdHigh(), row.getIdLow()));
+    Optional<ImportOrigin> origin =
+        row.hasOrigin() ? Optional.of(ImportCodec.read(row.getOrigin())) : Optional.empty();
     if (row.getDeleteMarker()) {
       return new DeleteMarker(
-          bucket, key, id, row.getSequence(), row.getCreatedMillis(), row.getNullVersion());
+          bucket, key, id, row.getSequence(), row.getCreatedMillis(), row.getNullVersion(), origin);
     }
     Content content =
         switch (row.getContentCase()) {
@@ -164,7 +168,14 @@ public final class RowCodec {
             row.hasFile() ? FileCodec.read(row.getFile()) : FileAttributes.NONE,
             row.hasDetails() ? DetailsCodec.read(row.getDetails()) : ObjectDetails.NONE);
     return new StoredVersion(
-        bucket, key, id, row.getSequence(), row.getCreatedMillis(), stored, row.getNullVersion());
+        bucket,
+        key,
+        id,
+        row.getSequence(),
+        row.getCreatedMillis(),
+        stored,
+        row.getNullVersion(),
+        origin);
   }
 
   /// The details of a version that is not committed yet.

@@ -263,6 +263,7 @@ final class FreeSpace {
       case CatalogCommand.IndexJobs c -> false;
       case CatalogCommand.CountUsage c -> false;
       case ObjectCommand.Put c -> false;
+      case ObjectCommand.Import<?> c -> false;
       case ObjectCommand.MakeBucket c -> false;
       case ObjectCommand.Amend c -> !(c.amendment() instanceof Amendment.Tags);
       case ObjectCommand.Delete _, ObjectCommand.Configure _ -> true;

@@ -238,6 +238,18 @@ final class Decider {
     return version;
   }
 
+  /// Adds a version or delete marker as it is.
+  void append(Bucket bucket, ObjectVersion version) {
+    if (rows.place(version.id()).isPresent()) {
+      throw idTaken(version.id(), bucket.name(), version.key());
+    }
+    if (version instanceof StoredVersion stored
+        && stored.stored().content() instanceof Content.Chunked(Manifest manifest)) {
+      refuseFreed(manifest);
+    }
+    records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
+  }
+
   /// Removes what a new version or delete marker replaces. Call it after that was added, so that
   /// chunks which both name never count zero. Nothing here is locked: a bucket with object lock
   /// replaces no version.
@@ -271,7 +283,7 @@ final class Decider {
     return version;
   }
 
-  private long nextSequence() {
+  long nextSequence() {
     return rows.last(Rows.Counter.SEQUENCE) + 1;
   }
 

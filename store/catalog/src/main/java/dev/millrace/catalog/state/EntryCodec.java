@@ -71,6 +71,7 @@ public final class EntryCodec {
           CatalogCommand.ChangeVolume _,
           CatalogCommand.SetRegistry _ ->
           FeatureFormat.CLUSTER;
+      case ObjectCommand.Import<?> _ -> FeatureFormat.INDEXES;
       case CatalogCommand.ChangeRecords _, CatalogCommand.ReplaceChunks _, ObjectCommand<?> _ ->
           FeatureFormat.RECORDS;
       case CatalogCommand.IndexJobs _, CatalogCommand.CountUsage _, CatalogCommand.RedactJob _ ->

@@ -6,12 +6,14 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolumeId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of the catalog's rows.
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// objects, deleted   | bucket id 8 | key ... |
 /// versions           | bucket id 8 | key ... | 00 | complement of sequence 8 |
+/// version_ids        | id 16 |                         and for an imported version also
+///                    | zeros 8 | alias 16 | its key in versions ... |
 /// jobs, tasks, held  | complement of job id 16 | number 4, not for jobs |
 ///                      where a task's number is stage 1, task 3, and a held input's its position
 /// descendants        | complement of job id 16 | id of a version or job 16 |
@@ -72,6 +76,20 @@ final class Keys {
 
   static byte[] id(VersionId id) {
     return id(id.value());
+  }
+
+  /// The row by which an imported version is found under its id at the source.
+  static Optional<byte[]> alias(long bucketId, ObjectVersion version) {
+    return version
+        .origin()
+        .flatMap(origin -> origin.alias())
+        .map(alias ->
+            join(aliases(bucketId, version.key().utf8(), alias), number(~version.sequence())));
+  }
+
+  /// What the rows of one alias begin with. They sort before all ids that have a time.
+  static byte[] aliases(long bucketId, byte[] key, VersionId alias) {
+    return join(join(number(0), id(alias)), versions(bucketId, key));
   }
 
   static byte[] chunk(ChunkId chunk) {

@@ -56,7 +56,7 @@ public final class LostVersions {
   private static boolean isShared(ObjectVersion version, Rows rows) {
     return rows.bucket(version.bucket())
         .flatMap(bucket -> rows.version(bucket, version.key(), version.id()))
-        .filter(other -> other.createdMillis() == version.createdMillis())
+        .filter(other -> other.storedMillis() == version.storedMillis())
         .isPresent();
   }
 

@@ -60,4 +60,19 @@ record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRec
   public void remove(Bucket bucket, ObjectVersion version) {
     records.add(new CatalogRecord.VersionRemoved(bucket.id(), version));
   }
+
+  @Override
+  public long nextSequence() {
+    return versions.nextSequence();
+  }
+
+  @Override
+  public void append(Bucket bucket, ObjectVersion version) {
+    versions.append(bucket, version);
+  }
+
+  @Override
+  public void move(Bucket bucket, ObjectVersion before, ObjectVersion after) {
+    records.add(new CatalogRecord.VersionMoved(bucket.id(), before, after));
+  }
 }

@@ -38,9 +38,10 @@ import java.util.stream.Stream;
 /// follower and after a restart.
 ///
 /// What it keeps true: `objects` and `deleted` have one row between them for each key that has a
-/// version, its newest; `version_ids` has one row for each row of `versions`; `chunks` counts the
-/// extents of versions, task results and held inputs; no chunk is in `chunks` and in `garbage`, or
-/// in `chunks` and in `condemned`; the job of each row of `results` is in `jobs`.
+/// version, its newest; `version_ids` has one row for each row of `versions`, and one for each
+/// alias; `chunks` counts the extents of versions, task results and held inputs; no chunk is in
+/// `chunks` and in `garbage`, or in `chunks` and in `condemned`; the job of each row of `results`
+/// is in `jobs`.
 final class Replay {
   private static final byte[] NO_BYTES = {};
   private static final long CONDEMNED_MILLIS =
@@ -78,6 +79,7 @@ final class Replay {
           usage.count(bucketId, version, true, () -> add(bucketId, version));
       case CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version) ->
           usage.count(bucketId, version, false, () -> remove(bucketId, version));
+      case CatalogRecord.VersionMoved moved -> move(moved);
       case CatalogRecord.VersionChanged changed ->
           tables.put(
               Table.VERSIONS,
@@ -153,12 +155,22 @@ final class Replay {
         Table.VERSION_IDS,
         Keys.id(version.id()),
         Rows.write(new Rows.Place(bucketId, Bytes.copyOf(key), version.sequence())));
+    Keys.alias(bucketId, version).ifPresent(row -> tables.put(Table.VERSION_IDS, row, NO_BYTES));
     setCurrent(bucketId, key, version);
     chunks(version).forEach(this::name);
     RecordRows.feed(tables, version);
     if (noteDescendants) {
       producer(version).ifPresent(job -> descend(job, version.id().value()));
     }
+  }
+
+  /// The chunks are named once more meanwhile, so that they never count zero.
+  private void move(CatalogRecord.VersionMoved moved) {
+    List<ChunkId> chunks = chunks(moved.before());
+    chunks.forEach(this::name);
+    replay(new CatalogRecord.VersionRemoved(moved.bucketId(), moved.before()));
+    replay(new CatalogRecord.VersionAdded(moved.bucketId(), moved.after()));
+    chunks.forEach(this::unname);
   }
 
   private void replace(CatalogRecord.ChunksReplaced replaced) {
@@ -256,6 +268,7 @@ final class Replay {
         rows.current(bucketId, key).map(ListingRow::sequence).orElse(0L) == version.sequence();
     tables.remove(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()));
     tables.remove(Table.VERSION_IDS, Keys.id(version.id()));
+    Keys.alias(bucketId, version).ifPresent(row -> tables.remove(Table.VERSION_IDS, row));
     if (current) {
       makeNewestCurrent(bucketId, version.key());
     }

@@ -51,6 +51,8 @@ public final class RowImport {
         Table.VERSION_IDS,
         Keys.id(version.id()),
         Rows.write(new Rows.Place(row.bucketId(), Bytes.copyOf(key), version.sequence())));
+    Keys.alias(row.bucketId(), version)
+        .ifPresent(alias -> changes.put(Table.VERSION_IDS, alias, new byte[0]));
     byte[] object = Keys.object(row.bucketId(), key);
     if (!Arrays.equals(object, lastObject)) {
       changes.put(

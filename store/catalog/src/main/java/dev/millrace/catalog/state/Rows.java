@@ -206,12 +206,22 @@ final class Rows {
         .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
   }
 
-  /// The sequence of the version with this id, which may be [VersionId#NULL].
+  /// The sequence of the version with this id, which may be [VersionId#NULL] or an alias.
   Optional<Long> sequence(long bucketId, byte[] key, VersionId id) {
     return place(id)
         .filter(place -> place.of(bucketId, key))
         .map(Place::sequence)
-        .or(() -> id.equals(VersionId.NULL) ? nullSequence(bucketId, key) : Optional.empty());
+        .or(() ->
+            id.equals(VersionId.NULL)
+                ? nullSequence(bucketId, key)
+                : aliasSequence(bucketId, key, id));
+  }
+
+  private Optional<Long> aliasSequence(long bucketId, byte[] key, VersionId alias) {
+    try (CatalogView.RowCursor rows =
+        view.range(Table.VERSION_IDS, Keys.aliases(bucketId, key, alias))) {
+      return rows.valid() ? Optional.of(Keys.sequenceOfVersion(rows.key())) : Optional.empty();
+    }
   }
 
   /// The null version of a key, which may be a delete marker.

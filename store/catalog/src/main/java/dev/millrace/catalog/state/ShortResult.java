@@ -60,6 +60,10 @@ record ShortResult(long number, long millis) {
           new Bucket(number, make.name(), make.policy(), millis, false, make.settings());
       case ObjectCommand.Configure configure -> rows.requireBucket(configure.name());
       case ObjectCommand.Put put -> added(rows, put.bucket(), put.key(), put.id(), put.stored());
+      case ObjectCommand.ImportObject object ->
+          version(rows, object.bucket(), object.key(), Optional.of(object.id()));
+      case ObjectCommand.ImportMarker _, ObjectCommand.Promote _, ObjectCommand.ImportDetails _ ->
+          Done.DONE;
       case ObjectCommand.Delete _ -> ObjectCommand.Deletion.ofNumber(number);
       case ObjectCommand.Amend amend -> amended(rows, amend.ref());
       case CatalogCommand.CommitVersion commit -> committed(commit, rows);

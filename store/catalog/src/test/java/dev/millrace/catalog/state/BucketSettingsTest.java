@@ -13,6 +13,8 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Encryption;
 import dev.millrace.model.Extent;
+import dev.millrace.model.ImportOrder;
+import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.Manifest;
@@ -20,6 +22,7 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.Program;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
@@ -32,6 +35,7 @@ import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -178,5 +182,61 @@ final class BucketSettingsTest {
             EntryCodec.formatOf(
                 new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.UNVERSIONED)))
         .isEqualTo(FeatureFormat.RECORDS);
+  }
+
+  @Test
+  void anImportedVersionKeepsItsAliasAndItsChunksWhenItIsPromotedAndRestored() {
+    run(new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.VERSIONED));
+    String uuid = "f81d4fae-7dec-41d0-a765-00a0c91e6bf6";
+    var key = new ObjectKey("a");
+    var order = new ImportOrder("http://old/aaa", uuid, 5, Optional.empty());
+    run(new ObjectCommand.ImportObject(BUCKET, key, id(100), order, chunk(1), true));
+    VersionId newer = commit("a", chunk(2)).version().orElseThrow();
+    var byAlias = new ObjectRef(BUCKET, key, ImportOrigin.alias(uuid));
+
+    assertThat(refusal(new ObjectCommand.ImportMarker(BUCKET, key, id(101), order)))
+        .contains(ErrorCode.INPUT_CHANGED);
+    assertThat(refusal(new ObjectCommand.Promote(byAlias, id(100))))
+        .contains(ErrorCode.INPUT_CHANGED);
+    run(new ObjectCommand.Promote(byAlias, newer));
+    assertThat(garbage()).isEmpty();
+
+    List<CatalogRow> rows = new ArrayList<>();
+    new RowExport(tables).general(rows::add);
+    new RowExport(tables).versions(rows::add);
+    var restored = new MemoryTables();
+    new RowImport(restored).add(rows);
+    ObjectVersion found = ObjectRefs.find(new Rows(restored), byAlias);
+    assertThat(found).isEqualTo(ObjectRefs.find(new Rows(tables), ObjectRef.current(BUCKET, key)));
+    assertThat(List.of(found.createdMillis(), found.storedMillis())).containsExactly(5L, nowMillis);
+
+    run(new ObjectCommand.Delete(byAlias, id(102), ObjectCondition.NONE, false));
+    assertThat(garbage()).containsExactly(1L);
+  }
+
+  @Test
+  void anImportReplacesNoHiddenNullVersionAndShortensNoRetentionForCompliance() {
+    run(new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.UNVERSIONED));
+    commit("a", chunk(1));
+    run(
+        new ObjectCommand.Configure(
+            BUCKET,
+            BucketSettings.UNVERSIONED,
+            BucketSettings.VERSIONED.locking(Optional.empty())));
+    ObjectRef top = commit("a", chunk(2));
+    var overNull = new ImportOrder("http://old/aaa", "null", 5, top.version());
+    assertThat(refusal(new ObjectCommand.ImportMarker(BUCKET, top.key(), id(100), overNull)))
+        .contains(ErrorCode.INPUT_CHANGED);
+
+    var lock =
+        new ObjectLock(
+            Optional.of(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, 99)), false);
+    var ref = ObjectRef.current(BUCKET, new ObjectKey("b"));
+    var order = new ImportOrder("http://old/aaa", "null", 5, Optional.empty());
+    run(
+        new ObjectCommand.ImportObject(
+            BUCKET, ref.key(), id(101), order, chunk(3).with(ObjectDetails.NONE.with(lock)), true));
+    assertThat(refusal(new ObjectCommand.ImportDetails(ref, Map.of(), ObjectLock.NONE)))
+        .contains(ErrorCode.OBJECT_LOCKED);
   }
 }

@@ -49,6 +49,7 @@ public final class Invariants {
     TreeMap<byte[], ObjectVersion> newest = new TreeMap<>(Arrays::compareUnsigned);
     Set<Long> sequences = new HashSet<>();
     int versions = 0;
+    int aliases = 0;
     try (CatalogView.RowCursor rows = view.rows(Table.VERSIONS)) {
       for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
         versions++;
@@ -62,12 +63,13 @@ public final class Invariants {
         assertThat(sequences.add(version.sequence())).as("%s", version).isTrue();
         newest.putIfAbsent(Keys.object(Keys.number(rows.key()), key), version);
         count(named, Replay.chunks(version));
+        aliases += Keys.alias(0, version).isPresent() ? 1 : 0;
         assertThat(new Rows(view).place(version.id()).orElseThrow().sequence())
             .isEqualTo(version.sequence());
       }
     }
     checkCurrent(view, newest);
-    assertThat(size(view, Table.VERSION_IDS)).isEqualTo(versions);
+    assertThat(size(view, Table.VERSION_IDS)).isEqualTo(versions + aliases);
     try (CatalogView.RowCursor rows = view.rows(Table.TASKS)) {
       for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
         count(named, Replay.chunks(RowCodec.task(rows.value()).output()));

@@ -150,9 +150,9 @@ public final class ErasedList {
         version.bucket().equals(BucketName.UPLOADS) || version.key().value().contains(".parts/");
     return marks.containsKey(Marks.version(version.id()))
         || version.stored().producer().map(Marks::job).filter(marks::containsKey).isPresent()
-        || coversName(KeyScope.of(version.bucket(), version.key()), version.createdMillis())
+        || coversName(KeyScope.of(version.bucket(), version.key()), version.storedMillis())
         || (version.bucket().equals(BucketName.INPUTS)
-            && has(Marks.localInput(ContentTag.of(version)), version.createdMillis()))
+            && has(Marks.localInput(ContentTag.of(version)), version.storedMillis()))
         || marks.containsKey(Marks.storage(version, keys))
         || (isPart && marks.containsKey(Marks.parts(version, keys)))
         || isRebuiltResult(version);
@@ -176,7 +176,7 @@ public final class ErasedList {
     Id128 own = Marks.version(version.id());
     return !marks.containsKey(own)
         && (marks.containsKey(Marks.spared(own))
-            || sparesName(KeyScope.of(version.bucket(), version.key()), version.createdMillis()));
+            || sparesName(KeyScope.of(version.bucket(), version.key()), version.storedMillis()));
   }
 
   private boolean sparesName(KeyScope file, long millis) {

@@ -24,7 +24,8 @@ final class ImportFaultsTest {
       Cli.Result result = cli.run(KEY, "import", "s3", source.url());
 
       assertThat(result.status()).isOne();
-      assertThat(result.out()).contains("4 versions", "6 failed", "not carried over", "locks");
+      assertThat(result.out())
+          .contains("4 versions", "6 failed", "6 differences", "not carried over");
       assertThat(result.err())
           .containsPattern("faults/changes: the source sends other bytes")
           .containsPattern("faults/denied: .*403 AccessDenied.*use a key")

@@ -8,8 +8,6 @@ import dev.millrace.system.cluster.Await;
 import dev.millrace.system.cluster.Server;
 import dev.millrace.system.manual.PageCommands;
 import dev.millrace.system.process.Cli;
-import dev.millrace.testkit.FreePorts;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,20 +50,20 @@ final class ImportTest {
   @Tag("full")
   void allOfMinioArrivesOnceAlthoughTheImportIsKilled() throws Exception {
     Cli cli = Cli.of(work.resolve("home"), work);
-    int port = FreePorts.next();
-    String url = "http://127.0.0.1:" + port;
+    var minio = new MinioServer(work);
+    String url = minio.url();
     Map<String, String> source =
         Map.of(
             URL,
             url,
             "AWS_ACCESS_KEY_ID",
-            "importer",
+            MinioServer.USER,
             "AWS_SECRET_ACCESS_KEY",
-            "only-for-this-test",
+            MinioServer.PASSWORD,
             "AWS_REGION",
             "us-east-1");
-    Process minio = startMinio(port);
-    try (Server node = new Server("import-minio", cli, UP)) {
+    try (minio;
+        Server node = new Server("import-minio", cli, UP)) {
       Map<String, String> own = keyOf(node, cli);
       history(source, "fill", Integer.toString(MANY));
       assertThat(counts(cli.run(source, "import", "s3", url + "/kept/in/", "-n", "--json")))
@@ -80,40 +78,101 @@ final class ImportTest {
       history(source, "change");
       assertThat(counts(cli.run(source, "import", "s3", url, "--json")))
           .containsExactly(2, 1, MANY + 12);
+
+      history(source, "remove");
+      Cli.Result check = cli.run(source, "import", "s3", url, "--check");
+      assertThat(check.status()).isOne();
+      assertThat(check.err())
+          .contains("kept/story differs", "kept/many differs", "plain/story differs")
+          .hasLineCount(3);
+      assertThat(counts(cli.run(source, "import", "s3", url, "--mirror", "--json")))
+          .containsExactly(0, 0, MANY + 12);
       assertThat(history(own, "show", "kept", "plain"))
           .isEqualTo(history(source, "show", "kept", "plain"))
-          .hasLineCount(MANY + 19);
+          .hasLineCount(MANY + 16);
 
       Map<String, String> wrong = new HashMap<>(source);
       wrong.put("AWS_SECRET_ACCESS_KEY", "another");
       assertThat(cli.run(wrong, "import", "s3", url).err())
           .contains("SignatureDoesNotMatch", "AWS_SECRET_ACCESS_KEY");
-    } finally {
-      minio.destroyForcibly().waitFor();
     }
   }
 
   @Test
   @Tag("full")
   void theTutorialMovesABucketIn() throws Exception {
-    int port = FreePorts.next();
+    var minio = new MinioServer(work);
     Map<String, String> variables =
         Map.of(
-            "MINIO", "http://127.0.0.1:" + port,
-            "AWS_ACCESS_KEY_ID", "importer",
-            "AWS_SECRET_ACCESS_KEY", "only-for-this-test",
-            "AWS_EC2_METADATA_DISABLED", "true",
-            "AWS_CONFIG_FILE", "/dev/null",
-            "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
-            "no_proxy", "127.0.0.1",
-            "PATH", OutsideTools.conda() + ":" + System.getenv("PATH"));
-    Process minio = startMinio(port);
-    try (PageCommands reader = new PageCommands(work)) {
+            "MINIO",
+            minio.url(),
+            "AWS_ACCESS_KEY_ID",
+            MinioServer.USER,
+            "AWS_SECRET_ACCESS_KEY",
+            MinioServer.PASSWORD,
+            "AWS_EC2_METADATA_DISABLED",
+            "true",
+            "AWS_CONFIG_FILE",
+            "/dev/null",
+            "AWS_SHARED_CREDENTIALS_FILE",
+            "/dev/null",
+            "no_proxy",
+            "127.0.0.1",
+            "PATH",
+            OutsideTools.conda() + ":" + System.getenv("PATH"));
+    try (minio;
+        PageCommands reader = new PageCommands(work)) {
       reader.follow("docs/start-minio.md", variables);
       assertThat(work.resolve("copy/bed-3.csv"))
           .hasSameBinaryContentAs(work.resolve("docs/examples/samples/recordings/bed-3.csv"));
-    } finally {
-      minio.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aKeyThatOnlyListsAndGetsIsEnoughAlsoAtAHostWithAnUnderscore() throws Exception {
+    Cli cli = Cli.of(work.resolve("home"), work);
+    try (var minio = new MinioServer(work)) {
+      String script =
+          """
+          echo '127.0.0.1 old_minio localhost' "$HOSTNAME" > hosts
+          echo '{"Version": "2012-10-17", "Statement": [{"Effect": "Allow",
+            "Action": ["s3:GetObject", "s3:ListBucket"], "Resource": ["arn:aws:s3:::*"]}]}' > policy
+          mc admin policy create old reading policy
+          mc admin user add old reader only-for-reading
+          mc admin policy attach old reading --user reader
+          mc mb --with-lock old/vault
+          mc pipe old/vault/a < policy
+          mc cp --attr $'place=K\\u00f6ln' policy old/vault/a
+          """;
+      String credentials = "//" + MinioServer.USER + ":" + MinioServer.PASSWORD + "@";
+      Map<String, String> variables =
+          Map.of(
+              "MC_HOST_old",
+              minio.url().replace("//", credentials),
+              "PATH",
+              OutsideTools.conda() + ":" + System.getenv("PATH"));
+      var _ =
+          OutsideTools.run(
+              OutsideTools.isolated(work, variables, List.of("bash", "-ec", script)),
+              work.resolve("filled"));
+      Map<String, String> reader =
+          Map.of(
+              "AWS_ACCESS_KEY_ID",
+              "reader",
+              "AWS_SECRET_ACCESS_KEY",
+              "only-for-reading",
+              "JAVA_TOOL_OPTIONS",
+              "-Djdk.net.hosts.file=" + work.resolve("hosts"));
+
+      Cli.Result result =
+          cli.run(reader, "import", "s3", minio.url().replace("127.0.0.1", "old_minio"), "--json");
+
+      assertThat(counts(result)).containsExactly(2, 0, 0);
+      assertThat(result.out())
+          .contains("vault: object locks", "vault: tags of objects")
+          .doesNotContain("part sizes");
+      assertThat(cli.run("stat", "vault/a").out()).contains("place=Köln");
     }
   }
 
@@ -130,34 +189,6 @@ final class ImportTest {
     } finally {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly().waitFor();
-    }
-  }
-
-  private Process startMinio(int port) throws Exception {
-    Path log = work.resolve("minio.log");
-    Process minio =
-        OutsideTools.isolated(
-                work,
-                Map.of(
-                    "MINIO_ROOT_USER", "importer",
-                    "MINIO_ROOT_PASSWORD", "only-for-this-test",
-                    "MINIO_UPDATE", "off",
-                    "MINIO_BROWSER", "off",
-                    "MINIO_CI_CD", "on"),
-                List.of(
-                    OutsideTools.conda().resolve("minio").toString(),
-                    "server",
-                    "--address=127.0.0.1:" + port,
-                    "minio-data"))
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
-      Await.until("MinIO", () -> Files.readString(log), text -> text.contains("API:"));
-      return minio;
-    } catch (Exception | AssertionError e) {
-      minio.destroyForcibly();
-      throw e;
     }
   }
 

@@ -1,0 +1,184 @@
+package dev.millrace.s3.imports;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ExternalSort;
+import dev.millrace.base.Limits;
+import dev.millrace.client.operation.ImportOperations;
+import dev.millrace.client.operation.ImportOperations.BucketSetting;
+import dev.millrace.client.operation.ImportOperations.SettingsImport;
+import dev.millrace.client.operation.ImportOperations.SourceSettings;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.catalog.Page;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+
+/// Imports one bucket: it repairs each key, compares both sides again, and carries the settings
+/// over. The settings come last, so that no lifecycle rule sees half of a history.
+public final class BucketImport {
+  /// Runs the work on many keys at once.
+  public interface Workers {
+    /// Runs all that `producer` starts, and waits for it. With each piece of work the producer
+    /// gives the size of its largest transfer.
+    void runAll(Consumer<ObjLongConsumer<Runnable>> producer);
+  }
+
+  private final ImportRun run;
+  private final SourceBucket source;
+  private final BucketName bucket;
+  private final Workers workers;
+  private volatile boolean incomplete;
+
+  /// Asks the source about its bucket `name`, which goes to `bucket`.
+  public BucketImport(
+      ImportRun run,
+      SourceServer server,
+      String name,
+      String prefix,
+      BucketName bucket,
+      Workers workers) {
+    this.run = run;
+    this.source =
+        new SourceBucket(server, name, prefix, what -> run.listener().omitted(name, what));
+    this.bucket = bucket;
+    this.workers = workers;
+  }
+
+  public void run() {
+    if (run.writes()) {
+      var _ =
+          run.target()
+              .call(
+                  ImportOperations.BEGIN,
+                  new ImportOperations.ImportNeeds(
+                      bucket, source.hasVersioning(), source.hasLocks()));
+    }
+    boolean exists =
+        run.writes()
+            || run.target().files().buckets().stream().anyMatch(it -> it.name().equals(bucket));
+    if (run.mode() != ImportRun.Mode.CHECK) {
+      forEachKey(exists, (_, key) -> key.repair());
+    }
+    if (run.mode() != ImportRun.Mode.DRY_RUN) {
+      forEachKey(
+          exists,
+          (name, key) -> key.difference().ifPresent(how -> run.listener().differs(name, how)));
+    }
+    var reader = new SettingsReader(source);
+    SourceSettings settings = reader.read(bucket);
+    if (exists) {
+      carry(settings, new HashSet<>(reader.unknown()));
+    } else if (run.mode() == ImportRun.Mode.CHECK) {
+      run.listener().differs(source.name(), "Millrace has no bucket '" + bucket + "': import it");
+    }
+  }
+
+  /// Visits the keys of the source, and then the imported keys that only Millrace has. The former
+  /// are sorted here, because not every server lists in order.
+  private void forEachKey(boolean exists, BiConsumer<String, KeyImport> action) {
+    Comparator<String> order =
+        Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
+    try (var listed = new ExternalSort<>(order, new JsonCodec<>(String.class))) {
+      workers.runAll(start ->
+          source
+              .listing()
+              .forEachKey(key -> {
+                listed.add(key.key());
+                start.accept(() -> visit(key, action), key.largestBytes());
+              }));
+      if (!exists) {
+        return;
+      }
+      workers.runAll(start -> {
+        Iterator<String> atSource = listed.sorted().iterator();
+        Iterator<Listed> copies = stored(source.listing().prefix()).iterator();
+        String passed = "";
+        String last = "";
+        while (copies.hasNext()) {
+          Listed copy = copies.next();
+          String key = copy.key().value();
+          while (order.compare(passed, key) < 0 && atSource.hasNext()) {
+            passed = atSource.next();
+          }
+          if (!key.equals(passed) && !key.equals(last) && CopyIds.isImported(copy.version())) {
+            last = key;
+            start.accept(() -> visit(new SourceKey(key), action), 0);
+          }
+        }
+      });
+    }
+  }
+
+  private void visit(SourceKey listed, BiConsumer<String, KeyImport> action) {
+    String name = source.name() + "/" + listed.key();
+    Runnable work =
+        () -> {
+          try (listed;
+              var key = new KeyImport(run, source, bucket, listed)) {
+            action.accept(name, key);
+          }
+        };
+    if (!run.listener().attempt(name, work)) {
+      incomplete = true;
+    }
+  }
+
+  private Stream<Listed> stored(String prefix) {
+    return Page.<Listed>stream(last -> {
+      run.listener().received(0);
+      var after =
+          last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.version())));
+      ListPage page =
+          run.target()
+              .files()
+              .list(new ListRequest(bucket, prefix, "", true, after, Limits.PAGE_ENTRIES));
+      return new Page<>(page.entries(), page.next().isEmpty());
+    });
+  }
+
+  private void carry(SourceSettings settings, Set<BucketSetting> skipped) {
+    if (!settings.lifecycle().isEmpty() && (incomplete || !source.locksKnown())) {
+      skipped.add(BucketSetting.LIFECYCLE_RULES);
+      source.omit("lifecycle rules (they wait until all versions and their locks are imported)");
+    }
+    boolean shared =
+        stored("").anyMatch(it -> !it.deleteMarker() && !CopyIds.isImported(it.version()));
+    var request =
+        new SettingsImport(bucket, source.name(), settings, skipped, shared, !run.writes());
+    ImportOperations.SettingDifferences found =
+        run.target().call(ImportOperations.SET_SETTINGS, request);
+    for (ImportOperations.SettingDifference difference : found.differences()) {
+      String what = SettingsReader.words(difference.setting());
+      difference
+          .refusal()
+          .ifPresentOrElse(why -> source.omit(what + " (" + why + ")"), () -> outdated(what));
+    }
+    if (source.hasVersioning() && !found.versions()) {
+      outdated("versioning");
+    } else if (source.versioning().isPresent() && !source.hasVersioning() && found.versions()) {
+      source.omit(
+          "versioning state (it is off at the source, and can't be turned off in Millrace)");
+    }
+    if (source.hasLocks() && !found.locks()) {
+      outdated("object lock");
+    }
+  }
+
+  private void outdated(String setting) {
+    if (run.mode() == ImportRun.Mode.CHECK) {
+      run.listener()
+          .differs(source.name(), setting + ": not the same as at the source: import again");
+    }
+  }
+}

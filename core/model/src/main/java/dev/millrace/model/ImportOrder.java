@@ -1,0 +1,31 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.util.Optional;
+
+/// Describes a version or delete marker that an import adds to a key.
+///
+/// @param source as in [ImportOrigin]
+/// @param versionId as in [ImportOrigin]
+/// @param modifiedMillis its date at the source
+/// @param current the newest version or delete marker that the key must have; absent for none
+
+public record ImportOrder(
+    String source, String versionId, long modifiedMillis, Optional<VersionId> current) {
+  private static final int TEXT_CHARS = 1024;
+
+  /// The end of the year 9999, the last date that HTTP can carry.
+  private static final long LAST_MILLIS = 253_402_300_799_999L;
+
+  public ImportOrder {
+    if (source.length() > TEXT_CHARS || versionId.length() > TEXT_CHARS) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "import: the source or a version id has more than "
+              + TEXT_CHARS
+              + " characters: copy this object with an S3 client");
+    }
+    modifiedMillis = Math.clamp(modifiedMillis, 0, LAST_MILLIS);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.millrace.model;
+
+import dev.millrace.base.BlockInput;
+import dev.millrace.base.Text;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Computes the ETag that S3 gives to the bytes which are read through it. Not thread-safe.
+
+public final class PartsDigest extends BlockInput {
+  private static final Pattern ETAG = Pattern.compile("\\p{XDigit}{32}-[1-9][0-9]{0,4}");
+
+  private final InputStream source;
+  private final List<Long> partBytes;
+  private final MessageDigest part = md5();
+  private final MessageDigest ofParts = md5();
+  private int partIndex;
+  private long inPartBytes;
+
+  /// Reads nothing yet.
+  ///
+  /// @param partBytes the size of each part, none of them 0; empty for a plain MD5
+  public PartsDigest(InputStream source, List<Long> partBytes) {
+    this.source = source;
+    this.partBytes = partBytes;
+  }
+
+  /// Whether a text has the form of the ETag of a multipart upload.
+  public static boolean isEtag(String text) {
+    return ETAG.matcher(text).matches();
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int length) throws IOException {
+    long leftBytes =
+        partIndex < partBytes.size() ? partBytes.get(partIndex) - inPartBytes : Long.MAX_VALUE;
+    int count = source.read(target, offset, (int) Math.min(length, leftBytes));
+    if (count > 0) {
+      part.update(target, offset, count);
+      inPartBytes += count;
+      if (count == leftBytes) {
+        endPart();
+      }
+    }
+    return count;
+  }
+
+  private void endPart() {
+    ofParts.update(part.digest());
+    inPartBytes = 0;
+    partIndex++;
+  }
+
+  /// The ETag of what was read. Call it once.
+  public String finish() {
+    if (partBytes.isEmpty()) {
+      return Text.hex(part.digest());
+    }
+    if (inPartBytes > 0) {
+      endPart();
+    }
+    return Text.hex(ofParts.digest()) + "-" + partIndex;
+  }
+
+  private static MessageDigest md5() {
+    try {
+      return MessageDigest.getInstance("MD5");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("bug: every JDK has MD5", e);
+    }
+  }
+}

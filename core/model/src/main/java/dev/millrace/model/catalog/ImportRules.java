@@ -1,0 +1,185 @@
+package dev.millrace.model.catalog;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketSettings;
+/// Decides the commands of an import, for [ObjectRules].
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.ImportOrder;
+import dev.millrace.model.ImportOrigin;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import java.util.Optional;
+
+record ImportRules(ObjectRules.State state, long nowMillis) {
+  Object decide(ObjectCommand.Import<?> command) {
+    return switch (command) {
+      case ObjectCommand.ImportObject object -> object(object);
+      case ObjectCommand.ImportMarker marker -> marker(marker);
+      case ObjectCommand.Promote promote -> promote(promote);
+      case ObjectCommand.ImportDetails details -> details(details);
+    };
+  }
+
+  private StoredVersion object(ObjectCommand.ImportObject command) {
+    Bucket bucket = state.bucket(command.bucket());
+    if (state.find(bucket, command.key(), Optional.of(command.id())).orElse(null)
+        instanceof StoredVersion repeated) {
+      return repeated;
+    }
+    ObjectLock lock = command.stored().details().lock();
+    if (!lock.equals(ObjectLock.NONE)) {
+      ObjectRules.requireObjectLock(bucket);
+    }
+    Stored stored = bucket.settings().applyTo(command.stored(), nowMillis);
+    ImportOrder order = command.order();
+    var version =
+        new StoredVersion(
+            bucket.name(),
+            command.key(),
+            command.id(),
+            state.nextSequence(),
+            order.modifiedMillis(),
+            command.exactLock() ? stored.with(stored.details().with(lock)) : stored,
+            isNull(bucket, order),
+            origin(order));
+    add(bucket, version, order);
+    return version;
+  }
+
+  private Done marker(ObjectCommand.ImportMarker command) {
+    Bucket bucket = state.bucket(command.bucket());
+    ImportOrder order = command.order();
+    if (state.find(bucket, command.key(), Optional.of(command.id())).isEmpty()) {
+      add(
+          bucket,
+          new DeleteMarker(
+              bucket.name(),
+              command.key(),
+              command.id(),
+              state.nextSequence(),
+              order.modifiedMillis(),
+              isNull(bucket, order),
+              origin(order)),
+          order);
+    }
+    return Done.DONE;
+  }
+
+  private static boolean isNull(Bucket bucket, ImportOrder order) {
+    return order.versionId().isEmpty()
+        ? bucket.settings().replaces()
+        : order.versionId().equals("null");
+  }
+
+  private Optional<ImportOrigin> origin(ImportOrder order) {
+    return Optional.of(new ImportOrigin(order.source(), order.versionId(), nowMillis, false));
+  }
+
+  private void add(Bucket bucket, ObjectVersion version, ImportOrder order) {
+    if (bucket.settings().versioning() == BucketSettings.Versioning.OFF
+        && (!version.nullVersion() || version instanceof DeleteMarker)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "bucket '" + bucket.name() + "': it does not keep versions: enable versioning");
+    }
+    requireCurrent(bucket, version.key(), order.current());
+    Optional<ObjectVersion> replaced =
+        version.nullVersion()
+            ? state.find(bucket, version.key(), Optional.of(VersionId.NULL))
+            : Optional.empty();
+    replaced.ifPresent(old -> {
+      // The copies of release 0.2 have no origin, so the import must have named such a version.
+      boolean named = order.current().equals(Optional.of(old.id()));
+      if (old.origin().map(ImportOrigin::amended).orElse(!named)) {
+        throw changedHere(old);
+      }
+      ObjectRules.requireUnlocked(old, nowMillis, false);
+    });
+    state.append(bucket, version);
+    replaced.ifPresent(old -> state.remove(bucket, old));
+  }
+
+  private Done promote(ObjectCommand.Promote command) {
+    Bucket bucket = state.bucket(command.ref().bucket());
+    ObjectVersion before = find(bucket, command.ref());
+    requireCurrent(bucket, before.key(), Optional.of(command.current()));
+    long sequence = state.nextSequence();
+    ObjectVersion after =
+        switch (before) {
+          case StoredVersion it ->
+              new StoredVersion(
+                  it.bucket(),
+                  it.key(),
+                  it.id(),
+                  sequence,
+                  it.createdMillis(),
+                  it.stored(),
+                  it.nullVersion(),
+                  it.origin());
+          case DeleteMarker it ->
+              new DeleteMarker(
+                  it.bucket(),
+                  it.key(),
+                  it.id(),
+                  sequence,
+                  it.createdMillis(),
+                  it.nullVersion(),
+                  it.origin());
+        };
+    state.move(bucket, before, after);
+    return Done.DONE;
+  }
+
+  private Done details(ObjectCommand.ImportDetails command) {
+    Bucket bucket = state.bucket(command.ref().bucket());
+    if (!(find(bucket, command.ref()) instanceof StoredVersion version)) {
+      throw Missing.version(command.ref());
+    }
+    ObjectDetails before = version.stored().details();
+    // Without an origin it is not known who has set what, so nothing may be taken away.
+    boolean onlyAdds =
+        command.tags().entrySet().containsAll(before.tags().entrySet())
+            && (before.lock().equals(ObjectLock.NONE) || before.lock().equals(command.lock()));
+    if (version.origin().map(ImportOrigin::amended).orElse(!onlyAdds)) {
+      throw changedHere(version);
+    }
+    if (!command.lock().equals(ObjectLock.NONE)) {
+      ObjectRules.requireObjectLock(bucket);
+    }
+    if (!before.lock().allows(command.lock().retention(), nowMillis, true)) {
+      throw new ObjectLock(before.lock().retention(), false).refusal(command.ref());
+    }
+    state.replace(
+        bucket,
+        version.with(version.stored().with(before.withTags(command.tags()).with(command.lock()))));
+    return Done.DONE;
+  }
+
+  private ObjectVersion find(Bucket bucket, ObjectRef ref) {
+    return state.find(bucket, ref.key(), ref.version()).orElseThrow(() -> Missing.version(ref));
+  }
+
+  private void requireCurrent(Bucket bucket, ObjectKey key, Optional<VersionId> expected) {
+    if (!state.find(bucket, key, Optional.empty()).map(ObjectVersion::id).equals(expected)) {
+      throw Missing.changed(bucket.name(), key);
+    }
+  }
+
+  private static MillraceException changedHere(ObjectVersion version) {
+    return new MillraceException(
+        ErrorCode.INPUT_CHANGED,
+        "version "
+            + version.id()
+            + ": it was written, tagged or locked in Millrace, so it stays as it is: to get that of the source, remove it with 'millrace rm --version'");
+  }
+}

@@ -1,0 +1,98 @@
+package dev.millrace.wire.catalog;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ImportOrder;
+import dev.millrace.model.ImportOrigin;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.wire.proto.ImportOriginRow;
+import dev.millrace.wire.proto.ObjectCommandRow;
+import java.util.Optional;
+
+/// Converts the commands of an import and the origins of versions to messages, and back.
+final class ImportCodec {
+  private ImportCodec() {}
+
+  static ImportOriginRow write(ImportOrigin origin) {
+    return ImportOriginRow.newBuilder()
+        .setSource(origin.source())
+        .setVersionId(origin.versionId())
+        .setImportedMillis(origin.importedMillis())
+        .setAmended(origin.amended())
+        .build();
+  }
+
+  static ObjectCommandRow.Builder write(ObjectCommand.Import<?> command) {
+    ObjectCommandRow.Builder row = ObjectCommandRow.newBuilder();
+    return switch (command) {
+      case ObjectCommand.ImportObject it ->
+          row.setImportObject(
+              write(it.bucket(), it.key(), it.id(), it.order())
+                  .setStored(NounCodec.write(it.stored()))
+                  .setExactLock(it.exactLock()));
+      case ObjectCommand.ImportMarker it ->
+          row.setImportMarker(write(it.bucket(), it.key(), it.id(), it.order()));
+      case ObjectCommand.Promote it ->
+          row.setPromote(
+              ObjectCommandRow.Promote.newBuilder()
+                  .setRef(NounCodec.write(it.ref()))
+                  .setCurrent(NounCodec.write(it.current().value())));
+      case ObjectCommand.ImportDetails it -> {
+        var message = ObjectCommandRow.ImportDetails.newBuilder().setRef(NounCodec.write(it.ref()));
+        DetailsCodec.write(ObjectDetails.NONE.withTags(it.tags()).with(it.lock()))
+            .ifPresent(message::setDetails);
+        yield row.setImportDetails(message);
+      }
+    };
+  }
+
+  private static ObjectCommandRow.Import.Builder write(
+      BucketName bucket, ObjectKey key, VersionId id, ImportOrder order) {
+    var row =
+        ObjectCommandRow.Import.newBuilder()
+            .setBucket(bucket.value())
+            .setKey(key.value())
+            .setId(NounCodec.write(id.value()))
+            .setSource(order.source())
+            .setVersionId(order.versionId())
+            .setModifiedMillis(order.modifiedMillis());
+    order.current().ifPresent(current -> row.setCurrent(NounCodec.write(current.value())));
+    return row;
+  }
+
+  static ImportOrigin read(ImportOriginRow row) {
+    return new ImportOrigin(
+        row.getSource(), row.getVersionId(), row.getImportedMillis(), row.getAmended());
+  }
+
+  static ObjectCommand<?> read(ObjectCommandRow.Import row) {
+    var bucket = new BucketName(row.getBucket());
+    var key = new ObjectKey(row.getKey());
+    var id = new VersionId(NounCodec.read(row.getId()));
+    var order =
+        new ImportOrder(
+            row.getSource(),
+            row.getVersionId(),
+            row.getModifiedMillis(),
+            row.hasCurrent()
+                ? Optional.of(new VersionId(NounCodec.read(row.getCurrent())))
+                : Optional.empty());
+    return row.hasStored()
+        ? new ObjectCommand.ImportObject(
+            bucket, key, id, order, NounCodec.read(row.getStored()), row.getExactLock())
+        : new ObjectCommand.ImportMarker(bucket, key, id, order);
+  }
+
+  static ObjectCommand.Promote read(ObjectCommandRow.Promote row) {
+    return new ObjectCommand.Promote(
+        NounCodec.read(row.getRef()), new VersionId(NounCodec.read(row.getCurrent())));
+  }
+
+  static ObjectCommand.ImportDetails read(ObjectCommandRow.ImportDetails row) {
+    ObjectDetails details = DetailsCodec.read(row.getDetails());
+    return new ObjectCommand.ImportDetails(
+        NounCodec.read(row.getRef()), details.tags(), details.lock());
+  }
+}

@@ -1,0 +1,53 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.client.S3Attributes;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.PartsDigest;
+import dev.millrace.model.Stored;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.ObjectCommand;
+import java.io.InputStream;
+import java.util.Optional;
+
+/// Stores a version with the date, id, ETag and lock that it has on another server.
+record ImportedPut(Files.PutRequest request, S3Attributes.Imported imported, WriteOrder order) {
+  ObjectInfo store(InputStream body, VersionCommits commits) {
+    boolean inParts = !imported.partBytes().isEmpty();
+    var parts = new PartsDigest(body, imported.partBytes());
+    ContentWriter.Written written =
+        new BodyCopy(request).write(inParts ? parts : body, commits.content().write(order));
+    return ObjectInfo.of(
+        commits.commit(
+            order,
+            written,
+            request.expectedMd5(),
+            md5 -> {
+              String etag = imported.etag().orElse(md5);
+              if (inParts && !parts.finish().equalsIgnoreCase(etag)) {
+                throw new MillraceException(
+                    ErrorCode.DIGEST_MISMATCH,
+                    "body: its parts do not have the ETag " + etag + ": send it again");
+              }
+              var stored =
+                  new Stored(
+                      written.sizeBytes(),
+                      etag,
+                      written.content(),
+                      order.dataKey(),
+                      request.metadata(),
+                      Optional.empty(),
+                      request.file(),
+                      request.s3().details());
+              return new ObjectCommand.ImportObject(
+                  order.bucket(),
+                  order.key(),
+                  order.version(),
+                  imported.order(),
+                  stored,
+                  imported.lock().isPresent());
+            }));
+  }
+}
