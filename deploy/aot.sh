@@ -100,6 +100,10 @@ exec_java() {
   java_seconds=$1
   java_options=$2
   shift 2
+  # The node of a training must not get the key or the buckets of the real one.
+  for java_variable in ROOT_USER ROOT_PASSWORD DEFAULT_BUCKETS; do
+    unset "MILLRACE_$java_variable" "MILLRACE_${java_variable}_FILE" "MINIO_$java_variable" "MINIO_${java_variable}_FILE"
+  done
   set -- -cp "$program/lib/millrace-node.jar" "$@"
   if [ -e "$program/native/zstd-jni" ]; then
     set -- -Djava.library.path="$program/native" -DZstdNativePath="$program/native/zstd-jni" "$@"

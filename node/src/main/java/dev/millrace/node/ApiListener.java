@@ -3,7 +3,6 @@ package dev.millrace.node;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.Access;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AccountOperations;
@@ -48,7 +47,7 @@ final class ApiListener implements AutoCloseable {
   private final S3Listener s3;
   private final URI address;
   private final ServerCertificates certificates;
-  private final Access access;
+  private final Service access;
   private final Registration signIn;
 
   /// Where the API is.
@@ -121,7 +120,7 @@ final class ApiListener implements AutoCloseable {
           URI.create(
               (site.plainHttp() ? "http://" : "https://")
                   + new Endpoint(place.host(), server.port()));
-      new RunningNode(ProcessHandle.current().pid(), address).publish(home);
+      new RunningNode(ProcessHandle.current().pid(), address, Optional.of(s3.url())).publish(home);
     } catch (RuntimeException e) {
       server.close();
       s3.close();
@@ -129,6 +128,10 @@ final class ApiListener implements AutoCloseable {
     }
     this.signIn = access.keepSignIn(home.node().toString(), place.web().signIn());
     LOG.info("event=up address={} home={}", address, home.folder());
+  }
+
+  Service service() {
+    return access;
   }
 
   URI address() {

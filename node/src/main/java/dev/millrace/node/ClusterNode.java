@@ -138,6 +138,11 @@ final class ClusterNode implements AutoCloseable {
     return Optional.ofNullable(api).flatMap(ApiListener::welcome);
   }
 
+  /// Does nothing at a node that is not a gateway.
+  void provision(Provisioning provisioning) {
+    Optional.ofNullable(api).map(ApiListener::service).ifPresent(provisioning::apply);
+  }
+
   Optional<String> keyReminder() {
     return Optional.ofNullable(api).flatMap(ApiListener::keyReminder);
   }

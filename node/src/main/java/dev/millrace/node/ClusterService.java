@@ -43,6 +43,7 @@ final class ClusterService {
 
   void run(UpRequest request) {
     LogSetup.toFile(home.folder());
+    Provisioning provisioning = Provisioning.read(terminal);
     Enlisting enlisting = new Enlisting(home, request, clock);
     enlisting.run(line -> UpService.say(terminal, line));
     LogSetup.toTerminal(terminal.surroundings()::variable);
@@ -50,9 +51,9 @@ final class ClusterService {
     try (var _ = terminal.interrupts().on(this::stop);
         ClusterNode node = ClusterNode.open(enlisting.basis(), enlisting.settings(), this::refuse);
         var _ = node.membership().onChange(news::release)) {
-      start(node);
+      start(node, provisioning);
       while (!stopping) {
-        rest(step(node, false));
+        rest(step(node::step, false));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -63,11 +64,13 @@ final class ClusterService {
     }
   }
 
-  private void start(ClusterNode node) throws InterruptedException {
+  private void start(ClusterNode node, Provisioning provisioning) throws InterruptedException {
     long startNanos = clock.nanoTime();
     boolean told = false;
     while (!stopping) {
-      if (step(node, true) && node.membership().awaitOpen(Duration.ZERO)) {
+      if (step(node::step, true)
+          && node.membership().awaitOpen(Duration.ZERO)
+          && step(() -> node.provision(provisioning), true)) {
         UpService.sayRunning(terminal, home, node.api());
         node.describeHttps().ifPresent(line -> UpService.say(terminal, line));
         node.describeS3().ifPresent(line -> UpService.say(terminal, line));
@@ -90,11 +93,11 @@ final class ClusterService {
     }
   }
 
-  /// Whether all roles run. A failure that needs a person ends a node that is starting. A running
-  /// node goes on with the roles that it has.
-  private boolean step(ClusterNode node, boolean starting) {
+  /// Whether the step succeeded. A failure that needs a person ends a node that is starting. A
+  /// running node goes on with the roles that it has.
+  private boolean step(Runnable step, boolean starting) {
     try {
-      node.step();
+      step.run();
       lastFailure = "";
       return true;
     } catch (MillraceException e) {

@@ -95,6 +95,10 @@ final class S3Listener implements AutoCloseable {
     };
   }
 
+  URI url() {
+    return url;
+  }
+
   /// A line for the person who started the node.
   String describe() {
     return "S3 is at "

@@ -28,6 +28,7 @@ final class UpService {
     LogSetup.toTerminal(terminal.surroundings()::variable);
     NodeConfig config = node.config();
     var _ = node.token(); // Commands need its file as soon as the node listens.
+    Provisioning.read(terminal).apply(node.service());
     var place =
         new ApiListener.Place(
             config.apiHost(),

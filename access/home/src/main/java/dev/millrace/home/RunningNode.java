@@ -14,11 +14,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// The address of the node that runs on a home. The home's file `node` has its process id and
-/// address.
+/// addresses.
 ///
 /// @param pid its process id
 /// @param address of its API; with `https` only when plain HTTP is off
-public record RunningNode(long pid, URI address) {
+/// @param s3 of its S3 endpoint; absent for a node of release 0.2
+public record RunningNode(long pid, URI address, Optional<URI> s3) {
+  public RunningNode(long pid, URI address) {
+    this(pid, address, Optional.empty());
+  }
+
   /// The file with the API's token.
   public static Path tokenFile(Path folder) {
     return folder.resolve("token");
@@ -41,7 +46,9 @@ public record RunningNode(long pid, URI address) {
 
   /// Writes the file, so that other commands find the node.
   public void publish(Home home) {
-    HomeFiles.writeAtomically(home.folder().resolve("node"), pid + " " + address + "\n");
+    HomeFiles.writeAtomically(
+        home.folder().resolve("node"),
+        pid + " " + address + s3.map(url -> " " + url).orElse("") + "\n");
   }
 
   /// Deletes the file of a killed node, so that no command looks for that node. Only the process
@@ -72,7 +79,11 @@ public record RunningNode(long pid, URI address) {
     }
     String[] words = line.get().strip().split(" ", -1);
     try {
-      return Optional.of(new RunningNode(Long.parseLong(words[0]), URI.create(words[1])));
+      return Optional.of(
+          new RunningNode(
+              Long.parseLong(words[0]),
+              URI.create(words[1]),
+              words.length > 2 ? Optional.of(URI.create(words[2])) : Optional.empty()));
     } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,

@@ -78,15 +78,17 @@ public final class ProcessSupervision implements Supervision {
 
   private static Optional<HomeProcess> process(Path folder, String command) {
     return Processes.holding(folder, command)
-        .map(found ->
-            new HomeProcess(
-                command,
-                found.pid(),
-                RunningNode.find(folder)
-                    .filter(node -> node.pid() == found.pid())
-                    .map(RunningNode::address),
-                Processes.unit(found),
-                LogSetup.file(command.equals(LocalProcesses.NAME) ? folder.resolve("1") : folder)));
+        .map(found -> {
+          Optional<RunningNode> node =
+              RunningNode.find(folder).filter(it -> it.pid() == found.pid());
+          return new HomeProcess(
+              command,
+              found.pid(),
+              node.map(RunningNode::address),
+              node.flatMap(RunningNode::s3),
+              Processes.unit(found),
+              LogSetup.file(command.equals(LocalProcesses.NAME) ? folder.resolve("1") : folder));
+        });
   }
 
   @Override

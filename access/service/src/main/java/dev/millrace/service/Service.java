@@ -12,6 +12,7 @@ import dev.millrace.client.Plans;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.content.ContentStore;
@@ -249,7 +250,13 @@ public final class Service implements Access, AutoCloseable {
   private void addAccessReviews(Parts parts, Records records, AccessRules accessRules) {
     new AccessReviews(
             this,
-            new BucketFindings(this, parts.catalog(), accessRules, accounts.withheld(), audit),
+            new BucketFindings(
+                this,
+                parts.catalog(),
+                accessRules,
+                accounts.withheld(),
+                accounts.attached(),
+                audit),
             parts.clock())
         .addTo(handlers);
     new CredentialReset(
@@ -289,6 +296,11 @@ public final class Service implements Access, AutoCloseable {
   /// As [RuleRunner#start].
   public Registration runRules(BooleanSupplier preferred) {
     return rules.start(preferred);
+  }
+
+  /// As [Accounts#setRoot].
+  public AccountOperations.User setRoot(String accessKey, String secretKey) {
+    return accounts.setRoot(accessKey, secretKey);
   }
 
   /// As [Accounts#keepSignIn].

@@ -2,13 +2,18 @@ package dev.millrace.cli.accounts;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.access.Grant;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccountOperations.Rights;
+import dev.millrace.client.operation.MinioUserOperations;
+import dev.millrace.client.operation.MinioUserOperations.Detach;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Rights as people type and read them.
 final class GrantWords {
@@ -28,11 +33,24 @@ final class GrantWords {
     }
   }
 
-  static String show(List<Grant> grants) {
-    return grants.isEmpty()
+  static String show(List<Grant> grants, List<String> policies) {
+    return grants.isEmpty() && policies.isEmpty()
         ? "none"
-        : grants.stream()
-            .map(grant -> Printable.of(grant.place()) + " (" + Right.words(grant.rights()) + ")")
+        : Stream.concat(
+                grants.stream()
+                    .map(grant -> grant.place() + " (" + Right.words(grant.rights()) + ")"),
+                policies.stream().map(name -> "policy " + name))
+            .map(Printable::of)
             .collect(Collectors.joining(", "));
+  }
+
+  /// Runs `detach NAME POLICY`.
+  static void detach(List<String> words, boolean group, Session session) {
+    var request = new Detach(words.get(1), group, words.get(2));
+    var _ = session.millrace().call(MinioUserOperations.DETACH, request);
+    RemainingAccess.afterRemoval(session)
+        .answer(
+            Map.of("detached", request.policy()),
+            "took the policy " + Printable.of(request.policy()) + " from " + request.name());
   }
 }

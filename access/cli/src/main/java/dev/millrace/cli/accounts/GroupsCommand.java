@@ -27,7 +27,8 @@ public final class GroupsCommand implements Command {
           "join GROUP USER",
           "leave GROUP USER",
           "grant GROUP BUCKET[/PREFIX] RIGHTS",
-          "revoke GROUP BUCKET[/PREFIX] [RIGHTS]");
+          "revoke GROUP BUCKET[/PREFIX] [RIGHTS]",
+          "detach GROUP POLICY");
 
   @Override
   public void define(Syntax syntax) {
@@ -50,7 +51,11 @@ public final class GroupsCommand implements Command {
           session,
           session.millrace().call(AccountOperations.LIST_GROUPS, Operation.NONE).groups(),
           new Table("NAME", "MEMBERS", "RIGHTS"),
-          group -> List.of(group.name(), members(group), GrantWords.show(group.grants())));
+          group ->
+              List.of(
+                  group.name(), members(group), GrantWords.show(group.grants(), group.policies())));
+    } else if (action.equals("detach")) {
+      GrantWords.detach(arguments.words(), true, session);
     } else if (action.equals("rm")) {
       String name = arguments.word(1);
       var _ = session.millrace().call(AccountOperations.REMOVE_GROUP, new Named(name));
@@ -64,7 +69,7 @@ public final class GroupsCommand implements Command {
               + ": members: "
               + members(group)
               + "; rights: "
-              + GrantWords.show(group.grants());
+              + GrantWords.show(group.grants(), group.policies());
       Map<String, Object> fields = RecordJson.fields(group);
       switch (action) {
         case "revoke" ->

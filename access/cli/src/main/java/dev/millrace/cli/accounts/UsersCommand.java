@@ -51,6 +51,7 @@ public final class UsersCommand implements Command {
           "rm NAME",
           "grant NAME BUCKET[/PREFIX] RIGHTS",
           "revoke NAME BUCKET[/PREFIX] [RIGHTS]",
+          "detach NAME POLICY",
           "token NAME --label --expires --only --rights",
           "tokens NAME",
           "revoke-token NAME ID",
@@ -147,6 +148,7 @@ public final class UsersCommand implements Command {
               .answer(RecordJson.fields(user), text);
         }
       }
+      case "detach" -> GrantWords.detach(arguments.words(), false, session);
       case "token" -> token(name, arguments, session);
       case "tokens" -> tokens(name, session);
       case "key" -> AccessKeyActions.create(name, arguments, session);
@@ -302,7 +304,9 @@ public final class UsersCommand implements Command {
   }
 
   private static String rights(User user) {
-    return user.role() == Role.ADMINISTRATOR ? "all" : GrantWords.show(user.grants());
+    return user.role() == Role.ADMINISTRATOR
+        ? "all"
+        : GrantWords.show(user.grants(), user.policies());
   }
 
   private static Optional<Role> role(Arguments arguments) {

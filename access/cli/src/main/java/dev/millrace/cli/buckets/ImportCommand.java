@@ -3,6 +3,7 @@ package dev.millrace.cli.buckets;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cli.accounts.MinioUsersImport;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Parallel;
@@ -30,20 +31,26 @@ public final class ImportCommand implements Command {
         .flag("Also remove imported versions that the source does not have any more", "--mirror")
         .flag("Verify by reading twice, for a server whose ETags are not MD5s", "--ignore-etags")
         .words(
-            "s3 URL",
+            "s3 URL | minio-users FILE",
             2,
             2,
             "http[s]://HOST[:PORT] for all buckets, and after it /BUCKET or /BUCKET/PREFIX for less."
                 + " The key is in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Versions, delete"
                 + " markers, dates, ids, metadata, tags, locks and the settings of buckets are copied,"
                 + " and both sides are compared. Run it again to"
-                + " continue, or to copy what is new")
+                + " continue, or to copy what is new."
+                + " FILE is the archive of 'mc admin cluster iam export', with users, groups, keys and policies")
         .example("millrace import s3 http://minio:9000")
-        .example("millrace import s3 http://minio:9000/photos/2024/ --to archive");
+        .example("millrace import s3 http://minio:9000/photos/2024/ --to archive")
+        .example("millrace import minio-users old-iam-info.zip");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
+    if (arguments.word(0).equals("minio-users")) {
+      MinioUsersImport.run(arguments, session);
+      return;
+    }
     SourceAddress address = address(arguments);
     Optional<BucketName> to = arguments.value("--to").map(BucketName::new);
     if (to.isPresent() && address.bucket().isEmpty()) {
@@ -79,7 +86,8 @@ public final class ImportCommand implements Command {
 
   private static SourceAddress address(Arguments arguments) {
     if (!arguments.word(0).equals("s3")) {
-      throw new UsageException("the only kind of source is s3: write 'import s3 URL'");
+      throw new UsageException(
+          "no such kind of source: write 'import s3 URL' or 'import minio-users FILE'");
     }
     Syntax.requireText("URL", arguments.word(1));
     try {

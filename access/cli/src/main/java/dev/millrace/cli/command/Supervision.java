@@ -43,7 +43,12 @@ public interface Supervision {
   /// @param api absent while it starts, and when it is no gateway
   /// @param unit Millrace's own unit of systemd, if that has started it
   record HomeProcess(
-      String command, long pid, Optional<URI> api, Optional<String> unit, Path log) {}
+      String command,
+      long pid,
+      Optional<URI> api,
+      Optional<URI> s3,
+      Optional<String> unit,
+      Path log) {}
 
   /// How to run a monitor.
   ///

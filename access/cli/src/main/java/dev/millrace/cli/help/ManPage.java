@@ -79,6 +79,10 @@ public final class ManPage {
     item(
         "MILLRACE_DEBUG",
         "When it is set to anything, failures are printed with their stack traces.");
+    item(
+        "MILLRACE_ROOT_USER, MILLRACE_ROOT_PASSWORD",
+        "The S3 key of an administrator that up makes.");
+    item("MILLRACE_DEFAULT_BUCKETS", "Buckets that up makes, separated by commas.");
     macro("SH", "FILES");
     item("~/.millrace", "The home of the node, when neither is given.");
     item("millrace.toml", "The settings, in the home.");

@@ -87,7 +87,8 @@ public final class StatusCommand implements Command {
             + " runs as process "
             + process.pid()
             + process.unit().map(unit -> " of the service " + unit).orElse("")
-            + process.api().map(api -> " and listens on " + api).orElse(""),
+            + process.api().map(api -> " and listens on " + api).orElse("")
+            + process.s3().map(url -> "\n  S3: " + url).orElse(""),
         "  log: " + Printable.of(process.log().toString()));
   }
 
@@ -108,6 +109,7 @@ public final class StatusCommand implements Command {
     fields.put("command", process.command());
     fields.put("pid", process.pid());
     fields.put("api", process.api().map(URI::toString).orElse(null));
+    fields.put("s3", process.s3().map(URI::toString).orElse(null));
     fields.put("unit", process.unit().orElse(null));
     fields.put("log", process.log().toString());
     return fields;

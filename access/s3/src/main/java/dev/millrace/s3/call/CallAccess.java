@@ -23,7 +23,8 @@ public final class CallAccess {
 
   /// The buckets on which the caller has a right.
   public List<Bucket> buckets() {
-    return access.buckets(call.caller());
+    return access.buckets(
+        call.caller(), call.conditionKeys(S3Action.LIST_ALL_MY_BUCKETS, Optional.empty())::values);
   }
 
   /// Makes the caller the owner of the bucket that the request has made.

@@ -222,13 +222,17 @@ public final class S3Call {
         S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version, Optional.of(found));
   }
 
+  ConditionKeys conditionKeys(S3Action action, Optional<String> version) {
+    return new ConditionKeys(exchange, judged, signer, action, version);
+  }
+
   private void permit(
       S3Action action,
       BucketName bucket,
       String key,
       Optional<String> version,
       Optional<ObjectDetails> found) {
-    var context = new ConditionKeys(exchange, judged, signer, action, version);
+    var context = conditionKeys(action, version);
     var attempt =
         new S3Access.Attempt(
             version.isPresent() ? action.onVersion() : action,

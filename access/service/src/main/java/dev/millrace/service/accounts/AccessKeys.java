@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.AccessKey;
 import dev.millrace.client.operation.AccessKeyOperations.ChosenKey;
@@ -136,6 +137,12 @@ final class AccessKeys {
   }
 
   private IssuedAccessKey createChosen(Caller caller, ChosenKey request, String endpoint) {
+    check(request);
+    return create(
+        caller, request.accessKey(), Optional.of(request.secretKey()), request.key(), endpoint);
+  }
+
+  private static void check(ChosenKey request) {
     String id = request.accessKey();
     if (!ID.matcher(id).matches() || TemporaryKeys.ID.matcher(id).matches()) {
       throw new MillraceException(
@@ -149,7 +156,53 @@ final class AccessKeys {
           ErrorCode.INVALID_ARGUMENT,
           "secret key: not one line of 8 to 256 characters: choose another");
     }
-    return create(caller, id, Optional.of(request.secretKey()), request.key(), endpoint);
+  }
+
+  /// The changes that give an account this key, in place of its key with the same id. Empty when it
+  /// has the key.
+  ///
+  /// @throws MillraceException RECORD_EXISTS when another account has the id
+  List<RecordChange> setting(Caller caller, Account account, ChosenKey wanted) {
+    check(wanted);
+    wanted.key().policy().ifPresent(policies::checkOfKey);
+    String id = wanted.accessKey();
+    StoredKey key =
+        StoredKey.of(
+            parts, account, wanted.key(), Optional.of(wanted.secretKey()), Optional.empty());
+    Optional<Row<StoredKey>> before = lasting(id);
+    Optional<StoredKey> present = before.map(Row::value).filter(this::valid);
+    if (present.filter(it -> !it.account().equals(account.id())).isPresent()) {
+      throw taken(id, present.get());
+    }
+    return present.filter(it -> same(it, key) && it.label().equals(key.label())).isPresent()
+        ? List.of()
+        : storing(caller, account, id, key, before);
+  }
+
+  private List<RecordChange> storing(
+      Caller caller, Account account, String id, StoredKey key, Optional<Row<StoredKey>> before) {
+    List<RecordChange> changes = makeRoom(account, id);
+    changes.add(StoredKey.LASTING.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
+    changes.add(parts.audit().entry(caller, "create-access-key", key.user() + " " + id));
+    return changes;
+  }
+
+  List<RecordChange> revoking(Caller caller, Row<StoredKey> key) {
+    return List.of(
+        StoredKey.LASTING.delete(key),
+        parts.audit().entry(caller, "revoke-access-key", key.value().user() + " " + key.key()));
+  }
+
+  Optional<Row<StoredKey>> lasting(String id) {
+    return records.get(StoredKey.LASTING, id);
+  }
+
+  /// The administrator who has a key with this id and without limits.
+  Optional<Row<Account>> administratorWith(String id) {
+    return stored(id)
+        .filter(key -> !key.limited())
+        .flatMap(key -> records.get(Account.KIND, key.account()))
+        .filter(row -> row.value().role() == Role.ADMINISTRATOR);
   }
 
   private IssuedAccessKey create(
@@ -162,21 +215,19 @@ final class AccessKeys {
       if (key.limited() || secret.isPresent()) {
         records.requireUpgraded();
       }
-      Optional<Row<StoredKey>> before = records.get(StoredKey.LASTING, id);
-      if (before.filter(it -> valid(it.value())).isPresent()) {
-        requireSame(id, before.get().value(), key);
-      } else {
-        List<RecordChange> changes = makeRoom(row.value(), id);
+      Optional<Row<StoredKey>> before = lasting(id);
+      if (before.filter(it -> valid(it.value())).isEmpty()) {
+        List<RecordChange> changes = storing(caller, row.value(), id, key, before);
         changes.add(Account.KIND.replace(row, row.value()));
-        changes.add(StoredKey.LASTING.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
-        changes.add(parts.audit().entry(caller, "create-access-key", key.user() + " " + id));
         records.change(changes);
+      } else if (!same(before.get().value(), key)) {
+        throw taken(id, before.get().value());
       }
       return new IssuedAccessKey(id, key.secret(parts.keys()), endpoint, key.user());
     });
   }
 
-  private void requireSame(String id, StoredKey before, StoredKey wanted) {
+  private boolean same(StoredKey before, StoredKey wanted) {
     Function<StoredKey, List<?>> terms =
         it ->
             List.of(
@@ -185,17 +236,19 @@ final class AccessKeys {
                 it.limit(),
                 it.policy(),
                 it.expiresMillis().map(end -> end - it.createdMillis()));
-    if (!terms.apply(before).equals(terms.apply(wanted))) {
-      throw new MillraceException(
-          ErrorCode.RECORD_EXISTS,
-          "access key '"
-              + id
-              + "': it exists with another account, secret or limit: choose another id, or run 'millrace users revoke-key "
-              + before.user()
-              + " "
-              + id
-              + "'");
-    }
+    return terms.apply(before).equals(terms.apply(wanted));
+  }
+
+  private static MillraceException taken(String id, StoredKey before) {
+    return new MillraceException(
+        ErrorCode.RECORD_EXISTS,
+        "access key '"
+            + id
+            + "': it exists with another account, secret or limit: choose another id, or run 'millrace users revoke-key "
+            + before.user()
+            + " "
+            + id
+            + "'");
   }
 
   /// The changes that delete the other expired keys of an account. TOO_LARGE when too many remain.

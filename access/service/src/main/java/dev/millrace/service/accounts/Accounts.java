@@ -63,6 +63,8 @@ public final class Accounts {
   private final Users users;
   private final TemporaryKeys temporaryKeys;
   private final Withheld withheld;
+  private final AttachedPolicies attached;
+  private final RootAccount root;
   private final PolicyRules policies;
   private final FreshCache<Shown, Caller> byToken;
   private final ExternalSignIn external;
@@ -98,6 +100,8 @@ public final class Accounts {
     this.temporaryKeys = new TemporaryKeys(parts, directory);
     this.withheld = new Withheld(parts, directory);
     this.users = new Users(parts, directory, credentials);
+    this.attached = new AttachedPolicies(parts, directory);
+    this.root = new RootAccount(parts, directory, users, accessKeys);
     var groups = new Groups(parts.records(), directory, parts.audit());
     var externalAccounts = new ExternalAccounts(parts, directory, users, groups);
     this.external = new ExternalSignIn(parts, settings, externalAccounts);
@@ -116,6 +120,8 @@ public final class Accounts {
     new Profiles(parts.records(), directory, users).addTo(handlers);
     new Invitations(parts, directory, users, publicUrl).addTo(handlers);
     new SecondFactors(parts, directory, users, signIn).addTo(handlers);
+    attached.addTo(handlers);
+    new MinioUsers(parts, directory, users, groups, accessKeys, policies).addTo(handlers);
     new FirstRun(parts, directory, users, signIn).addTo(handlers);
   }
 
@@ -132,6 +138,7 @@ public final class Accounts {
         StoredKey.LASTING,
         StoredKey.TEMPORARY,
         Withheld.KIND,
+        AttachedPolicies.KIND,
         FirstRun.KIND);
   }
 
@@ -170,7 +177,7 @@ public final class Accounts {
   private Caller withToken(Shown shown) {
     return credentials
         .caller(shown.token, shown.used)
-        .map(caller -> policies.outsideS3(caller, shown.confidential))
+        .map(caller -> outsideS3(caller, shown.confidential))
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.UNAUTHENTICATED,
@@ -194,6 +201,23 @@ public final class Accounts {
     return temporaryKeys.issue(caller, parent, session);
   }
 
+  /// Gives an administrator exactly this key, and makes the account unless it exists.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT; RECORD_EXISTS when a user has the name or the key
+  public AccountOperations.User setRoot(String accessKey, String secretKey) {
+    AccountOperations.User user = root.set(accessKey, secretKey);
+    changed();
+    return user;
+  }
+
+  private Caller outsideS3(Caller caller, boolean confidential) {
+    return policies.outsideS3(policies.withAttached(caller, attached.of(caller)), confidential);
+  }
+
+  public AttachedPolicies attached() {
+    return attached;
+  }
+
   public Withheld withheld() {
     return withheld;
   }
@@ -213,7 +237,7 @@ public final class Accounts {
   public Optional<Caller> withoutShares(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : directory.withoutShares(id, "").map(caller -> policies.outsideS3(caller, false));
+        : directory.withoutShares(id, "").map(caller -> outsideS3(caller, false));
   }
 
   /// The same for the name or the e-mail address with which a person signs in.
@@ -254,6 +278,7 @@ public final class Accounts {
 
   /// Forgets the cached callers, so that a change at this gateway takes effect here at once.
   public void changed() {
+    attached.forget();
     byToken.clear();
     byAccessKey.clear();
   }

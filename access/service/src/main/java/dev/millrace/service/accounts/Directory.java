@@ -48,7 +48,7 @@ final class Directory {
     return name;
   }
 
-  private static boolean isName(String name) {
+  static boolean isName(String name) {
     try {
       return !new BucketName(name).system();
     } catch (MillraceException _) {
@@ -223,7 +223,15 @@ final class Directory {
             .external()
             .map(link ->
                 new AccountOperations.ExternalIdentity(
-                    link.issuer(), link.subject(), link.suspended())));
+                    link.issuer(), link.subject(), link.suspended())),
+        policyNames(account.id()));
+  }
+
+  private List<String> policyNames(String key) {
+    return records
+        .get(AttachedPolicies.KIND, key)
+        .map(row -> List.copyOf(row.value().policies().keySet()))
+        .orElse(List.of());
   }
 
   Group view(StoredGroup group, List<Account> accounts) {
@@ -233,6 +241,7 @@ final class Directory {
             .filter(account -> group.members().contains(account.id()))
             .map(Account::name)
             .toList(),
-        shown(group.grants()));
+        shown(group.grants()),
+        policyNames(AttachedPolicies.keyOfGroup(group.name())));
   }
 }

@@ -64,24 +64,30 @@ final class Groups {
   private Group add(Caller caller, String name) {
     var group = new StoredGroup(Directory.checkedName("group", name), List.of(), List.of());
     return Records.retrying(() -> {
-      List<StoredGroup> groups = directory.groups();
-      if (groups.stream().anyMatch(other -> other.name().equals(name))) {
-        throw new MillraceException(
-            ErrorCode.RECORD_EXISTS,
-            "group '" + name + "': it exists already: choose another name");
-      }
-      if (groups.size() >= MOST_GROUPS) {
-        throw new MillraceException(
-            ErrorCode.TOO_LARGE, "groups: more than " + MOST_GROUPS + ": remove one first");
-      }
-      records.change(StoredGroup.KIND.create(name, group), audit.entry(caller, "add-group", name));
+      records.change(creating(group), audit.entry(caller, "add-group", name));
       return directory.view(group, List.of());
     });
+  }
+
+  /// The change that stores a new group.
+  RecordChange creating(StoredGroup group) {
+    String name = group.name();
+    List<StoredGroup> groups = directory.groups();
+    if (groups.stream().anyMatch(other -> other.name().equals(name))) {
+      throw new MillraceException(
+          ErrorCode.RECORD_EXISTS, "group '" + name + "': it exists already: choose another name");
+    }
+    if (groups.size() >= MOST_GROUPS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE, "groups: more than " + MOST_GROUPS + ": remove one first");
+    }
+    return StoredGroup.KIND.create(name, group);
   }
 
   private void remove(Caller caller, String name) {
     records.change(
         StoredGroup.KIND.delete(directory.group(name).key()),
+        AttachedPolicies.KIND.delete(AttachedPolicies.keyOfGroup(name)),
         audit.entry(caller, "remove-group", name));
   }
 
@@ -113,12 +119,12 @@ final class Groups {
         .toList();
   }
 
-  /// It also drops the members that were removed.
+  /// The account need not be stored yet. It also drops the members that were removed.
   private StoredGroup withMember(StoredGroup group, String id, boolean member) {
     Set<String> present = Set.copyOf(group.members());
     List<String> members =
-        directory.accounts().stream()
-            .map(Account::id)
+        Stream.concat(directory.accounts().stream().map(Account::id), Stream.of(id))
+            .distinct()
             .filter(other -> other.equals(id) ? member : present.contains(other))
             .toList();
     if (members.size() > MOST_MEMBERS) {

@@ -16,8 +16,6 @@ import dev.millrace.service.records.Records;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Checks the limits of new keys and tokens, and cuts callers down to them. Thread-safe.
@@ -65,24 +63,12 @@ record KeyLimits(Catalog catalog, Records records) {
                 .orElseGet(this::buckets)
                 .map(name -> new Grant(name.value(), "", limit.rights()))
             : account.grants().stream();
-    return all.flatMap(grant -> within(grant, limit).stream()).toList();
+    return all.flatMap(grant -> limit.cut(grant).stream()).toList();
   }
 
   private Stream<BucketName> buckets() {
     return Page.<Bucket>stream(
             last -> catalog.query(new CatalogQuery.ListBuckets(last.map(Bucket::name))))
         .map(Bucket::name);
-  }
-
-  private static Optional<Grant> within(Grant grant, KeyLimit limit) {
-    var bucket = new BucketName(grant.bucket());
-    String inner = limit.prefix().startsWith(grant.prefix()) ? limit.prefix() : grant.prefix();
-    Set<Right> rights =
-        grant.rights().stream()
-            .filter(right -> limit.allows(right, bucket, inner))
-            .collect(Collectors.toSet());
-    return rights.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Grant(grant.bucket(), inner, rights));
   }
 }

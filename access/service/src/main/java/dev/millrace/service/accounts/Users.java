@@ -85,10 +85,8 @@ final class Users {
   Account create(Caller caller, Account account, List<RecordChange> with) {
     String name = account.name();
     List<RecordChange> changes = new ArrayList<>(with);
-    changes.add(Account.KIND.create(account.id(), account));
-    changes.add(Account.Name.KIND.create(name, new Account.Name(account.id())));
+    changes.addAll(creating(caller, account));
     changes.addAll(claimAlias(account));
-    changes.add(parts.audit().entry(caller, "add-user", name + " " + account.role().word()));
     if (with.isEmpty() && account.role() == Role.ADMINISTRATOR) {
       changes.add(FirstRun.close());
     }
@@ -105,6 +103,14 @@ final class Users {
       throw e;
     }
     return withOwnBucket(caller, account);
+  }
+
+  /// The changes that store a new account, without an alias and without a bucket.
+  List<RecordChange> creating(Caller caller, Account account) {
+    return List.of(
+        Account.KIND.create(account.id(), account),
+        Account.Name.KIND.create(account.name(), new Account.Name(account.id())),
+        parts.audit().entry(caller, "add-user", account.name() + " " + account.role().word()));
   }
 
   private Account withOwnBucket(Caller caller, Account account) {
@@ -267,6 +273,7 @@ final class Users {
           List<RecordChange> changes = new ArrayList<>(credentials.endAll(row.value()));
           changes.addAll(AccessKeys.endAll(records, row.value()));
           changes.add(Withheld.KIND.delete(row.key()));
+          changes.add(AttachedPolicies.KIND.delete(row.key()));
           changes.addAll(QuotaRecords.forget(row.key()));
           changes.add(Account.KIND.delete(row));
           changes.add(Account.Name.KIND.delete(name));

@@ -81,7 +81,17 @@ final class Review {
   }
 
   List<String> denials() {
-    return places.stream().flatMap(it -> s3.denials(it, names).stream()).toList();
+    return Stream.concat(
+            places.stream().flatMap(it -> s3.denials(it, names).stream()),
+            users.stream().flatMap(this::denials))
+        .toList();
+  }
+
+  private Stream<String> denials(User user) {
+    return s3.ofAccount(user, places).stream()
+        .filter(it -> !it.allows())
+        .map(it -> user.name() + " is denied " + Right.words(it.rights()) + " by " + it.detail())
+        .distinct();
   }
 
   private boolean overlaps(String bucket, String path) {
@@ -107,6 +117,9 @@ final class Review {
         found.add(of(user, Basis.ROLE, ALL, "", "administrator"));
       }
       found.addAll(of(user, Basis.RIGHT, user.grants(), "own right"));
+      s3.ofAccount(user, places).stream()
+          .filter(S3Findings.AccountRule::allows)
+          .forEach(it -> found.add(of(user, Basis.RIGHT, it.rights(), it.where(), it.detail())));
       groups.stream()
           .filter(group -> user.groups().contains(group.name()))
           .forEach(group ->

@@ -9,10 +9,13 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.S3Action;
+import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
+import dev.millrace.service.accounts.AttachedPolicies;
 import dev.millrace.service.accounts.PolicyRules;
 import dev.millrace.service.records.FreshCache;
 import dev.millrace.service.records.Kind;
@@ -23,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// The [BucketAccess] of each bucket. It is read at most once a second, and at once after a change
 /// at this gateway. Thread-safe.
@@ -37,7 +42,7 @@ public final class AccessRules implements PolicyRules {
   record Rules(BucketAccess access, Policy policy) {}
 
   /// The actions of S3 that a right allows at the other front doors.
-  private static final Map<Right, List<S3Action>> ACTIONS =
+  static final Map<Right, List<S3Action>> ACTIONS =
       Map.of(
           Right.READ,
               List.of(
@@ -150,6 +155,29 @@ public final class AccessRules implements PolicyRules {
             .map(grant -> undenied(caller, grant, confidential))
             .filter(grant -> !grant.rights().isEmpty())
             .toList());
+  }
+
+  @Override
+  public Caller withAttached(Caller caller, AttachedPolicies.OfAccount attached) {
+    if (attached.policies().isEmpty()) {
+      return caller;
+    }
+    var grants = new PolicyGrants(Policy.of(attached));
+    Stream<Grant> added =
+        Page.<Bucket>stream(
+                last -> catalog.query(new CatalogQuery.ListBuckets(last.map(Bucket::name))))
+            .map(Bucket::name)
+            .filter(name -> !name.system())
+            .flatMap(grants::allowed)
+            .flatMap(grant ->
+                caller.limit().map(it -> it.cut(grant)).orElse(Optional.of(grant)).stream());
+    return caller.withGrants(
+        Stream.concat(caller.grants().stream(), added).map(grants::undenied).toList());
+  }
+
+  @Override
+  public String fromMinio(String json, Consumer<String> differences) {
+    return MinioPolicy.translate(json, differences);
   }
 
   @Override

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Decides one attempt. A `Deny` of the policy refuses it. Otherwise the caller's rights, an
+/// Decides one attempt. A `Deny` of any policy refuses it. Otherwise the caller's rights, an
 /// `Allow` or an ACL must allow it. The limit and the policy of the caller's key must allow it too.
 /// Not thread-safe.
 final class Decision {
@@ -38,8 +38,10 @@ final class Decision {
   /// What bounds the decision, beyond the rules of the bucket.
   ///
   /// @param keyPolicy [Caller#policy], parsed
+  /// @param accountPolicy those of the account and its groups
   /// @param publicAccessOff asked only when a policy or an ACL decides
-  record Bounds(Optional<Policy> keyPolicy, BooleanSupplier publicAccessOff) {}
+  record Bounds(
+      Optional<Policy> keyPolicy, Policy accountPolicy, BooleanSupplier publicAccessOff) {}
 
   private final Caller caller;
   private final Attempt attempt;
@@ -69,7 +71,7 @@ final class Decision {
   }
 
   Verdict verdict() {
-    if (!allowedByKeyPolicy()) {
+    if (!allowedByKeyPolicy() || deniedByAccountPolicy()) {
       return Verdict.DENIED;
     }
     if (ON_POLICY.contains(attempt.action()) && owns(caller, attempt.bucket())) {
@@ -78,12 +80,21 @@ final class Decision {
     if (applies(rules.policy(), statement -> !statement.allows())) {
       return Verdict.DENIED;
     }
-    if (byRights() || (withinLimit() && (byPolicy() || byAcl()))) {
+    if (byRights() || (withinLimit() && (allowedByAccountPolicy() || byPolicy() || byAcl()))) {
       return Verdict.ALLOWED;
     }
     return attempt.action().need() == S3Action.Need.LIST && hasAnyRight()
         ? Verdict.ALLOWED_IN_PART
         : Verdict.DENIED;
+  }
+
+  boolean deniedByAccountPolicy() {
+    return applies(bounds.accountPolicy, it -> !it.allows());
+  }
+
+  /// The buckets of Millrace itself hold the results of all users, so no wildcard reaches them.
+  boolean allowedByAccountPolicy() {
+    return !attempt.bucket().system() && applies(bounds.accountPolicy, Policy.Statement::allows);
   }
 
   boolean allowedByKeyPolicy() {

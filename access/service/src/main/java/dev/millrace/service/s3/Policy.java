@@ -12,6 +12,7 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.client.s3.Wildcards;
 import dev.millrace.model.BucketName;
+import dev.millrace.service.accounts.AttachedPolicies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,15 +25,18 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The policy of a bucket or an access key in the language of AWS, parsed. Pure.
+/// The policy of a bucket, an account or an access key in the language of AWS, parsed. Pure.
 record Policy(List<Statement> statements) {
   static final Policy NONE = new Policy(List.of());
 
   /// Stands for a principal that is no account here.
   static final String NO_ONE = "-";
 
+  /// Names only the tags that come with a put, which MinIO allows to every writer.
+  static final String TAG_NEW_OBJECT = "s3:tagnewobject";
+
   private static final int KEY_POLICY_CHARS = 20 << 10;
-  private static final String ARN = "arn:aws:s3:::";
+  static final String ARN = "arn:aws:s3:::";
   static final String USER_NAME = "${aws:username}";
   private static final Pattern PRINCIPAL =
       Pattern.compile("arn:aws:iam::[^:]*:user/(.+)|arn:aws:iam::([^:]+):root|([^:*]+)");
@@ -70,7 +74,9 @@ record Policy(List<Statement> statements) {
 
     boolean has(S3Action action) {
       String name = action.policyName().toLowerCase(Locale.ROOT);
-      return actions.has(pattern -> Wildcards.match(pattern, name));
+      return actions.has(pattern ->
+          Wildcards.match(pattern, name)
+              || (action == S3Action.TAG_NEW_OBJECT && pattern.equals(TAG_NEW_OBJECT)));
     }
 
     boolean onlyWithoutHttps() {
@@ -129,6 +135,19 @@ record Policy(List<Statement> statements) {
     if (json.length() > KEY_POLICY_CHARS) {
       throw invalid("it has more than " + KEY_POLICY_CHARS + " characters");
     }
+    return ofAccount(json);
+  }
+
+  /// Reads all policies of an account as one.
+  static Policy of(AttachedPolicies.OfAccount attached) {
+    return new Policy(
+        attached.policies().stream()
+            .flatMap(it -> ofAccount(it.json()).statements.stream())
+            .toList());
+  }
+
+  /// Reads a policy of an account or a group. It is written like that of a key.
+  static Policy ofAccount(String json) {
     return parse(
         json,
         node -> {

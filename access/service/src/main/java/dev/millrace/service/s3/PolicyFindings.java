@@ -123,15 +123,18 @@ final class PolicyFindings {
     return (choice.negated() ? "all but " : "") + String.join(", ", choice.values());
   }
 
-  private static Set<Right> rights(Policy.Statement statement, Place place) {
+  static Set<Right> rights(Policy.Statement statement, Place place) {
+    return actions(statement, place).flatMap(PolicyFindings::rightsOf).collect(Collectors.toSet());
+  }
+
+  /// The actions that a statement may decide at a place.
+  static Stream<S3Action> actions(Policy.Statement statement, Place place) {
     boolean onBucket =
         statement.resources().has(pattern -> Wildcards.match(pattern, place.bucket().value()));
     boolean onObjects = reachesObjects(statement.resources(), place);
     return Stream.of(S3Action.values())
         .filter(
-            action -> statement.has(action) && (action.need().onObject() ? onObjects : onBucket))
-        .flatMap(PolicyFindings::rightsOf)
-        .collect(Collectors.toSet());
+            action -> statement.has(action) && (action.need().onObject() ? onObjects : onBucket));
   }
 
   /// A caller that can change who has access counts as able to share.

@@ -19,6 +19,7 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.service.accounts.Accounts;
+import dev.millrace.service.accounts.AttachedPolicies;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.FreshCache;
 import java.util.EnumSet;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -52,6 +54,7 @@ public final class S3Guard implements S3Access {
   private final Clock clock;
   private final WithheldCheck withheld;
   private final FreshCache<String, Policy> keyPolicies;
+  private final FreshCache<AttachedPolicies.OfAccount, Policy> accountPolicies;
 
   public S3Guard(Access access, Accounts accounts, AccessRules rules, Audit audit, Clock clock) {
     this.access = access;
@@ -60,6 +63,7 @@ public final class S3Guard implements S3Access {
     this.audit = audit;
     this.clock = clock;
     this.withheld = new WithheldCheck(accounts.withheld());
+    this.accountPolicies = new FreshCache<>(clock);
     this.keyPolicies = new FreshCache<>(clock);
   }
 
@@ -130,7 +134,12 @@ public final class S3Guard implements S3Access {
     if (decision.hasAnyRight() && rules.exists(attempt.bucket())) {
       return unchecked(caller);
     }
-    if (caller.limit().isPresent() || !decision.allowedByKeyPolicy()) {
+    if (caller.limit().isPresent() || !mayInNewBucket(caller, attempt)) {
+      throw denied();
+    }
+    if (asksForAcl(attempt)
+        && !mayInNewBucket(
+            caller, onBucket(S3Action.PUT_BUCKET_ACL, attempt.bucket(), attempt.context()))) {
       throw denied();
     }
     withheld.require(caller, Capability.BUCKETS);
@@ -142,6 +151,40 @@ public final class S3Guard implements S3Access {
               + " places: remove a bucket first");
     }
     return unchecked(caller);
+  }
+
+  /// Any account may make a bucket, except that an imported one needs a policy for it.
+  private boolean mayInNewBucket(Caller caller, Attempt attempt) {
+    Decision decision = decision(caller, attempt, NO_RULES);
+    return decision.allowedByKeyPolicy()
+        && !decision.deniedByAccountPolicy()
+        && (!imported(caller) || decision.allowedByAccountPolicy());
+  }
+
+  private static boolean asksForAcl(Attempt attempt) {
+    return Stream.of(
+            "acl",
+            "grant-read",
+            "grant-write",
+            "grant-read-acp",
+            "grant-write-acp",
+            "grant-full-control")
+        .flatMap(header -> attempt.context().apply("s3:x-amz-" + header).stream())
+        .anyMatch(value -> !value.isEmpty() && !value.equals("private"));
+  }
+
+  private boolean imported(Caller caller) {
+    return accounts.attached().of(caller).imported();
+  }
+
+  private Policy accountPolicy(Caller caller) {
+    AttachedPolicies.OfAccount attached = accounts.attached().of(caller);
+    return attached.policies().isEmpty() ? Policy.NONE : accountPolicies.get(attached, Policy::of);
+  }
+
+  private static Attempt onBucket(
+      S3Action action, BucketName bucket, Function<String, List<String>> context) {
+    return new Attempt(action, bucket, "", Optional.empty(), context);
   }
 
   private Millrace inBucket(Caller caller, Attempt attempt) {
@@ -172,6 +215,7 @@ public final class S3Guard implements S3Access {
         () -> once.computeIfAbsent(attempt, this::object),
         new Decision.Bounds(
             caller.policy().map(json -> keyPolicies.get(json, Policy::ofKey)),
+            accountPolicy(caller),
             accounts.withheld()::publicAccessOff),
         clock.currentMillis());
   }
@@ -220,21 +264,43 @@ public final class S3Guard implements S3Access {
 
   @Override
   public List<Bucket> buckets(Caller caller) {
+    return buckets(caller, _ -> List.of());
+  }
+
+  @Override
+  public List<Bucket> buckets(Caller caller, Function<String, List<String>> context) {
     requireAccount(caller);
-    return access.as(accounts.latestWithAccessKey(caller)).files().buckets().stream()
-        .filter(it -> shownByKeyPolicy(caller, it.name()))
+    Caller latest = accounts.latestWithAccessKey(caller);
+    return access
+        .as(accountPolicy(latest).statements().isEmpty() ? latest : Caller.HOME)
+        .files()
+        .buckets()
+        .stream()
+        .filter(it -> shown(latest, it.name(), key -> ofTopListing(key, context)))
         .toList();
   }
 
-  private boolean shownByKeyPolicy(Caller caller, BucketName bucket) {
-    return Stream.of(S3Action.LIST_ALL_MY_BUCKETS, S3Action.LIST_BUCKET)
-        .map(action -> new Attempt(action, bucket, "", Optional.empty(), _ -> List.of()))
-        .anyMatch(attempt -> decision(caller, attempt, NO_RULES).allowedByKeyPolicy());
+  private boolean shown(Caller caller, BucketName bucket, Function<String, List<String>> context) {
+    boolean withinLimit = caller.limit().map(it -> it.reaches(bucket)).orElse(true);
+    return Stream.of(
+            S3Action.LIST_ALL_MY_BUCKETS, S3Action.LIST_BUCKET, S3Action.GET_BUCKET_LOCATION)
+        .map(action -> decision(caller, onBucket(action, bucket, context), NO_RULES))
+        .filter(it -> it.allowedByKeyPolicy() && !it.deniedByAccountPolicy())
+        .anyMatch(it -> it.hasAnyRight() || (withinLimit && it.allowedByAccountPolicy()));
+  }
+
+  private static List<String> ofTopListing(
+      String conditionKey, Function<String, List<String>> request) {
+    return switch (conditionKey) {
+      case "s3:prefix" -> List.of("");
+      case "s3:delimiter" -> List.of("/");
+      default -> request.apply(conditionKey);
+    };
   }
 
   @Override
   public void own(Caller caller, Bucket bucket, Acl acl) {
-    if (!caller.administrator()) {
+    if (!caller.administrator() && !imported(caller)) {
       accounts.grantAll(caller, bucket);
     }
     change(caller, bucket.name(), "set-bucket-acl", before -> before.withAcl(acl));
@@ -242,7 +308,9 @@ public final class S3Guard implements S3Access {
 
   @Override
   public boolean owns(Caller caller, BucketName bucket) {
-    return Decision.owns(caller, bucket);
+    return Decision.owns(caller, bucket)
+        || decision(caller, onBucket(S3Action.CREATE_BUCKET, bucket, _ -> List.of()), NO_RULES)
+            .allowedByAccountPolicy();
   }
 
   @Override

@@ -65,7 +65,7 @@ final class PolicyTest {
                 attempt,
                 rules,
                 Optional::empty,
-                new Decision.Bounds(Optional.empty(), () -> false),
+                new Decision.Bounds(Optional.empty(), Policy.NONE, () -> false),
                 0)
             .verdict()
         == Decision.Verdict.ALLOWED;

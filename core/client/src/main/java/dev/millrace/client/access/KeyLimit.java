@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// What a limited access key or token may do at most. Its account must have the right too.
 ///
@@ -54,6 +55,17 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
   /// Whether a right on a key, or on all keys with this prefix, is within the limit.
   public boolean allows(Right right, BucketName name, String key) {
     return rights.contains(right) && reaches(name) && key.startsWith(prefix);
+  }
+
+  /// The part of a grant that is within the limit.
+  public Optional<Grant> cut(Grant grant) {
+    var name = new BucketName(grant.bucket());
+    String inner = prefix.startsWith(grant.prefix()) ? prefix : grant.prefix();
+    Set<Right> left =
+        grant.rights().stream()
+            .filter(right -> allows(right, name, inner))
+            .collect(Collectors.toSet());
+    return left.isEmpty() ? Optional.empty() : Optional.of(new Grant(grant.bucket(), inner, left));
   }
 
   /// For people: `lab/scans/ (read,write)`.

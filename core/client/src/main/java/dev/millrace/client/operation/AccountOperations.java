@@ -23,6 +23,7 @@ public final class AccountOperations {
   /// @param mayRunCommands whether it may run shell commands in jobs. Administrators always may
   /// @param grants its own, without those of its groups
   /// @param external absent for a local account
+  /// @param policies the names of its own imported policies
   public record User(
       String id,
       String name,
@@ -37,7 +38,8 @@ public final class AccountOperations {
       Optional<String> fullName,
       Optional<String> email,
       boolean secondFactor,
-      Optional<ExternalIdentity> external) {
+      Optional<ExternalIdentity> external,
+      List<String> policies) {
     /// A local account without further details.
     public User(
         String id,
@@ -64,7 +66,8 @@ public final class AccountOperations {
           Optional.empty(),
           Optional.empty(),
           false,
-          Optional.empty());
+          Optional.empty(),
+          List.of());
     }
 
     /// Whether its sessions, tokens, keys and links work.
@@ -82,7 +85,13 @@ public final class AccountOperations {
 
   public record Users(List<User> users) {}
 
-  public record Group(String name, List<String> members, List<Grant> grants) {}
+  /// A group, with the names of its imported policies.
+  public record Group(
+      String name, List<String> members, List<Grant> grants, List<String> policies) {
+    public Group(String name, List<String> members, List<Grant> grants) {
+      this(name, members, grants, List.of());
+    }
+  }
 
   public record Groups(List<Group> groups) {}
 

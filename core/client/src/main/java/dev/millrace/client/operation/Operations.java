@@ -22,6 +22,7 @@ public final class Operations {
     all.addAll(ImportOperations.ALL);
     all.addAll(LinkOperations.ALL);
     all.addAll(FirstDayOperations.ALL);
+    all.addAll(MinioUserOperations.ALL);
     all.addAll(MoveOperations.ALL);
     all.addAll(QuotaOperations.ALL);
     all.addAll(RetentionOperations.ALL);

@@ -113,6 +113,11 @@ public interface S3Access {
   /// @throws dev.millrace.base.MillraceException ACCESS_DENIED for an anonymous caller
   List<Bucket> buckets(Caller caller);
 
+  /// The same, with the values of the condition keys of the request.
+  default List<Bucket> buckets(Caller caller, Function<String, List<String>> context) {
+    return buckets(caller);
+  }
+
   /// Makes the caller the owner of the bucket that it has just made.
   void own(Caller caller, Bucket bucket, Acl acl);
 

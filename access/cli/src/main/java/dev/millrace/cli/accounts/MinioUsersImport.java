@@ -1,0 +1,144 @@
+package dev.millrace.cli.accounts;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.MinioUserOperations;
+import dev.millrace.client.operation.MinioUserOperations.Imported;
+import dev.millrace.client.operation.MinioUserOperations.MinioUser;
+import dev.millrace.client.operation.MinioUserOperations.ServiceAccount;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.s3.imports.MinioArchive;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Runs `millrace import minio-users`. What fails is reported, and the rest goes on.
+public final class MinioUsersImport {
+  /// Other failures, such as a node that is down, would hit every entry.
+  private static final Set<ErrorCode> OF_ONE_ENTRY =
+      Set.of(
+          ErrorCode.INVALID_ARGUMENT,
+          ErrorCode.TOO_LARGE,
+          ErrorCode.RECORD_EXISTS,
+          ErrorCode.NO_SUCH_RECORD);
+
+  private static final String GROUP = "group";
+  private static final String USER = "user";
+  private static final String KEY = "service account";
+
+  private final Session session;
+  private final Map<String, Integer> counts = new HashMap<>();
+  private final List<String> renamed = new ArrayList<>();
+  private final List<String> notCarriedOver = new ArrayList<>();
+  private int failed;
+
+  private MinioUsersImport(Session session) {
+    this.session = session;
+  }
+
+  public static void run(Arguments arguments, Session session) {
+    for (String option : List.of("--to", "--dry-run", "--ignore-etags", "--check", "--mirror")) {
+      if (arguments.flag(option)) {
+        throw new UsageException(option + " is only for 'import s3': leave it out");
+      }
+    }
+    Path file = session.path(arguments.word(1));
+    try {
+      new MinioUsersImport(session).store(MinioArchive.read(file));
+    } catch (IOException e) {
+      throw LocalErrors.reading(file, e);
+    }
+  }
+
+  private void store(MinioArchive archive) {
+    Map<String, String> gone =
+        new TreeMap<>(
+            session.millrace().call(MinioUserOperations.LIST_KEYS, Operation.NONE).accounts());
+    notCarriedOver.addAll(archive.leftOut());
+    archive.groups().forEach(it -> step(GROUP, it.name(), MinioUserOperations.GROUP, it));
+    for (MinioUser user : archive.users()) {
+      step(USER, user.name(), MinioUserOperations.USER, user);
+      gone.remove(user.name());
+    }
+    for (ServiceAccount key : archive.serviceAccounts()) {
+      step(KEY, key.accessKey(), MinioUserOperations.SERVICE_ACCOUNT, key);
+      gone.remove(key.accessKey());
+    }
+    gone.forEach((id, account) ->
+        fail(
+            ErrorCode.RECORD_EXISTS,
+            "key '%1$s': it was imported earlier, and is not in this archive: end it with 'millrace users revoke-key %2$s %1$s'"
+                .formatted(id, account)));
+    print();
+    session.remark(
+        "a policy for all buckets also covers those that MinIO never had: 'millrace access' shows who can reach what");
+  }
+
+  private <Q extends Record> void step(
+      String noun, String name, Operation<Q, Imported> operation, Q request) {
+    String subject = noun + " '" + Printable.of(name) + "'";
+    try {
+      Imported result = session.millrace().call(operation, request);
+      result.name().ifPresent(_ -> counts.merge(noun, 1, Integer::sum));
+      result
+          .name()
+          .filter(it -> !noun.equals(KEY) && !it.equals(name))
+          .ifPresent(it -> renamed.add(subject + " is named '" + it + "' here"));
+      result.differences().forEach(it -> notCarriedOver.add(subject + ": " + it));
+    } catch (MillraceException e) {
+      if (!OF_ONE_ENTRY.contains(e.code())) {
+        throw e;
+      }
+      fail(e.code(), subject + ": " + e.getMessage());
+    }
+  }
+
+  private void fail(ErrorCode code, String message) {
+    failed++;
+    session.report(new MillraceException(code, message));
+  }
+
+  private void print() {
+    int users = counts.getOrDefault(USER, 0);
+    int groups = counts.getOrDefault(GROUP, 0);
+    int keys = counts.getOrDefault(KEY, 0);
+    List<String> lines = new ArrayList<>(renamed);
+    if (!notCarriedOver.isEmpty()) {
+      lines.add("not carried over:");
+      notCarriedOver.forEach(it -> lines.add("  " + Printable.of(it)));
+    }
+    lines.add(
+        "imported %s, %s and %s; %s failed"
+            .formatted(
+                Printable.count(users, USER),
+                Printable.count(groups, GROUP),
+                Printable.count(keys, KEY),
+                failed));
+    session.answer(
+        new TreeMap<>(
+            Map.of(
+                "users",
+                users,
+                "groups",
+                groups,
+                "serviceAccounts",
+                keys,
+                "failed",
+                failed,
+                "renamed",
+                renamed,
+                "notCarriedOver",
+                notCarriedOver)),
+        String.join("\n", lines));
+  }
+}

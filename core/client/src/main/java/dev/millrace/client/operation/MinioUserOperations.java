@@ -1,0 +1,106 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+
+import dev.millrace.client.operation.Operation.None;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The steps of `import minio-users`: groups first, then users, then service accounts. Each step is
+/// atomic, and replaces what an earlier import has stored. Names and policies are those of MinIO.
+public final class MinioUserOperations {
+  /// A group with the text of each of its policies, by name.
+  public record MinioGroup(String name, Map<String, String> policies) {}
+
+  /// A user, whose name is also the id of its key.
+  public record MinioUser(
+      String name,
+      String secretKey,
+      boolean enabled,
+      Map<String, String> policies,
+      List<String> groups) {
+    @Override
+    public String toString() {
+      return "MinioUser[" + name + "]";
+    }
+  }
+
+  /// A further key of a user.
+  ///
+  /// @param ofUser whether `parent` is a user of the archive. If not, it must be the id of an
+  ///   administrator's key
+  public record ServiceAccount(
+      String accessKey,
+      String secretKey,
+      String parent,
+      boolean ofUser,
+      String label,
+      boolean enabled,
+      Optional<Long> expiresMillis,
+      Optional<String> policy) {
+    @Override
+    public String toString() {
+      return "ServiceAccount[" + accessKey + "]";
+    }
+  }
+
+  /// The result of a step.
+  ///
+  /// @param name of the account or group in Millrace; absent when nothing was stored
+  /// @param differences to MinIO, for people
+  public record Imported(Optional<String> name, List<String> differences) {}
+
+  /// The name of the account of each imported key, by the key's id.
+  public record ImportedKeys(Map<String, String> accounts) {}
+
+  /// Names a policy of an account or a group of Millrace.
+  public record Detach(String name, boolean group, String policy) {}
+
+  public static final Operation<MinioGroup, Imported> GROUP =
+      Operation.of(
+          "import-minio-group",
+          "POST /minio-import/groups",
+          ADMINISTRATOR,
+          MinioGroup.class,
+          Imported.class,
+          "Stores a group of MinIO with its policies");
+  public static final Operation<MinioUser, Imported> USER =
+      Operation.of(
+              "import-minio-user",
+              "POST /minio-import/users",
+              ADMINISTRATOR,
+              MinioUser.class,
+              Imported.class,
+              "Stores a user of MinIO with its key and its policies")
+          .withPassword();
+  public static final Operation<ServiceAccount, Imported> SERVICE_ACCOUNT =
+      Operation.of(
+              "import-minio-service-account",
+              "POST /minio-import/keys",
+              ADMINISTRATOR,
+              ServiceAccount.class,
+              Imported.class,
+              "Stores a service account of MinIO as an access key")
+          .withPassword();
+  public static final Operation<None, ImportedKeys> LIST_KEYS =
+      Operation.of(
+          "list-minio-keys",
+          "GET /minio-import/keys",
+          ADMINISTRATOR,
+          None.class,
+          ImportedKeys.class,
+          "Lists the access keys that came from MinIO");
+  public static final Operation<Detach, None> DETACH =
+      Operation.of(
+          "detach-policy",
+          "POST /access/detach",
+          ADMINISTRATOR,
+          Detach.class,
+          None.class,
+          "Takes an imported policy from an account or a group");
+
+  static final List<Operation<?, ?>> ALL = List.of(GROUP, USER, SERVICE_ACCOUNT, LIST_KEYS, DETACH);
+
+  private MinioUserOperations() {}
+}

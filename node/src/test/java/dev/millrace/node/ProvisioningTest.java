@@ -1,0 +1,100 @@
+package dev.millrace.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AccountOperations.SetPassword;
+import dev.millrace.client.operation.Operation;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The root user and the default buckets.
+final class ProvisioningTest extends AbstractS3LabTest {
+  private static final String USER = "MILLRACE_ROOT_USER";
+  private static final String PASSWORD = "MILLRACE_ROOT_PASSWORD";
+
+  @TempDir Path folder;
+
+  @Test
+  void filesAndTheNamesOfMinioGiveExactlyThatKeyAndThoseBuckets() throws IOException {
+    Path secret = Files.writeString(folder.resolve("secret"), "\uFEFFp@ss word/+\r\n");
+    var variables =
+        Map.of(
+            USER,
+            "Root_1",
+            "MINIO_ROOT_USER",
+            "other",
+            "MINIO_ROOT_PASSWORD",
+            "not this one",
+            "MINIO_ROOT_PASSWORD_FILE",
+            secret.toString(),
+            "MILLRACE_DEFAULT_BUCKETS",
+            "one, two,lab,");
+    start(variables);
+    start(variables);
+
+    assertThat(listing("Root_1", "p@ss word/+")).startsWith("200");
+    assertThat(lab.node().files().buckets())
+        .extracting(it -> it.name().value())
+        .contains("one", "two")
+        .doesNotContain("root-1");
+    assertThat(lab.node().call(AccountOperations.SETUP_CODE, Operation.NONE).code()).isEmpty();
+    signIn("root-1", "p@ss word/+");
+  }
+
+  @Test
+  void changedVariablesEndTheEarlierKeyAndPassword() {
+    start(Map.of(USER, "first", PASSWORD, "password-1"));
+    start(Map.of(USER, "first", PASSWORD, "password-2"));
+    assertThat(listing("first", "password-1")).isEqualTo("403 SignatureDoesNotMatch");
+    signIn("first", "password-2");
+
+    start(Map.of(USER, "second", PASSWORD, "password-2"));
+    assertThat(listing("first", "password-2")).isEqualTo(UNKNOWN);
+    Lab.assertFails(ErrorCode.UNAUTHENTICATED, () -> signIn("first", "password-2"));
+
+    lab.node().call(AccountOperations.SET_PASSWORD, new SetPassword("second", "my own choice"));
+    start(Map.of(USER, "second", PASSWORD, "password-3"));
+    signIn("second", "my own choice");
+  }
+
+  @Test
+  void wrongValuesNameTheirVariable() {
+    lab.user("plain");
+    assertRefused(ErrorCode.RECORD_EXISTS, Map.of(USER, "plain", PASSWORD, "password-1"));
+    assertRefused(ErrorCode.INVALID_ARGUMENT, Map.of(USER, "admin", PASSWORD, "short"));
+    assertRefused(ErrorCode.CONFIGURATION, Map.of(USER, "alone"));
+    assertRefused(ErrorCode.CONFIGURATION, Map.of(USER + "_FILE", folder + "/none"));
+    assertRefused(ErrorCode.CONFIGURATION, Map.of("MINIO_DEFAULT_BUCKETS", "web:public"));
+    assertRefused(ErrorCode.CONFIGURATION, Map.of("MILLRACE_DEFAULT_BUCKETS", "Not_Valid"));
+    assertRefused(ErrorCode.INVALID_BUCKET_NAME, Map.of("MILLRACE_DEFAULT_BUCKETS", ".hidden"));
+  }
+
+  private void assertRefused(ErrorCode code, Map<String, String> variables) {
+    assertThat(Lab.assertFails(code, () -> start(variables))).contains(variables.keySet());
+  }
+
+  private void start(Map<String, String> variables) {
+    Provisioning.read(Terminals.of(variables, folder, OutputStream.nullOutputStream()))
+        .apply(lab.node().service());
+  }
+
+  private String listing(String id, String secret) {
+    return outcome(new IssuedAccessKey(id, secret, "", ""), "GET /lab");
+  }
+
+  private void signIn(String name, String password) {
+    lab.node()
+        .call(
+            AccountOperations.SIGN_IN,
+            new AccountOperations.SignIn(name, password, Optional.empty()));
+  }
+}

@@ -1,0 +1,20 @@
+package dev.millrace.node;
+
+import dev.millrace.cli.command.Terminal;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.Map;
+
+/// Terminals for commands that run in the process of a test.
+final class Terminals {
+  private Terminals() {}
+
+  /// One without input, whose two outputs go to `out`.
+  static Terminal of(Map<String, String> variables, Path folder, OutputStream out) {
+    var surroundings =
+        new Terminal.Surroundings(variables, folder, () -> ZoneOffset.UTC, false, () -> false);
+    return new Terminal(InputStream.nullInputStream(), out, out, surroundings, _ -> () -> {});
+  }
+}
