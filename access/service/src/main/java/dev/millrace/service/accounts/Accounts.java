@@ -227,7 +227,7 @@ public final class Accounts {
   public Optional<Caller> caller(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : directory.caller(id, "").map(caller -> policies.outsideS3(caller, true));
+        : directory.caller(id, "").map(caller -> outsideS3(caller, true));
   }
 
   /// The caller that an account is at present, without what others have shared with it. Only these
