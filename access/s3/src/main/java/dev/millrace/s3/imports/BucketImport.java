@@ -7,7 +7,8 @@ import dev.millrace.base.Limits;
 import dev.millrace.client.operation.ImportOperations;
 import dev.millrace.client.operation.ImportOperations.BucketSetting;
 import dev.millrace.client.operation.ImportOperations.SettingsImport;
-import dev.millrace.client.operation.ImportOperations.SourceSettings;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.client.s3.SourceSettings;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
@@ -155,7 +156,13 @@ public final class BucketImport {
     boolean shared =
         stored("").anyMatch(it -> !it.deleteMarker() && !CopyIds.isImported(it.version()));
     var request =
-        new SettingsImport(bucket, source.name(), settings, skipped, shared, !run.writes());
+        new SettingsImport(
+            bucket,
+            source.name(),
+            new String(RecordJson.bytes(settings), UTF_8),
+            skipped,
+            shared,
+            !run.writes());
     ImportOperations.SettingDifferences found =
         run.target().call(ImportOperations.SET_SETTINGS, request);
     for (ImportOperations.SettingDifference difference : found.differences()) {

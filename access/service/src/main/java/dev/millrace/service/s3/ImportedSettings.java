@@ -15,10 +15,10 @@ import dev.millrace.client.operation.ImportOperations.BucketSetting;
 import dev.millrace.client.operation.ImportOperations.SettingDifference;
 import dev.millrace.client.operation.ImportOperations.SettingDifferences;
 import dev.millrace.client.operation.ImportOperations.SettingsImport;
-import dev.millrace.client.operation.ImportOperations.SourceSettings;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.SourceSettings;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
@@ -80,6 +80,8 @@ public record ImportedSettings(Access access, S3Access s3, AccessRules rules, Re
             .limit(2)
             .toList();
     Map<String, String> digests = new TreeMap<>(before.digests());
+    SourceSettings wanted =
+        RecordJson.request(request.settings().getBytes(UTF_8), Map.of(), SourceSettings.class);
     SourceSettings present = present(caller, bucket);
     List<SettingDifference> differences = new ArrayList<>();
     for (BucketSetting setting : BucketSetting.values()) {
@@ -87,7 +89,7 @@ public record ImportedSettings(Access access, S3Access s3, AccessRules rules, Re
         continue;
       }
       String here = digest(setting, present);
-      String there = digest(setting, request.settings());
+      String there = digest(setting, wanted);
       Optional<String> refusal = Optional.empty();
       if (!here.equals(there)) {
         if (sources.size() > 1) {
@@ -97,7 +99,7 @@ public record ImportedSettings(Access access, S3Access s3, AccessRules rules, Re
         } else if (request.shared() && endangersOthers(setting, here, there)) {
           refusal = Optional.of("it would also apply to files that were not imported");
         } else {
-          refusal = attempt(caller, setting, request);
+          refusal = attempt(caller, setting, request, wanted);
         }
         differences.add(new SettingDifference(setting, refusal));
       }
@@ -170,9 +172,10 @@ public record ImportedSettings(Access access, S3Access s3, AccessRules rules, Re
   }
 
   /// The result is the reason for which Millrace does not take the setting.
-  private Optional<String> attempt(Caller caller, BucketSetting setting, SettingsImport request) {
+  private Optional<String> attempt(
+      Caller caller, BucketSetting setting, SettingsImport request, SourceSettings wanted) {
     try {
-      Runnable change = change(caller, setting, request.bucket(), request.settings());
+      Runnable change = change(caller, setting, request.bucket(), wanted);
       if (!request.dryRun()) {
         change.run();
       }

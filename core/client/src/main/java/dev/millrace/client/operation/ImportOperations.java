@@ -2,12 +2,8 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
-import dev.millrace.client.BucketRules;
-import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.operation.Operation.None;
-import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.ObjectKey;
@@ -73,25 +69,16 @@ public final class ImportOperations {
     BUCKET_TAGS
   }
 
-  /// The settings of a bucket of the source.
-  public record SourceSettings(
-      boolean suspended,
-      Optional<BucketSettings.DefaultRetention> retention,
-      Optional<BucketAccess.PublicAccessBlock> block,
-      Optional<String> policy,
-      List<BucketAccess.CorsRule> cors,
-      List<LifecycleRule> lifecycle,
-      List<BucketRules.Tag> tags) {}
-
   /// Asks to carry settings over.
   ///
   /// @param source the name of the bucket there
+  /// @param settings a `SourceSettings` as JSON
   /// @param skipped the settings that stay as they are
   /// @param shared whether the bucket has files that were not imported
   public record SettingsImport(
       BucketName bucket,
       String source,
-      SourceSettings settings,
+      String settings,
       Set<BucketSetting> skipped,
       boolean shared,
       boolean dryRun) {}
