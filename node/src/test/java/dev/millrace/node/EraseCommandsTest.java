@@ -71,6 +71,14 @@ final class EraseCommandsTest {
   }
 
   @Test
+  @Tag("full")
+  void anOutputIsAResultOfItsCompanion() {
+    run(0, "run --each --companion b*=a* --exec cat</input/a.csv mr://ward/in/ -o mr://ward/each/");
+    assertThat(run(0, "erase --yes --mixed ward/in/a.csv")).contains("ward/each/b.csv");
+    assertThat(left()).isEmpty();
+  }
+
+  @Test
   void noRestoreBringsItBack() throws IOException {
     run(0, "run grep Zeb mr://ward/in/a.csv -o mr://ward/expired/result");
     String before = Instant.ofEpochMilli(Clock.system().currentMillis()).toString();

@@ -10,20 +10,25 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Runs commands in this process, on the folder `home` in a working folder.
 final class HomeCommands {
   private HomeCommands() {}
 
   /// Returns both outputs. Standard input is one line, `text`.
-  static String run(Path temp, String line, int status) {
+  ///
+  /// @param more words that contain spaces
+  static String run(Path temp, String line, int status, String... more) {
     var out = new ByteArrayOutputStream();
     Map<String, String> environment = Map.of("MILLRACE_HOME", temp.resolve("home").toString());
     var surroundings =
         new Terminal.Surroundings(environment, temp, () -> ZoneOffset.UTC, false, () -> false);
     var in = new ByteArrayInputStream("text\n".getBytes(UTF_8));
     var terminal = new Terminal(in, out, out, surroundings, _ -> () -> {});
-    assertThat(CommandLine.run(line.split(" ", -1), new HomeAccess(), terminal))
+    String[] words =
+        Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(more)).toArray(String[]::new);
+    assertThat(CommandLine.run(words, new HomeAccess(), terminal))
         .as("%s: %s", line, out)
         .isEqualTo(status);
     return out.toString(UTF_8);

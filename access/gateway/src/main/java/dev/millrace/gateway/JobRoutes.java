@@ -67,6 +67,7 @@ final class JobRoutes {
           RouteSchema.of(
                   "get-job-provenance", "GET /jobs/{job}/provenance", "Shows how a result was made")
               .query("inputs", int.class, "How many inputs to name")
+              .query("from", int.class, "How many inputs to skip")
               .answers(JobSchemas.Origin.class)
               .handledBy(JobRoutes::explain),
           RouteSchema.of(
@@ -193,7 +194,8 @@ final class JobRoutes {
             .query()
             .number("inputs", 0, Integer.MAX_VALUE)
             .orElse((long) Explanation.SHOWN_INPUTS);
-    Json.respond(exchange, ExplanationJson.of(jobs.explain(job(path), (int) inputs)));
+    long from = exchange.query().number("from", 0, Integer.MAX_VALUE).orElse(0L);
+    Json.respond(exchange, ExplanationJson.of(jobs.explain(job(path), (int) from, (int) inputs)));
   }
 
   private void pieces(Exchange exchange, Map<String, String> path) {

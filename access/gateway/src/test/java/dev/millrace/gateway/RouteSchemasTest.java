@@ -50,7 +50,7 @@ final class RouteSchemasTest {
       """
       {"program": {"command": "wc", "reduce": "cat", "files": false, "each": true, "unpack": true,
          "keepHeader": true, "asFile": true, "environment": {"A": "b"}, "okStatuses": [0, 1],
-         "headerPrefix": "#", "keepBraces": true,
+         "headerPrefix": "#", "keepBraces": true, "companions": ["*=*.bai"],
          "cut": {"unit": "records", "headerLines": 1, "recordStart": ">"},
          "shipped": [{"name": "tool", "content": {"bucket": "data", "key": "tool"}}],
          "with": [{"bucket": "data", "path": "ref/"}]},
@@ -58,7 +58,9 @@ final class RouteSchemasTest {
        "prefixes": [{"before": 0, "bucket": "data", "prefix": "logs/", "labelHead": "",
          "only": {"name": "logs/*", "wildcards": true, "include": ["*.log"], "exclude": []}}],
        "outputBucket": "data", "outputKey": "out", "reuse": "FRESH",
-       "options": {"volunteers": "all"}, "owner": {"id": "1", "name": "ward"}}\
+       "options": {"volunteers": "all",
+         "localFolders": [{"name": "/in/", "wildcards": false, "include": ["*"], "exclude": ["a"]}]},
+       "prune": true, "owner": {"id": "1", "name": "ward"}}\
       """;
 
   private static final List<String> OTHER_PROGRAMS =

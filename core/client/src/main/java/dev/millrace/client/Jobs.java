@@ -39,6 +39,7 @@ public interface Jobs {
   /// @param reuse whether an earlier answer will do
   /// @param prefixes inputs that are named by what their keys begin with, in order
   /// @param owner a gateway replaces it by the caller
+  /// @param orphans for a program with `each`
   record JobRequest(
       Program program,
       List<ObjectRef> inputs,
@@ -48,7 +49,8 @@ public interface Jobs {
       JobOptions options,
       Reuse reuse,
       List<PrefixInput> prefixes,
-      Optional<JobOwner> owner) {
+      Optional<JobOwner> owner,
+      Orphans orphans) {
     /// What a job may take over from earlier ones.
     public enum Reuse {
       /// When the same job was run before, its answer is given again without computing it.
@@ -63,6 +65,30 @@ public interface Jobs {
       inputs = List.copyOf(inputs);
       labels = List.copyOf(labels);
       prefixes = List.copyOf(prefixes);
+    }
+
+    /// A job that keeps the outputs whose inputs are gone.
+    public JobRequest(
+        Program program,
+        List<ObjectRef> inputs,
+        List<String> labels,
+        Optional<BucketName> outputBucket,
+        Optional<ObjectKey> outputKey,
+        JobOptions options,
+        Reuse reuse,
+        List<PrefixInput> prefixes,
+        Optional<JobOwner> owner) {
+      this(
+          program,
+          inputs,
+          labels,
+          outputBucket,
+          outputKey,
+          options,
+          reuse,
+          prefixes,
+          owner,
+          Orphans.KEEP);
     }
 
     /// A job that names no owner.
@@ -90,7 +116,37 @@ public interface Jobs {
     /// The same request with another owner.
     public JobRequest ownedBy(Optional<JobOwner> other) {
       return new JobRequest(
-          program, inputs, labels, outputBucket, outputKey, options, reuse, prefixes, other);
+          program,
+          inputs,
+          labels,
+          outputBucket,
+          outputKey,
+          options,
+          reuse,
+          prefixes,
+          other,
+          orphans);
+    }
+
+    /// The same request with another rule for the outputs whose inputs are gone.
+    public JobRequest with(Orphans other) {
+      return new JobRequest(
+          program, inputs, labels, outputBucket, outputKey, options, reuse, prefixes, owner, other);
+    }
+
+    /// The same request with another program and another rule for earlier answers.
+    public JobRequest with(Program otherProgram, Reuse otherReuse) {
+      return new JobRequest(
+          otherProgram,
+          inputs,
+          labels,
+          outputBucket,
+          outputKey,
+          options,
+          otherReuse,
+          prefixes,
+          owner,
+          orphans);
     }
 
     /// A job whose inputs are named one by one.
@@ -115,6 +171,21 @@ public interface Jobs {
     }
   }
 
+  /// What a job with `each` does about its owner's earlier outputs whose inputs are gone. An input
+  /// is gone when the request would select it, by a prefix or a local folder, and does not have it.
+  /// The notes that [#submit] returns name such outputs.
+  ///
+  /// @param prune whether they are deleted before the job begins
+  /// @param localFolders the real paths of the local folders whose files are inputs, each with a
+  ///   `/` at its end
+  record Orphans(boolean prune, List<KeySelection> localFolders) {
+    public static final Orphans KEEP = new Orphans(false, List.of());
+
+    public Orphans {
+      localFolders = List.copyOf(localFolders);
+    }
+  }
+
   /// All objects whose keys begin with `prefix`, in the order of their keys, as they are when the
   /// job is accepted. So a request stays small, however many objects there are.
   ///
@@ -126,6 +197,13 @@ public interface Jobs {
     /// Without a selection.
     public PrefixInput(int before, BucketName bucket, String prefix, String labelHead) {
       this(before, bucket, prefix, labelHead, Optional.empty());
+    }
+
+    /// Whether an object with this name would be an input.
+    public boolean selects(BucketName in, String key) {
+      return bucket.equals(in)
+          && key.startsWith(prefix)
+          && only.map(it -> it.selects(key)).orElse(true);
     }
   }
 
@@ -149,6 +227,18 @@ public interface Jobs {
   ///
   /// @param mostInputs how many inputs to name; each costs a look-up
   Explanation explain(JobId id, int mostInputs);
+
+  /// The same without the inputs before `firstInput`, which counts from 0.
+  default Explanation explain(JobId id, int firstInput, int mostInputs) {
+    Explanation all = explain(id, Math.clamp((long) firstInput + mostInputs, 0, Integer.MAX_VALUE));
+    return new Explanation(
+        all.job(),
+        all.computed(),
+        all.inputCount(),
+        all.inputs().stream().skip(firstInput).toList(),
+        all.ancestors(),
+        all.inputFolder());
+  }
 
   /// Runs the same job over the same versions once more, by itself ([JobRequest.Reuse#APART]); the
   /// answer is kept 7 days among the results. NO_SUCH_JOB, NO_SUCH_VERSION when an input was

@@ -1,13 +1,18 @@
 package dev.millrace.model;
 
+import dev.millrace.base.Text;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The names of inputs and outputs in a job that gives each input an output of its own. Pure.
 ///
 /// The label of such an input is a relative path, and its output has this path below the job's
 /// output.
 public final class EachNames {
+  private static final int LISTED_PATHS = 20;
+
   private EachNames() {}
 
   /// The label of an object that a prefix selects: its path below the last `/` of the prefix.
@@ -51,5 +56,33 @@ public final class EachNames {
       }
     }
     return Optional.empty();
+  }
+
+  /// The same for a file that a job of `program` has written.
+  public static Optional<String> outputOf(String path, Set<String> outputs, Program program) {
+    boolean files =
+        program instanceof Program.Executable command ? command.files() : !outputs.contains(path);
+    return outputOf(path, outputs, files);
+  }
+
+  /// A note that names the outputs whose inputs are gone.
+  public static String orphanNote(Collection<String> outputs, boolean removed) {
+    String what =
+        outputs.size() == 1
+            ? "1 output whose input is gone"
+            : outputs.size() + " outputs whose inputs are gone";
+    return removed
+        ? "removed " + what + ": " + listed(outputs)
+        : "kept " + what + ": " + listed(outputs) + ": --prune removes such outputs";
+  }
+
+  /// The first paths, and the number of the others, for a message.
+  public static String listed(Collection<String> paths) {
+    return paths.stream()
+            .sorted()
+            .limit(LISTED_PATHS)
+            .map(path -> "'" + Text.printable(path) + "'")
+            .collect(Collectors.joining(", "))
+        + (paths.size() > LISTED_PATHS ? " and " + (paths.size() - LISTED_PATHS) + " more" : "");
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.model;
 
 import dev.millrace.base.Check;
 import dev.millrace.base.Id128;
+import java.util.Optional;
 
 /// The ids of the versions that a job makes. They are computed from the job's id. So a job that
 /// continues after a restart or an upgrade publishes the same versions.
@@ -62,6 +63,12 @@ public final class JobVersions {
   public static boolean isDerived(VersionId answer, VersionId version) {
     return answer.value().high() == version.value().high()
         && (answer.value().low() ^ version.value().low()) >>> NUMBER_BITS == 0;
+  }
+
+  /// The job that committed a version. A copy knows the job of its original, but has an id of its
+  /// own, and so no writer.
+  public static Optional<JobId> writer(StoredVersion version) {
+    return version.stored().producer().filter(job -> isDerived(answer(job), version.id()));
   }
 
   /// A value that all ids of one job have in common.

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 /// @param with further stored files that each run of a command can read
 /// @param headerPrefix how the header lines of a command's input and output begin, or empty
 /// @param keepBraces whether `{}` in a command is left as it is
+/// @param companions the further files that each input brings
 public record ProgramSettings(
     boolean each,
     Map<String, String> environment,
@@ -33,9 +34,20 @@ public record ProgramSettings(
     boolean asFile,
     List<WithFiles> with,
     String headerPrefix,
-    boolean keepBraces) {
+    boolean keepBraces,
+    CompanionRule companions) {
   public static final ProgramSettings NONE =
-      new ProgramSettings(false, Map.of(), List.of(), false, false, false, List.of(), "", false);
+      new ProgramSettings(
+          false,
+          Map.of(),
+          List.of(),
+          false,
+          false,
+          false,
+          List.of(),
+          "",
+          false,
+          CompanionRule.NONE);
 
   private static final int MOST_STATUS = 255;
 
@@ -73,32 +85,86 @@ public record ProgramSettings(
 
   public ProgramSettings withEach(boolean other) {
     return new ProgramSettings(
-        other, environment, okStatuses, unpack, keepHeader, asFile, with, headerPrefix, keepBraces);
+        other,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withEnvironment(Map<String, String> other) {
     return new ProgramSettings(
-        each, other, okStatuses, unpack, keepHeader, asFile, with, headerPrefix, keepBraces);
+        each,
+        other,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withOkStatuses(List<Integer> other) {
     return new ProgramSettings(
-        each, environment, other, unpack, keepHeader, asFile, with, headerPrefix, keepBraces);
+        each,
+        environment,
+        other,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withUnpack(boolean other) {
     return new ProgramSettings(
-        each, environment, okStatuses, other, keepHeader, asFile, with, headerPrefix, keepBraces);
+        each,
+        environment,
+        okStatuses,
+        other,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withKeepHeader(boolean other) {
     return new ProgramSettings(
-        each, environment, okStatuses, unpack, other, asFile, with, headerPrefix, keepBraces);
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        other,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withAsFile(boolean other) {
     return new ProgramSettings(
-        each, environment, okStatuses, unpack, keepHeader, other, with, headerPrefix, keepBraces);
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        other,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withFiles(List<WithFiles> others) {
@@ -111,22 +177,55 @@ public record ProgramSettings(
         asFile,
         others,
         headerPrefix,
-        keepBraces);
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withHeaderPrefix(String other) {
     return new ProgramSettings(
-        each, environment, okStatuses, unpack, keepHeader, asFile, with, other, keepBraces);
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        other,
+        keepBraces,
+        companions);
   }
 
   public ProgramSettings withKeepBraces(boolean other) {
     return new ProgramSettings(
-        each, environment, okStatuses, unpack, keepHeader, asFile, with, headerPrefix, other);
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        other,
+        companions);
+  }
+
+  public ProgramSettings withCompanions(CompanionRule other) {
+    return new ProgramSettings(
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        other);
   }
 
   /// Whether any setting is used that release 0.2 lacks.
   public boolean needsRelease03() {
-    return !headerPrefix.isEmpty() || keepBraces;
+    return !headerPrefix.isEmpty() || keepBraces || !companions.isEmpty();
   }
 
   /// The versions of all files of [#with].
@@ -197,6 +296,7 @@ public record ProgramSettings(
     if (keepBraces) {
       words.add("--keep-braces");
     }
+    companions.texts().forEach(pattern -> words.add("--companion=" + pattern));
     return words;
   }
 

@@ -2,7 +2,7 @@ package dev.millrace.balancer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.ResumeRule.Refusal;
-import dev.millrace.balancer.admission.EachInputs;
+import dev.millrace.balancer.admission.EachPlanner;
 import dev.millrace.balancer.admission.JobAdmission;
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
 import dev.millrace.balancer.admission.JobAdmission.Asked;
@@ -76,7 +76,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final OfferedPrograms programs;
   private final IdSource ids;
   private final JobAdmission admission;
-  private final EachInputs each;
+  private final EachPlanner each;
   private final Reuse reuse;
   private final PartialReuse partial;
   private final Origins origins;
@@ -111,7 +111,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.programs = new OfferedPrograms(programs, workers, inCluster);
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
-    this.each = new EachInputs(catalog, content::losses, this.programs);
+    this.each = new EachPlanner(catalog, content::losses, this.programs);
     this.reuse = new Reuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
     this.origins = new Origins(catalog);
@@ -294,27 +294,14 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     boolean unconfined = program instanceof Program.Executable && request.options().unsandboxed();
     JobRequest.Reuse allowed = unconfined ? JobRequest.Reuse.APART : request.reuse();
     try {
-      return acceptAsItIs(id, with(request, program, allowed));
+      return acceptAsItIs(id, request.with(program, allowed));
     } catch (MillraceException e) {
       Program older = program.withoutAutoCut();
       if (e.code() != ErrorCode.UNSUPPORTED || older.equals(program) || older.extended()) {
         throw e;
       }
-      return acceptAsItIs(id, with(request, older, allowed));
+      return acceptAsItIs(id, request.with(older, allowed));
     }
-  }
-
-  private static JobRequest with(JobRequest request, Program program, JobRequest.Reuse reuse) {
-    return new JobRequest(
-        program,
-        request.inputs(),
-        request.labels(),
-        request.outputBucket(),
-        request.outputKey(),
-        request.options(),
-        reuse,
-        request.prefixes(),
-        request.owner());
   }
 
   private JobProgress acceptAsItIs(JobId id, JobRequest request) {
@@ -327,9 +314,10 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     if (!request.program().settings().each()) {
       return accept(id, request, asked);
     }
-    EachInputs.Remaining rest = each.remaining(asked, request.reuse() == JobRequest.Reuse.ALLOWED);
-    JobProgress begun = accept(id, request, rest.asked());
-    return rest.upToDate() == 0 ? begun : begun.withNotes(List.of(rest.note()));
+    EachPlanner.Plan plan = each.plan(asked, request);
+    live.outputs().remove(asked.bucket(), plan.pruned());
+    JobProgress begun = accept(id, request.with(request.program(), plan.reuse()), plan.asked());
+    return plan.notes().isEmpty() ? begun : begun.withNotes(plan.notes());
   }
 
   private JobProgress accept(JobId id, JobRequest request, Asked asked) {
@@ -449,7 +437,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public Explanation explain(JobId id, int mostInputs) {
-    return origins.explain(id, mostInputs);
+    return explain(id, 0, mostInputs);
+  }
+
+  @Override
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
+    return origins.explain(id, firstInput, mostInputs);
   }
 
   @Override

@@ -9,10 +9,19 @@ public final class InputLayout {
   private final long[]
       starts; // one more than there are inputs: the last one is the end of all inputs
   private final List<String> labels;
+  private final int groupSize;
 
   /// @param sizesBytes the size of each input, 0 or more
   /// @param labels the label of each input
   public InputLayout(List<Long> sizesBytes, List<String> labels) {
+    this(sizesBytes, labels, 1);
+  }
+
+  /// @param groupSize so many neighbours always belong to one piece, as whole inputs
+  public InputLayout(List<Long> sizesBytes, List<String> labels, int groupSize) {
+    Check.that(
+        labels.size() % groupSize == 0, "%d inputs in groups of %d", labels.size(), groupSize);
+    this.groupSize = groupSize;
     Check.that(sizesBytes.size() == labels.size(), "%d labels", labels.size());
     this.labels = List.copyOf(labels);
     this.starts = new long[sizesBytes.size() + 1];
@@ -41,6 +50,20 @@ public final class InputLayout {
     return starts[labels.size()];
   }
 
+  /// The same bytes with each group as one input, for cutting.
+  public InputLayout groups() {
+    if (groupSize == 1) {
+      return this;
+    }
+    List<Long> sizes = new ArrayList<>();
+    List<String> firstLabels = new ArrayList<>();
+    for (int i = 0; i < inputs(); i += groupSize) {
+      sizes.add(starts[i + groupSize] - starts[i]);
+      firstLabels.add(labels.get(i));
+    }
+    return new InputLayout(sizes, firstLabels);
+  }
+
   /// The first input that ends after `position`, or begins at or after it. The number of inputs
   /// when there is none.
   public int inputAt(long position) {
@@ -58,12 +81,13 @@ public final class InputLayout {
   }
 
   /// The part of each input that belongs to `piece`. An empty input belongs to the piece that
-  /// contains the byte after it, or to the last piece.
+  /// contains the byte after it, or to the last piece, unless its group has bytes.
   public List<Segment> segments(Piece piece) {
     List<Segment> segments = new ArrayList<>();
     boolean last = piece.end() == totalBytes();
-    for (int i = inputAt(piece.offset()); i < inputs(); i++) {
-      if (starts[i] >= piece.end() && !(last && sizeBytes(i) == 0)) {
+    int first = Math.ceilDiv(inputAt(piece.offset()), groupSize) * groupSize;
+    for (int i = first; i < inputs(); i++) {
+      if (i % groupSize == 0 && starts[i] >= piece.end() && !(last && sizeBytes(i) == 0)) {
         break;
       }
       long from = Math.max(starts[i], piece.offset());

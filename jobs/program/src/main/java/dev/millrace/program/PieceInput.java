@@ -45,4 +45,10 @@ public interface PieceInput {
   default FileAttributes attributes(Segment segment) {
     return FileAttributes.NONE;
   }
+
+  /// The whole input that the segment is a part of, for any thread. Bytes read this way do not
+  /// count as progress.
+  default StoredFile file(Segment segment) {
+    throw new IllegalStateException("bug: this piece has no stored files");
+  }
 }

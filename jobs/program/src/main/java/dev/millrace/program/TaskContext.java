@@ -4,6 +4,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectRef;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -66,6 +68,12 @@ public interface TaskContext {
 
   /// Adds to one of the counters that the combining step receives.
   void add(String counter, long amount);
+
+  /// The input of this run and then its companions, by their labels. Empty in a job without
+  /// companions.
+  default List<Map.Entry<String, StoredFile>> inputGroup() {
+    return List.of();
+  }
 
   /// Opens a file of the job's `--with`. Other threads than the task's may call this, too. The
   /// result can be used until the job ends.

@@ -12,9 +12,11 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
+import dev.millrace.program.StoredFile;
 import dev.millrace.worker.cut.Edges;
 import dev.millrace.worker.cut.InputBytes;
 import dev.millrace.worker.data.TaskData;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +134,25 @@ final class StoredPieceInput implements PieceInput {
         openedFile.modified().or(() -> stored),
         openedFile.mode(),
         openedFile.sparse());
+  }
+
+  @Override
+  public StoredFile file(Segment segment) {
+    InputPart input = inputs.get(index(segment));
+    return new WholeInput(data, input.stored().orElseGet(() -> data.input(input)));
+  }
+
+  /// The job holds its chunks. Each transfer has a reader of its own.
+  private record WholeInput(TaskData data, Stored stored) implements StoredFile {
+    @Override
+    public long sizeBytes() {
+      return stored.sizeBytes();
+    }
+
+    @Override
+    public void transferTo(long offset, long length, OutputStream sink) {
+      data.open(stored).transferTo(offset, length, sink);
+    }
   }
 
   private int readAt(Segment segment, long at, byte[] target, int offset, int length) {

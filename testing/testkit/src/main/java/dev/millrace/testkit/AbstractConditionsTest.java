@@ -9,14 +9,23 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ChangeFeed;
+import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.StoredRecord;
@@ -26,7 +35,9 @@ import dev.millrace.net.Pages;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -183,6 +194,41 @@ public abstract class AbstractConditionsTest {
     long first = catalog().query(changed).orElseThrow().revision();
     mark(Optional.of(watched.id()), 3);
     assertThat(catalog().query(changed).orElseThrow().revision()).isGreaterThan(first);
+  }
+
+  @Test
+  void onlyTheCurrentFilesOfJobsAreRemovedAsOutputs() {
+    JobId job = new JobId(new Id128(9, 0));
+    List<PublishedFile> first =
+        List.of(
+            output("surplus", job, JobVersions.ofFile(job, 0, 1, 0)),
+            output("too many", job, JobVersions.ofFile(job, 0, 1, 1)),
+            output("replaced", job, JobVersions.ofFile(job, 0, 1, 2)),
+            output("rewritten", job, JobVersions.ofFile(job, 0, 1, 3)),
+            output("copy", job, new VersionId(new Id128(10, 0))));
+    PublishedFile replaced = output("replaced", job, new VersionId(new Id128(11, 0)));
+    PublishedFile rewritten = output("rewritten", job, new VersionId(new Id128(12, 0)));
+    List<OutputRemoval> removals =
+        IntStream.range(0, first.size())
+            .mapToObj(
+                i -> new OutputRemoval(first.get(i).versionId(), new VersionId(new Id128(13, i))))
+            .toList();
+    catalog().execute(CREATE);
+    catalog().execute(new CatalogCommand.ReplaceOutputs(NAME, first, List.of()));
+    catalog().execute(new CatalogCommand.ReplaceOutputs(NAME, List.of(replaced), List.of()));
+
+    catalog().execute(new CatalogCommand.ReplaceOutputs(NAME, List.of(rewritten), removals));
+
+    assertThat(catalog().query(new CatalogQuery.ListObjects(ListRequest.all(NAME, ""))).entries())
+        .extracting(file -> file.key().value())
+        .containsExactly("copy", "replaced", "rewritten");
+  }
+
+  private static PublishedFile output(String key, JobId job, VersionId id) {
+    var empty = new Content.Chunked(new Manifest(List.of()));
+    var dataKey = new WrappedKey(1, Bytes.copyOf(new byte[60]));
+    return new PublishedFile(
+        new ObjectKey(key), id, new Stored(0, "etag", empty, dataKey, Map.of(), Optional.of(job)));
   }
 
   private DeleteMarker mark(Optional<VersionId> current, int number) {

@@ -235,6 +235,8 @@ public final class MemoryCatalog implements Catalog {
       case CatalogCommand.RecordTasks c -> jobs.record(c);
       case CatalogCommand.PublishJob c -> jobs.publish(c, now);
       case CatalogCommand.PublishFiles c -> jobs.publish(c, now);
+      case CatalogCommand.ReplaceOutputs c ->
+          objects.replaceOutputs(c.bucket(), c.files(), c.removals(), now);
       case CatalogCommand.EndJob c -> jobs.end(c, now);
       case CatalogCommand.ForgetJob c -> jobs.forget(c.id());
       case CatalogCommand.RedactJob c -> jobs.redact(c.id(), now);

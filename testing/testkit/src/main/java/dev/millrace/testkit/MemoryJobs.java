@@ -334,11 +334,8 @@ final class MemoryJobs {
     if (job.state().ended()) {
       throw MemoryObjects.failure(ErrorCode.CANCELLED, "job " + job.id() + ": it has ended");
     }
-    long sizeBytes = 0;
-    for (CatalogCommand.PublishedFile file : command.files()) {
-      objects.add(job.spec().outputBucket(), file.key(), file.versionId(), file.stored(), now);
-      sizeBytes += file.stored().sizeBytes();
-    }
+    objects.replaceOutputs(job.spec().outputBucket(), command.files(), command.removals(), now);
+    long sizeBytes = command.files().stream().mapToLong(file -> file.stored().sizeBytes()).sum();
     release(row);
     Row ended =
         row.with(

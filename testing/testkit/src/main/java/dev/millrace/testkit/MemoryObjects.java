@@ -8,6 +8,7 @@ import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
@@ -23,6 +24,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectRules;
+import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import java.util.ArrayList;
@@ -158,6 +160,31 @@ final class MemoryObjects {
         .addFirst(marker);
     added.add(marker);
     return marker;
+  }
+
+  Done replaceOutputs(
+      BucketName bucket,
+      List<CatalogCommand.PublishedFile> files,
+      List<OutputRemoval> removals,
+      long now) {
+    for (CatalogCommand.PublishedFile file : files) {
+      commit(
+          new CatalogCommand.CommitVersion(
+              bucket, file.key(), file.versionId(), file.stored(), new Precondition.None()),
+          now);
+    }
+    for (OutputRemoval removal : removals) {
+      shelf(bucket).keys().values().stream()
+          .map(List::getFirst)
+          .filter(current -> current.id().equals(removal.version()))
+          .filter(current ->
+              current instanceof StoredVersion file && JobVersions.writer(file).isPresent())
+          .findFirst()
+          .ifPresent(file ->
+              addDeleteMarker(
+                  new CatalogCommand.AddDeleteMarker(bucket, file.key(), removal.marker()), now));
+    }
+    return Done.DONE;
   }
 
   Done destroy(CatalogCommand.DestroyVersion command, long now) {

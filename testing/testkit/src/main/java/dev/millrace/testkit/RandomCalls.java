@@ -24,6 +24,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
@@ -32,6 +33,7 @@ import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
@@ -48,6 +50,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Makes random commands, queries and answers for tests of codecs. They need not match the contents
 /// of any catalog. Otherwise it works like [RandomNouns].
@@ -185,6 +188,7 @@ public final class RandomCalls {
         replaceChunks(),
         new CatalogCommand.IndexJobs(),
         new CatalogCommand.CountUsage(),
+        new CatalogCommand.ReplaceOutputs(nouns.bucketName(), publishFiles().files(), removals()),
         new CatalogCommand.RedactJob(nouns.jobId()));
   }
 
@@ -238,7 +242,20 @@ public final class RandomCalls {
               new dev.millrace.model.VersionId(new dev.millrace.base.Id128(nouns.any(), i)),
               nouns.stored()));
     }
-    return new CatalogCommand.PublishFiles(nouns.jobId(), files, nouns.nodes(), jobs.history());
+    return new CatalogCommand.PublishFiles(
+        nouns.jobId(),
+        files,
+        nouns.nodes(),
+        jobs.history(),
+        VolunteerWork.NONE,
+        List.of(),
+        removals());
+  }
+
+  private List<OutputRemoval> removals() {
+    return Stream.generate(() -> new OutputRemoval(nouns.versionId(), nouns.versionId()))
+        .limit(random.nextInt(3))
+        .toList();
   }
 
   /// One query of each kind.
@@ -345,7 +362,10 @@ public final class RandomCalls {
           case CatalogCommand.PublishFiles _ -> jobs.job();
           case CatalogCommand.EndJob _ -> jobs.job();
           case CatalogCommand.RetryJob _ -> jobs.job();
-          case CatalogCommand.ForgetJob _, CatalogCommand.RedactJob _ -> Done.DONE;
+          case CatalogCommand.ForgetJob _,
+              CatalogCommand.RedactJob _,
+              CatalogCommand.ReplaceOutputs _ ->
+              Done.DONE;
           case CatalogCommand.ImportVersion _ -> nouns.storedVersion();
           case CatalogCommand.Touch _, CatalogCommand.IndexJobs _, CatalogCommand.CountUsage _ ->
               Done.DONE;

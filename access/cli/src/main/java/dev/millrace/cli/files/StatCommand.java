@@ -12,6 +12,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Origin;
+import dev.millrace.cli.show.OwnInputs;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.client.Explanation;
@@ -143,7 +144,7 @@ public final class StatCommand implements Command {
       return Optional.empty();
     }
     try {
-      return Optional.of(session.millrace().jobs().explain(job.get(), mostInputs));
+      return Optional.of(OwnInputs.explain(session.millrace().jobs(), found, mostInputs));
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_JOB) {
         return Optional.empty();

@@ -6,6 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.OwnInputs;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
@@ -34,7 +35,7 @@ record Answer(ObjectInfo version, JobId job) {
   /// @throws MillraceException NO_SUCH_JOB when the record of its job was deleted
   Explanation explain(Session session, int mostInputs) {
     try {
-      return session.millrace().jobs().explain(job, mostInputs);
+      return OwnInputs.explain(session.millrace().jobs(), version, mostInputs);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_JOB) {
         throw e;

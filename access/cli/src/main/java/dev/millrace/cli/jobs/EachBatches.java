@@ -9,15 +9,18 @@ import dev.millrace.cli.command.UsageException;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Divides a request with `--each` that is too large for one job. The outputs of a job appear in
 /// one entry of the catalog's log, which limits their number and their names.
@@ -35,23 +38,41 @@ final class EachBatches {
   static List<JobRequest> of(JobRequest whole, Files files) {
     List<Input> inputs = inputs(whole, files);
     checkOutputs(whole, inputs);
+    CompanionRule companions = whole.program().settings().companions();
     int folderBytes = whole.outputKey().orElseThrow().utf8().length;
     List<JobRequest> batches = new ArrayList<>();
     List<Input> batch = new ArrayList<>();
     long nameBytes = 0;
-    for (Input input : inputs) {
-      if (batch.size() == PublishFiles.FILES || nameBytes >= NAME_BYTES) {
+    int groups = 0;
+    for (List<Input> group : groups(inputs, companions)) {
+      if (groups == PublishFiles.FILES / companions.groupSize() || nameBytes >= NAME_BYTES) {
         batches.add(request(whole, batch));
         batch.clear();
         nameBytes = 0;
+        groups = 0;
       }
-      batch.add(input);
-      nameBytes +=
-          Math.max(folderBytes, input.ref().key().utf8().length)
-              + input.label().getBytes(UTF_8).length;
+      batch.addAll(group);
+      groups++;
+      Input main = group.getFirst();
+      long bytes = Math.max(folderBytes, main.ref().key().utf8().length);
+      nameBytes += (bytes + main.label().getBytes(UTF_8).length) * companions.groupSize();
     }
     batches.add(request(whole, batch));
     return batches;
+  }
+
+  /// Each main input with those of its companions that are among the inputs.
+  private static List<List<Input>> groups(List<Input> inputs, CompanionRule companions) {
+    Map<String, Input> byLabel =
+        inputs.stream().collect(Collectors.toMap(Input::label, input -> input));
+    return inputs.stream()
+        .map(Input::label)
+        .filter(companions.mainAmong(byLabel.keySet()))
+        .map(label ->
+            Stream.concat(Stream.of(label), companions.of(label).stream())
+                .flatMap(it -> Stream.ofNullable(byLabel.get(it)))
+                .toList())
+        .toList();
   }
 
   private static List<Input> inputs(JobRequest whole, Files files) {

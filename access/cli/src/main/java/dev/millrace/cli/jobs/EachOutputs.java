@@ -13,6 +13,7 @@ import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.files.FolderDownload;
 import dev.millrace.cli.files.LocalCopy;
 import dev.millrace.cli.files.TransferReport;
+import dev.millrace.cli.jobs.WrittenFiles.Written;
 import dev.millrace.cli.local.FileDigest;
 import dev.millrace.cli.local.KeyFolder;
 import dev.millrace.cli.local.LocalFile;
@@ -26,27 +27,47 @@ import dev.millrace.model.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// A local folder that gets one output for each input.
 ///
 /// The job writes them among the copies of local files, under a prefix that is the same when the
 /// command is repeated. So the node knows which outputs are up to date. Then those are downloaded
-/// that the folder lacks.
+/// that the folder lacks, and the [WrittenFiles] that are outdated are removed.
 final class EachOutputs implements RunOutput {
   private final Path folder;
   private final KeyFolder target;
   private final ObjectName stored;
-  private final Set<String> outputs;
-  private final boolean files;
+  private final InputNames inputs;
 
-  private EachOutputs(Path folder, ObjectName stored, Set<String> outputs, boolean files) {
+  /// The name of the input of each output.
+  private final Map<String, String> outputs;
+
+  private final boolean files;
+  private final boolean prune;
+  private boolean someFailed;
+
+  private EachOutputs(
+      Path folder,
+      ObjectName stored,
+      InputNames inputs,
+      Map<String, String> outputs,
+      boolean files,
+      boolean prune) {
     this.folder = folder;
     this.target = new KeyFolder(folder);
     this.stored = stored;
+    this.inputs = inputs;
     this.outputs = outputs;
     this.files = files;
+    this.prune = prune;
   }
 
   /// The folder that `-o` names; absent when it is in the store.
@@ -63,19 +84,21 @@ final class EachOutputs implements RunOutput {
   ///
   /// @param files whether the program's own answer consists of files
   static EachOutputs open(
-      Path folder, Program program, boolean files, RunInputs inputs, Session session) {
-    Set<String> outputs = new HashSet<>();
-    for (String label : inputs.allLabels()) {
-      String output = EachNames.output(program, label);
-      inputs.refuseAsOutput(PathNames.parse(folder, output));
-      outputs.add(output);
-    }
+      Path folder,
+      Program program,
+      boolean files,
+      boolean prune,
+      RunInputs inputs,
+      Session session) {
+    InputNames names = inputs.names();
+    Map<String, String> outputs = names.byOutput(program);
+    outputs.keySet().forEach(output -> inputs.refuseAsOutput(PathNames.parse(folder, output)));
     Path absolute = folder.toAbsolutePath().normalize();
     String job =
         String.join("\0", program.toString(), absolute.toString(), session.home().toString());
     String id = "each-" + Text.hex(FileDigest.digest("SHA-256").digest(job.getBytes(UTF_8)));
     ObjectName stored = new ObjectName(BucketName.INPUTS, id + "/");
-    return new EachOutputs(folder, stored, outputs, files);
+    return new EachOutputs(folder, stored, names, outputs, files, prune);
   }
 
   @Override
@@ -89,6 +112,7 @@ final class EachOutputs implements RunOutput {
       Published.await(jobs, id);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.JOB_FAILED) {
+        jobFailed();
         download(jobs.progress(id).job().spec().outputKey() + "/", session);
       }
       throw e;
@@ -96,22 +120,72 @@ final class EachOutputs implements RunOutput {
     download(jobs.progress(id).job().spec().outputKey() + "/", session);
   }
 
+  /// After this, an output without files may be that of a failed input, whose earlier files stay.
+  void jobFailed() {
+    someFailed = true;
+  }
+
   /// @param prefix as the node has it: a gateway puts the account before it
   private void download(String prefix, Session session) {
+    Map<Written, Listed> current = current(prefix, session);
+    WrittenFiles written = new WrittenFiles(LocalInputs.real(folder), session);
+    current.keySet().forEach(written::add);
+    removeOutdated(written, current.keySet());
+    handleOrphans(written, session);
+    written.save(); // first, so that an interrupted download leaves no unknown file
     FolderDownload download = new FolderDownload(session, target);
-    StoredListing listing = StoredListing.all(session.millrace().files(), stored.bucket(), prefix);
     try (TransferReport report = TransferReport.ofFailures(session);
         Parallel parallel = new Parallel(session.stop())) {
-      while (listing.hasNext()) {
-        Listed listed = listing.next().listed().orElseThrow();
-        String path = listed.key().value().substring(prefix.length());
-        if (EachNames.outputOf(path, outputs, files).isPresent()
-            && !isThere(path, listed, session)) {
-          download.start(stored.bucket(), listed, path, parallel, report);
+      current.forEach((file, listed) -> {
+        if (!isThere(file.path(), listed, session)) {
+          download.start(stored.bucket(), listed, file.path(), parallel, report);
         }
-      }
+      });
       parallel.finish();
     }
+  }
+
+  /// The files that the node has for the present inputs, in the order of keys.
+  private Map<Written, Listed> current(String prefix, Session session) {
+    Map<Written, Listed> current = new LinkedHashMap<>();
+    StoredListing listing = StoredListing.all(session.millrace().files(), stored.bucket(), prefix);
+    while (listing.hasNext()) {
+      Listed listed = listing.next().listed().orElseThrow();
+      String path = listed.key().value().substring(prefix.length());
+      EachNames.outputOf(path, outputs.keySet(), files)
+          .map(output ->
+              new Written(path, listed.etag(), output, Objects.requireNonNull(outputs.get(output))))
+          .ifPresent(file -> current.put(file, listed));
+    }
+    return current;
+  }
+
+  private void removeOutdated(WrittenFiles written, Set<Written> current) {
+    Set<String> finished =
+        someFailed
+            ? current.stream().map(Written::output).collect(Collectors.toSet())
+            : outputs.keySet();
+    removable(written, file -> finished.contains(file.output()) && !current.contains(file))
+        .forEach(written::remove);
+  }
+
+  private void handleOrphans(WrittenFiles written, Session session) {
+    Set<String> named = new HashSet<>();
+    for (Written file :
+        removable(written, it -> !outputs.containsKey(it.output()) && inputs.lacks(it.input()))) {
+      if (!prune || written.remove(file)) {
+        named.add(file.output());
+      }
+    }
+    if (!named.isEmpty()) {
+      session.remark(EachNames.orphanNote(named, prune));
+    }
+  }
+
+  /// An earlier output stays when it is an input of this command.
+  private List<Written> removable(WrittenFiles written, Predicate<Written> selected) {
+    return written.existing(
+        selected.and(file -> !inputs.has(PathNames.shown(written.place(file)))));
   }
 
   private boolean isThere(String path, Listed listed, Session session) {

@@ -9,6 +9,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.help.PageText;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program.Cut;
@@ -35,6 +36,7 @@ public final class ExecutableOptions {
 
   static final String AS_FILE = "--as-file";
   private static final String WITH = "--with";
+  private static final String COMPANION = "--companion";
   private static final String KEEP_BRACES = "--keep-braces";
 
   private static final List<String> REST =
@@ -43,6 +45,7 @@ public final class ExecutableOptions {
           AS_FILE,
           KEEP_BRACES,
           WITH,
+          COMPANION,
           "--files",
           "--ship",
           "--env",
@@ -81,6 +84,11 @@ public final class ExecutableOptions {
             "mr://BUCKET/KEY",
             "Show this object, or all under a PREFIX/, to each run, at /with/BUCKET/KEY",
             WITH)
+        .values(
+            "INPUT=OTHER",
+            "With --each, each input brings a further file, as in '*_R1.fq=*_R2.fq' or '*.bam=*.bam.bai'."
+                + " It lies beside {}, and its path is $MILLRACE_COMPANION",
+            COMPANION)
         .value(
             "CMD",
             "Run this command over the output of --exec for all pieces, in order",
@@ -180,10 +188,14 @@ public final class ExecutableOptions {
   }
 
   private ProgramSettings settings() {
+    if (arguments.flag(COMPANION) && !arguments.flag(RunWords.EACH)) {
+      throw new UsageException("option '" + COMPANION + "' works only with --each: add that");
+    }
     return ProgramSettings.NONE
         .withVariables(arguments.values("--env"))
         .withOkStatuses(arguments.value("--ok-status"))
         .withEach(arguments.flag(RunWords.EACH))
+        .withCompanions(CompanionRule.parse(arguments.values(COMPANION)))
         .withUnpack(arguments.flag(UNPACK))
         .withKeepBraces(arguments.flag(KEEP_BRACES))
         .withHeaderPrefix(arguments.value(CutOptions.HEADER_PREFIX).orElse(""))

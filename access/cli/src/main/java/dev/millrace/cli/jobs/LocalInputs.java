@@ -9,6 +9,7 @@ import dev.millrace.cli.local.Links;
 import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeySelection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,6 +96,17 @@ final class LocalInputs {
     return byWord.getOrDefault(word, List.of());
   }
 
+  /// The files that a folder stands for, by their paths below its real path.
+  KeySelection selection(String word) {
+    String root = PathNames.shown(real(session.path(word)));
+    return KeySelection.literal(
+        root.endsWith("/") ? root : root + "/", KeySelection.Reach.OBJECT, filter);
+  }
+
+  List<KeySelection> selections() {
+    return byWord.keySet().stream().map(this::selection).toList();
+  }
+
   /// The paths of the empty folders in a folder that was added, if they are inputs.
   List<String> emptyUnder(String word) {
     return emptyByWord.getOrDefault(word, List.of());
@@ -116,7 +128,7 @@ final class LocalInputs {
   }
 
   /// The path without links, as far as it exists.
-  private static Path real(Path path) {
+  static Path real(Path path) {
     try {
       return path.toRealPath();
     } catch (IOException e) {

@@ -16,6 +16,7 @@ import dev.millrace.cli.help.ProgramPage;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.Orphans;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.KeyFilter;
@@ -61,6 +62,7 @@ public final class RunCommand implements Command {
             "Give each input an output of its own, with its relative path, in the folder OUT."
                 + " Outputs that are up to date are not computed again",
             RunWords.EACH)
+        .flag("With --each, delete the outputs whose inputs are gone", RunWords.PRUNE)
         .flag("Compute the result again, even if one is recorded", "--fresh")
         .flag("Print the id of the job and leave it running; needs a running node", RunWords.DETACH)
         .value("low|normal|high", "How urgent the job is (default: normal)", "--priority")
@@ -98,6 +100,7 @@ public final class RunCommand implements Command {
               filter(arguments, words),
               arguments.flag(RunWords.DETACH),
               arguments.flag(RunWords.EACH),
+              arguments.flag(RunWords.PRUNE),
               false);
       JobOptions options =
           executable
@@ -131,6 +134,7 @@ public final class RunCommand implements Command {
             filter(arguments, sorted),
             arguments.flag(RunWords.DETACH) || sorted.flags().contains(RunWords.DETACH),
             arguments.flag(RunWords.EACH) || sorted.flags().contains(RunWords.EACH),
+            arguments.flag(RunWords.PRUNE) || sorted.flags().contains(RunWords.PRUNE),
             instruction.name().equals("archive"));
     sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
     boolean unpack =
@@ -215,6 +219,7 @@ public final class RunCommand implements Command {
       KeyFilter filter,
       boolean detach,
       boolean each,
+      boolean prune,
       boolean archives) {}
 
   private static KeyFilter filter(Arguments arguments, RunWords words) {
@@ -251,10 +256,16 @@ public final class RunCommand implements Command {
     try (RunOutput sink =
         early.isPresent()
             ? EachOutputs.open(
-                localFolder.orElseThrow(), early.get(), running.files(), inputs, session)
+                localFolder.orElseThrow(),
+                early.get(),
+                running.files(),
+                running.prune(),
+                inputs,
+                session)
             : open(running, inputs, session)) {
       Program ready = early.orElseGet(program);
       words.inputs().forEach(inputs::add);
+      inputs.addLocalCompanions(ready.settings().companions());
       JobRequest request =
           new JobRequest(
               ready,
@@ -264,7 +275,9 @@ public final class RunCommand implements Command {
               sink.published().map(ObjectName::key),
               options,
               running.reuse(),
-              inputs.prefixes());
+              inputs.prefixes(),
+              Optional.empty(),
+              running.each() ? new Orphans(running.prune(), inputs.localFolders()) : Orphans.KEEP);
       boolean progress = words.flags().contains("--progress");
       new RunSubmission(session, running.detach(), running.json(), progress).run(request, sink);
     }
@@ -313,6 +326,9 @@ public final class RunCommand implements Command {
     }
     if (words.inputs().stream().filter("-"::equals).count() > 1) {
       throw new UsageException("standard input is given twice: leave one '-' out");
+    }
+    if (running.prune() && !running.each()) {
+      throw new UsageException("option '--prune' works only with --each: leave it out");
     }
     if (running.each() && words.inputs().contains("-")) {
       throw new UsageException("--each: standard input has no name for its output: name a file");

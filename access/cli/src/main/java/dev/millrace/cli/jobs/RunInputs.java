@@ -20,10 +20,12 @@ import dev.millrace.cli.local.FileDigest;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
 import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection;
@@ -38,12 +40,15 @@ import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the inputs of a job from the arguments. It looks up objects, passes prefixes on, and
@@ -131,9 +136,9 @@ public final class RunInputs {
     local.refuseAsOutput(output);
   }
 
-  /// The relative paths of all inputs that were checked. This lists the prefixes.
-  List<String> allLabels() {
-    List<String> all = new ArrayList<>();
+  /// The names of all inputs that were checked. This lists the prefixes.
+  InputNames names() {
+    InputNames all = new InputNames();
     for (String word : checked) {
       Optional<Selected> many =
           Optional.of(word)
@@ -142,18 +147,50 @@ public final class RunInputs {
               .filter(selected -> !selected.selection().single());
       if (many.isPresent()) {
         KeySelection selection = many.get().selection();
+        String head = new ObjectName(many.get().bucket(), "").toString();
+        all.addSelection(head, selection);
         StoredListing.all(files, many.get().bucket(), selection.prefix())
             .forEachRemaining(item -> {
               if (selection.selects(item.name()) && !item.name().endsWith("/")) {
-                all.add(EachNames.label(selection.prefix(), item.name()));
+                all.add(EachNames.label(selection.prefix(), item.name()), head + item.name());
               }
             });
       } else if (local.under(word).isEmpty()) {
-        all.add(label(word));
+        all.add(
+            label(word),
+            local(word) ? PathNames.shown(LocalInputs.real(session.path(word))) : word);
+      } else {
+        KeySelection folder = local.selection(word);
+        all.addSelection("", folder);
+        local.under(word).forEach(file -> all.add(file.key(), folder.name() + file.key()));
       }
-      local.under(word).forEach(file -> all.add(file.key()));
     }
     return all;
+  }
+
+  List<KeySelection> localFolders() {
+    return local.selections();
+  }
+
+  /// Adds the companions of local inputs that exist and were not named. The node finds stored ones.
+  void addLocalCompanions(CompanionRule companions) {
+    if (companions.isEmpty()) {
+      return;
+    }
+    Set<String> known = new HashSet<>(labels);
+    for (String word : checked.stream().filter(RunInputs::local).toList()) {
+      boolean single = local.under(word).isEmpty();
+      String folder = single ? CompanionRule.folderOf(word) : word + "/";
+      Stream<String> named =
+          single
+              ? Stream.of(label(word))
+              : local.under(word).stream().map(LocalTree.Found.File::key);
+      for (String label : named.flatMap(it -> companions.of(it).stream()).toList()) {
+        if (java.nio.file.Files.isRegularFile(session.path(folder + label)) && known.add(label)) {
+          take(store(folder + label), label);
+        }
+      }
+    }
   }
 
   private String label(String word) {

@@ -49,6 +49,9 @@ final class RunSubmission {
         throw e;
       }
       runAll(batches, sink);
+      if (request.orphans().prune()) {
+        prune(request, sink);
+      }
       return;
     }
     JobProgress last = finish(request, begun, sink);
@@ -72,6 +75,9 @@ final class RunSubmission {
           throw e;
         }
         session.remark(Printable.of(String.valueOf(e.getMessage())));
+        if (sink instanceof EachOutputs local) {
+          local.jobFailed();
+        }
       }
     }
     if (succeeded.size() < batches.size()) {
@@ -87,6 +93,17 @@ final class RunSubmission {
       Map<String, @Nullable Object> fields = Shapes.job(succeeded.removeLast());
       fields.put("earlierJobs", succeeded.stream().map(Shapes::job).toList());
       JsonOut.object(session.out(), fields);
+    }
+  }
+
+  /// Only the whole request shows which inputs are gone. It fits into a job when its outputs are up
+  /// to date.
+  private void prune(JobRequest whole, RunOutput sink) {
+    if (detach) {
+      session.remark("--prune has removed nothing: repeat the command when these jobs have ended");
+    } else if (!(sink instanceof EachOutputs)) {
+      JobRequest rest = whole.with(whole.program(), JobRequest.Reuse.ALLOWED);
+      finish(rest, submit(rest), sink);
     }
   }
 

@@ -20,6 +20,7 @@ record RunWords(
   static final String OUTPUT = "--output";
   static final String DETACH = "--detach";
   static final String EACH = "--each";
+  static final String PRUNE = "--prune";
   private static final String PRIORITY = "--priority";
   static final Set<String> ONCE =
       Set.of(OUTPUT, PRIORITY, VolunteerOptions.VERIFY, ExecutableOptions.MOST_OUTPUT);
@@ -34,6 +35,7 @@ record RunWords(
           ExecutableOptions.UNPACK,
           DETACH,
           EACH,
+          PRUNE,
           VolunteerOptions.VOLUNTEERS);
 
   RunWords {

@@ -22,8 +22,9 @@ public final class JobSchemas {
       Optional<List<Prefix>> prefixes,
       Optional<String> outputBucket,
       Optional<String> outputKey,
-      Optional<Options> options,
+      Optional<NewOptions> options,
       Optional<Reuse> reuse,
+      Optional<Boolean> prune,
       Optional<Owner> owner,
       @JsonProperty("needsRelease0.2") Optional<Boolean> needsRelease,
       @JsonProperty("needsRelease0.3") Optional<Boolean> needsRelease03) {}
@@ -47,6 +48,7 @@ public final class JobSchemas {
       Optional<Boolean> keepBraces,
       Optional<Boolean> asFile,
       Optional<List<WithFiles>> with,
+      Optional<List<String>> companions,
       Optional<Map<String, String>> environment,
       Optional<List<Integer>> okStatuses) {}
 
@@ -67,6 +69,13 @@ public final class JobSchemas {
       int before, String bucket, String prefix, String labelHead, Optional<Selection> only) {}
 
   record Selection(String name, boolean wildcards, List<String> include, List<String> exclude) {}
+
+  record NewOptions(
+      Optional<Limits> limits,
+      Optional<List<Selection>> localFolders,
+      Optional<VolunteerUse> volunteers,
+      Optional<Boolean> unsandboxed,
+      Optional<Priority> priority) {}
 
   record Options(
       Optional<Limits> limits,

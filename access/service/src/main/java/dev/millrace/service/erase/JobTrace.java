@@ -95,9 +95,11 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, SameBytes s
 
     private Map<String, Lead> outputs(List<Optional<Lead>> inputs, List<Optional<Lead>> further) {
       Map<String, Lead> outputs = new HashMap<>();
-      for (int i = 0; i < inputs.size(); i++) {
+      int groupSize = job.spec().program().settings().companions().groupSize();
+      for (int i = 0; i < inputs.size(); i += groupSize) {
         String path = EachNames.output(job.spec().program(), job.spec().labels().get(i));
-        Lead.ofAll(Stream.concat(Stream.of(inputs.get(i)), further.stream()).toList())
+        Lead.ofAll(
+                Stream.concat(inputs.subList(i, i + groupSize).stream(), further.stream()).toList())
             .ifPresent(lead -> outputs.put(path, lead));
       }
       return outputs;

@@ -52,7 +52,8 @@ final class OwnedJobs implements Jobs {
 
   @Override
   public JobProgress submit(JobRequest request) {
-    return started(submission.apply(jobs, request.ownedBy(owner())), "from " + inputs(request));
+    String origin = (request.orphans().prune() ? "with --prune " : "") + "from " + inputs(request);
+    return started(submission.apply(jobs, request.ownedBy(owner())), origin);
   }
 
   private JobProgress started(JobProgress progress, String origin) {
@@ -138,6 +139,11 @@ final class OwnedJobs implements Jobs {
   @Override
   public Explanation explain(JobId id, int mostInputs) {
     return jobs.explain(id, mostInputs);
+  }
+
+  @Override
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
+    return jobs.explain(id, firstInput, mostInputs);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.access.Right;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
@@ -58,7 +59,34 @@ final class UserJobs implements Jobs {
             request.options(),
             request.reuse(),
             request.prefixes().stream().map(this::permitted).toList());
-    return shown(() -> jobs.submit(permitted));
+    requireCompanions(permitted);
+    if (request.orphans().prune()) {
+      requirePruning(permitted);
+    }
+    return shown(() -> jobs.submit(permitted.with(request.orphans())));
+  }
+
+  /// The balancer looks for companions in the folders of the inputs.
+  private void requireCompanions(JobRequest request) {
+    if (request.program().settings().companions().isEmpty()) {
+      return;
+    }
+    request.inputs().forEach(input -> requireFolder(input.bucket(), input.key().value()));
+    request.prefixes().forEach(input -> requireFolder(input.bucket(), input.prefix()));
+  }
+
+  private void requireFolder(BucketName bucket, String path) {
+    if (!bucket.system()) {
+      rights.require(Right.READ, bucket, CompanionRule.folderOf(path));
+    }
+  }
+
+  private void requirePruning(JobRequest request) {
+    if (request.outputBucket().isPresent() && request.outputKey().isPresent()) {
+      String key = request.outputKey().get().value();
+      rights.require(
+          Right.DELETE, request.outputBucket().get(), key.endsWith("/") ? key : key + "/");
+    }
   }
 
   private Program permitted(Program program, JobOptions options) {
@@ -146,7 +174,12 @@ final class UserJobs implements Jobs {
   /// All jobs that it names are the user's, since answers are reused only for their owner.
   @Override
   public Explanation explain(JobId id, int mostInputs) {
-    Explanation from = jobs.explain(own(id), mostInputs);
+    return explain(id, 0, mostInputs);
+  }
+
+  @Override
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
+    Explanation from = jobs.explain(own(id), firstInput, mostInputs);
     return new Explanation(
         shown(from.job()),
         shown(from.computed()),

@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.Orphans;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
@@ -47,6 +48,7 @@ public final class JobJson {
           "options",
           "reuse",
           "prefixes",
+          "prune",
           "owner",
           NEWER,
           NEEDS_03);
@@ -64,12 +66,20 @@ public final class JobJson {
     if (request.program().settings().needsRelease03()) {
       json.with(NEEDS_03, true);
     }
+    if (request.orphans().prune()) {
+      json.with("prune", true);
+    }
+    // Release 0.2 ignores unknown options, and can run the job without this one.
+    JsonObject options = ProgramJson.of(request.options());
+    if (!request.orphans().localFolders().isEmpty()) {
+      options.withObjects("localFolders", request.orphans().localFolders(), JobJson::of);
+    }
     return json.with("program", ProgramJson.of(request.program()))
         .withObjects("inputs", request.inputs(), VersionJson::ref)
         .withTexts("labels", request.labels())
         .withOptional("outputBucket", request.outputBucket())
         .withOptional("outputKey", request.outputKey())
-        .with("options", ProgramJson.of(request.options()))
+        .with("options", options)
         .with("reuse", request.reuse().name())
         .withObjects("prefixes", request.prefixes(), JobJson::of);
   }
@@ -100,7 +110,15 @@ public final class JobJson {
         json.has("options") ? ProgramJson.options(json.object("options")) : JobOptions.USUAL,
         json.optionalText("reuse").map(JobJson::reuse).orElse(JobRequest.Reuse.ALLOWED),
         json.has("prefixes") ? json.objects("prefixes", JobJson::prefix) : List.of(),
-        owner(json));
+        owner(json),
+        orphans(json));
+  }
+
+  private static Orphans orphans(JsonObject request) {
+    boolean local = request.has("options") && request.object("options").has("localFolders");
+    return new Orphans(
+        request.has("prune") && request.flag("prune"),
+        local ? request.object("options").objects("localFolders", JobJson::only) : List.of());
   }
 
   /// A new object with the owner, if there is one. Older nodes refuse the field.
@@ -126,17 +144,16 @@ public final class JobJson {
             .with("bucket", prefix.bucket().value())
             .with("prefix", prefix.prefix())
             .with("labelHead", prefix.labelHead());
-    prefix
-        .only()
-        .ifPresent(only ->
-            json.with(
-                "only",
-                new JsonObject()
-                    .with("name", only.name())
-                    .with("wildcards", only.wildcards())
-                    .withTexts("include", only.filter().include())
-                    .withTexts("exclude", only.filter().exclude())));
+    prefix.only().ifPresent(only -> json.with("only", of(only)));
     return json;
+  }
+
+  private static JsonObject of(KeySelection only) {
+    return new JsonObject()
+        .with("name", only.name())
+        .with("wildcards", only.wildcards())
+        .withTexts("include", only.filter().include())
+        .withTexts("exclude", only.filter().exclude());
   }
 
   private static PrefixInput prefix(JsonObject json) {

@@ -5,6 +5,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.NodeId;
@@ -32,6 +33,9 @@ final class ProgramJson {
     ProgramSettings settings = program.settings();
     if (settings.each()) {
       json.with("each", true);
+    }
+    if (!settings.companions().isEmpty()) {
+      json.withTexts("companions", settings.companions().texts());
     }
     if (settings.unpack()) {
       json.with("unpack", true);
@@ -63,6 +67,8 @@ final class ProgramJson {
   private static ProgramSettings settings(JsonObject json) {
     return ProgramSettings.NONE
         .withEach(json.has("each") && json.flag("each"))
+        .withCompanions(
+            CompanionRule.parse(json.has("companions") ? json.texts("companions") : List.of()))
         .withUnpack(json.has("unpack") && json.flag("unpack"))
         .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))
         .withHeaderPrefix(json.optionalText("headerPrefix").orElse(""))

@@ -87,8 +87,22 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   @Override
   public Explanation explain(JobId id, int mostInputs) {
-    Target target = job(id).segment("provenance").with("inputs", Integer.toString(mostInputs));
-    return ExplanationJson.explanation(api.json(Call.of("GET", target)));
+    return ExplanationJson.explanation(api.json(Call.of("GET", provenance(id, mostInputs))));
+  }
+
+  @Override
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
+    if (firstInput == 0) {
+      return explain(id, mostInputs);
+    }
+    return PagedCall.ifKnown(
+            api, provenance(id, mostInputs).with("from", Integer.toString(firstInput)))
+        .map(ExplanationJson::explanation)
+        .orElseGet(() -> Jobs.super.explain(id, firstInput, mostInputs));
+  }
+
+  private static Target provenance(JobId id, int mostInputs) {
+    return job(id).segment("provenance").with("inputs", Integer.toString(mostInputs));
   }
 
   @Override

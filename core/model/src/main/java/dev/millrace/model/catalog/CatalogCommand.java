@@ -70,6 +70,7 @@ public sealed interface CatalogCommand<R>
         CatalogCommand.RecordTasks,
         CatalogCommand.PublishJob,
         CatalogCommand.PublishFiles,
+        CatalogCommand.ReplaceOutputs,
         CatalogCommand.EndJob,
         CatalogCommand.RetryJob,
         CatalogCommand.ForgetJob,
@@ -437,31 +438,25 @@ public sealed interface CatalogCommand<R>
   /// recorded. When the command is executed again, it returns the same job.
   ///
   /// @param nodes the nodes that wrote the files
+  /// @param removals of earlier outputs under other keys, in the same step
   record PublishFiles(
       JobId id,
       List<PublishedFile> files,
       List<NodeId> nodes,
       JobHistory history,
       VolunteerWork volunteers,
-      List<String> notes)
+      List<String> notes,
+      List<OutputRemoval> removals)
       implements CatalogCommand<Job> {
     /// The most files of one job. With names of usual length they take a quarter of the largest log
     /// entry.
     public static final int FILES = 20_000;
 
     public PublishFiles {
-      notes = List.copyOf(notes);
-      files = List.copyOf(files);
+      files = PublishedFile.ofCommand(files);
       nodes = List.copyOf(nodes);
-      Check.that(files.size() <= FILES, "%d files", files.size());
-      long versions = files.stream().map(PublishedFile::versionId).distinct().count();
-      long keys = files.stream().map(PublishedFile::key).distinct().count();
-      Check.that(
-          versions == files.size() && keys == files.size(),
-          "%d files with %d keys and %d versions",
-          files.size(),
-          keys,
-          versions);
+      notes = List.copyOf(notes);
+      removals = OutputRemoval.ofCommand(removals);
     }
 
     public PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes) {
@@ -470,7 +465,7 @@ public sealed interface CatalogCommand<R>
 
     public PublishFiles(
         JobId id, List<PublishedFile> files, List<NodeId> nodes, JobHistory history) {
-      this(id, files, nodes, history, VolunteerWork.NONE, List.of());
+      this(id, files, nodes, history, VolunteerWork.NONE, List.of(), List.of());
     }
 
     /// Files without the nodes that wrote them.
@@ -479,7 +474,29 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  record PublishedFile(ObjectKey key, VersionId versionId, Stored stored) {}
+  record PublishedFile(ObjectKey key, VersionId versionId, Stored stored) {
+    private static List<PublishedFile> ofCommand(List<PublishedFile> files) {
+      Check.that(files.size() <= PublishFiles.FILES, "%d files", files.size());
+      long versions = files.stream().map(PublishedFile::versionId).distinct().count();
+      long keys = files.stream().map(PublishedFile::key).distinct().count();
+      Check.that(
+          versions == files.size() && keys == files.size(),
+          "%d files with %d keys and %d versions",
+          files.size(),
+          keys,
+          versions);
+      return List.copyOf(files);
+    }
+  }
+
+  /// Adds and removes files as [PublishFiles] does, but ends no job. NO_SUCH_BUCKET; CHUNK_GONE.
+  record ReplaceOutputs(BucketName bucket, List<PublishedFile> files, List<OutputRemoval> removals)
+      implements CatalogCommand<Done> {
+    public ReplaceOutputs {
+      files = PublishedFile.ofCommand(files);
+      removals = OutputRemoval.ofCommand(removals);
+    }
+  }
 
   /// Ends a job that will not be published. Its output becomes garbage, unless it is kept. Does
   /// nothing when the job has already ended, with one exception: CANCELLED also releases the tasks

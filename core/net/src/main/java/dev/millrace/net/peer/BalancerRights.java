@@ -4,6 +4,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobVersions;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectCommand;
@@ -45,7 +47,11 @@ final class BalancerRights {
           CatalogCommand.RetryJob _ ->
           true;
       case CatalogCommand.CommitVersion commit ->
-          commit.bucket().equals(BucketName.PIECES) || isOutput(commit);
+          commit.bucket().equals(BucketName.PIECES)
+              || isOutput(commit.bucket(), commit.id(), commit.stored());
+      case CatalogCommand.ReplaceOutputs replace ->
+          replace.files().stream()
+              .allMatch(file -> isOutput(replace.bucket(), file.versionId(), file.stored()));
       case CatalogCommand.ChangeRecords change -> ofJobs(change.changes());
       case CatalogCommand.WithRecords<?> with ->
           ofJobs(with.changes()) && changesJob(with.command());
@@ -78,12 +84,11 @@ final class BalancerRights {
   }
 
   /// A finished output of a job that fails, which the balancer could also publish with the job.
-  private static boolean isOutput(CatalogCommand.CommitVersion commit) {
-    return !commit.bucket().equals(BucketName.CATALOG)
-        && commit
-            .stored()
+  private static boolean isOutput(BucketName bucket, VersionId id, Stored stored) {
+    return !bucket.equals(BucketName.CATALOG)
+        && stored
             .producer()
-            .filter(job -> JobVersions.isDerived(JobVersions.answer(job), commit.id()))
+            .filter(job -> JobVersions.isDerived(JobVersions.answer(job), id))
             .isPresent();
   }
 

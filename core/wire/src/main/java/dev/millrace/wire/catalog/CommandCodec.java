@@ -130,7 +130,10 @@ public final class CommandCodec {
         job.addAllNotes(publish.notes());
         message.setPublishJob(job.setHistory(HistoryCodec.field(publish.history())));
       }
-      case CatalogCommand.PublishFiles publish -> message.setPublishFiles(message(publish));
+      case CatalogCommand.PublishFiles publish ->
+          message.setPublishFiles(OutputsCodec.write(publish));
+      case CatalogCommand.ReplaceOutputs replace ->
+          message.setReplaceOutputs(OutputsCodec.write(replace));
       case CatalogCommand.EndJob end -> {
         Command.EndJob.Builder ended =
             Command.EndJob.newBuilder()
@@ -178,22 +181,6 @@ public final class CommandCodec {
             .setCommand(builder(condition.command()));
     condition.current().ifPresent(id -> message.setCurrent(NounCodec.write(id.value())));
     return message.build();
-  }
-
-  private static Command.PublishFiles message(CatalogCommand.PublishFiles publish) {
-    Command.PublishFiles.Builder message =
-        Command.PublishFiles.newBuilder().setId(NounCodec.write(publish.id().value()));
-    for (CatalogCommand.PublishedFile file : publish.files()) {
-      message.addFiles(
-          Command.PublishFiles.File.newBuilder()
-              .setKey(file.key().value())
-              .setVersionId(NounCodec.write(file.versionId().value()))
-              .setStored(NounCodec.write(file.stored())));
-    }
-    publish.nodes().forEach(node -> message.addNodes(NounCodec.write(node.value())));
-    VolunteerCodec.write(publish.volunteers()).ifPresent(message::setVolunteers);
-    message.addAllNotes(publish.notes());
-    return message.setHistory(HistoryCodec.field(publish.history())).build();
   }
 
   private static Command.CopyVersion.Builder message(CatalogCommand.CopyVersion copy) {
@@ -378,7 +365,8 @@ public final class CommandCodec {
               message.getRecordTasks().getReplacing());
       case PUBLISH_JOB -> publishJob(message.getPublishJob());
       case REUSE_RESULT -> ProvenanceCodec.noun(message.getReuseResult());
-      case PUBLISH_FILES -> publishFiles(message.getPublishFiles());
+      case PUBLISH_FILES -> OutputsCodec.read(message.getPublishFiles());
+      case REPLACE_OUTPUTS -> OutputsCodec.read(message.getReplaceOutputs());
       case END_JOB ->
           new CatalogCommand.EndJob(
               new JobId(NounCodec.read(message.getEndJob().getId())),
@@ -458,22 +446,6 @@ public final class CommandCodec {
         publish.hasParts()
             ? Optional.of(ProvenanceCodec.noun(publish.getParts()))
             : Optional.empty(),
-        HistoryCodec.read(publish.getHistory()),
-        VolunteerCodec.read(publish.getVolunteers()),
-        publish.getNotesList());
-  }
-
-  private static CatalogCommand.PublishFiles publishFiles(Command.PublishFiles publish) {
-    return new CatalogCommand.PublishFiles(
-        new JobId(NounCodec.read(publish.getId())),
-        publish.getFilesList().stream()
-            .map(file ->
-                new CatalogCommand.PublishedFile(
-                    new ObjectKey(file.getKey()),
-                    new VersionId(NounCodec.read(file.getVersionId())),
-                    NounCodec.read(file.getStored())))
-            .toList(),
-        publish.getNodesList().stream().map(node -> new NodeId(NounCodec.read(node))).toList(),
         HistoryCodec.read(publish.getHistory()),
         VolunteerCodec.read(publish.getVolunteers()),
         publish.getNotesList());

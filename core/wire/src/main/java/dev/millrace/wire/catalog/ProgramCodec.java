@@ -1,6 +1,7 @@
 package dev.millrace.wire.catalog;
 
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobOwner;
@@ -52,6 +53,7 @@ public final class ProgramCodec {
     ProgramRow.Settings.Builder row =
         ProgramRow.Settings.newBuilder()
             .setEach(settings.each())
+            .addAllCompanions(settings.companions().texts())
             .setAsFile(settings.asFile())
             .addAllWith(settings.with().stream().map(ProgramCodec::message).toList())
             .setUnpack(settings.unpack())
@@ -69,6 +71,7 @@ public final class ProgramCodec {
     }
     return ProgramSettings.NONE
         .withEach(row.getEach())
+        .withCompanions(CompanionRule.parse(row.getCompanionsList()))
         .withAsFile(row.getAsFile())
         .withFiles(row.getWithList().stream().map(ProgramCodec::noun).toList())
         .withUnpack(row.getUnpack())

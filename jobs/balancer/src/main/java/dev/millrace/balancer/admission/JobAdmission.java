@@ -112,6 +112,7 @@ public final class JobAdmission {
   public Asked ask(JobId id, JobRequest request) {
     Program program = WithVersions.fix(request.program(), catalog);
     ProgramText.check(program);
+    EachInputs.checkOptions(request);
     OfferedPrograms.Prepared prepared = programs.prepare(program, request.options());
     Call call = prepared.call();
     checkShipped(program);
@@ -150,7 +151,7 @@ public final class JobAdmission {
     int from = 0;
     for (PrefixInput prefix : request.prefixes()) {
       parts.addAll(exact(request, from, prefix.before(), found));
-      parts.add(prefixes.list(prefix, call.archives()));
+      parts.add(prefixes.list(prefix, call.archives(), request.orphans().prune()));
       from = prefix.before();
     }
     parts.addAll(exact(request, from, request.inputs().size(), found));
@@ -179,8 +180,7 @@ public final class JobAdmission {
             asked.key(),
             asked.options(),
             asked.owner());
-    checkMost(spec.inputs().size(), spec.program(), asked.call());
-    checkInputs(spec.inputs(), spec.labels(), spec.program());
+    checkSize(asked, spec.inputs(), spec.labels());
     return admitted(spec, asked.call(), asked.digest(), asked.found());
   }
 
@@ -229,7 +229,12 @@ public final class JobAdmission {
         new InputContents(
             lookUp(spec.inputs(), input -> found.of(input).orElseGet(() -> find(input).stored())));
     return new Admitted(
-        spec, call, digest, new InputLayout(contents.sizes(), spec.labels()), contents);
+        spec,
+        call,
+        digest,
+        new InputLayout(
+            contents.sizes(), spec.labels(), spec.program().settings().companions().groupSize()),
+        contents);
   }
 
   private <T> Stream<T> lookUp(List<ObjectRef> inputs, Function<ObjectRef, T> query) {
@@ -295,6 +300,12 @@ public final class JobAdmission {
       checkLabel(prefix.labelHead() + prefix.prefix());
     }
     checkInputs(request.inputs(), request.labels(), request.program());
+  }
+
+  /// Refuses inputs that are too many for one job.
+  static void checkSize(Asked asked, List<ObjectRef> inputs, List<String> labels) {
+    checkMost(inputs.size(), asked.program(), asked.call());
+    checkInputs(inputs, labels, asked.program());
   }
 
   private static void checkMost(int inputs, Program program, Call call) {

@@ -34,8 +34,11 @@ final class Prefixes {
   /// @param folders whether the markers of folders are inputs
   /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY when there is nothing; INVALID_ARGUMENT
   ///   when there is too much
-  Prefixed list(PrefixInput prefix, boolean folders) {
+  Prefixed list(PrefixInput prefix, boolean folders, boolean mayBeEmpty) {
     List<ObjectRef> refs = refs(prefix, folders);
+    if (refs.isEmpty() && !mayBeEmpty) {
+      throw nothing(prefix);
+    }
     return new Prefixed(
         prefix,
         ResultKey.prefix(
@@ -67,12 +70,14 @@ final class Prefixes {
       }
       next = page.next().map(request::from);
     }
-    if (refs.isEmpty()) {
-      throw prefix.only().isPresent()
-          ? Missing.selected(name(prefix), prefix.bucket())
-          : Missing.prefix(name(prefix), prefix.bucket());
-    }
     return refs;
+  }
+
+  /// The failure for a prefix under which there is nothing.
+  static MillraceException nothing(PrefixInput prefix) {
+    return prefix.only().isPresent()
+        ? Missing.selected(name(prefix), prefix.bucket())
+        : Missing.prefix(name(prefix), prefix.bucket());
   }
 
   private static String name(PrefixInput prefix) {

@@ -31,15 +31,15 @@ public final class Origins {
     this.catalog = catalog;
   }
 
-  /// Where a job's answer comes from, with the first `mostInputs` of its inputs.
+  /// Where a job's answer comes from, with `mostInputs` of its inputs from `firstInput` on.
   ///
   /// @throws MillraceException NO_SUCH_JOB
-  public Explanation explain(JobId id, int mostInputs) {
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
     Job job = catalog.query(new CatalogQuery.GetJob(id));
     Job computed = computed(job);
     JobSpec spec = computed.spec();
     List<Explanation.Input> inputs = new ArrayList<>();
-    for (int i = 0; i < Math.min(mostInputs, spec.inputs().size()); i++) {
+    for (int i = firstInput; i < spec.inputs().size() && inputs.size() < mostInputs; i++) {
       ObjectRef ref = spec.inputs().get(i);
       inputs.add(new Explanation.Input(ref, spec.labels().get(i), sizeBytes(ref)));
     }

@@ -10,6 +10,7 @@ import dev.millrace.model.Evidence;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
@@ -21,18 +22,18 @@ import dev.millrace.model.VolunteerId;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.program.Combine;
+import dev.millrace.program.Piece;
 import dev.millrace.program.RunNotes;
+import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,9 +48,6 @@ final class JobDriver implements Runnable {
   /// What a first stage wrote is kept for later jobs when it has at most a quarter of the input's
   /// bytes. More is not worth its space, since it can be computed again.
   private static final int KEPT_SHARE = 4;
-
-  /// Commands that are on their way at the same time, so that they share entries of the log.
-  private static final int COMMITS = 32;
 
   private final LiveJobs jobs;
   private final LiveJob live;
@@ -195,15 +193,20 @@ final class JobDriver implements Runnable {
     Job succeeded;
     try {
       noteVolunteers(duty);
+      var publish =
+          new CatalogCommand.PublishFiles(
+              id,
+              FilesAnswer.of(duty.job(), duty.results()),
+              nodes(duty),
+              jobs.unsaved(live),
+              VolunteerWork.of(duty.pieces().stream()),
+              notes(duty),
+              List.of());
+      JobSpec spec = live.admitted.spec();
       succeeded =
-          catalog.execute(
-              new CatalogCommand.PublishFiles(
-                  id,
-                  FilesAnswer.of(duty.job(), duty.results()),
-                  nodes(duty),
-                  jobs.unsaved(live),
-                  VolunteerWork.of(duty.pieces().stream()),
-                  notes(duty)));
+          spec.program().settings().each()
+              ? jobs.outputs().publish(spec, publish)
+              : catalog.execute(publish);
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -338,33 +341,17 @@ final class JobDriver implements Runnable {
     }
   }
 
-  /// Stores the outputs of the inputs that succeeded, although their job fails. A file that is
-  /// stored twice, also by a retry of the job, is one version.
   private void storeFinishedOutputs() {
     List<TaskResult> finished =
         Pages.all(catalog, after -> new CatalogQuery.GetTasks(id, after), TaskResult::id);
-    FilesAnswer.of(live.job, finished).stream()
-        .gather(Gatherers.mapConcurrent(COMMITS, this::store))
-        .forEach(_ -> {});
-  }
-
-  private boolean store(CatalogCommand.PublishedFile file) {
-    try {
-      catalog.execute(
-          new CatalogCommand.CommitVersion(
-              live.job.spec().outputBucket(),
-              file.key(),
-              file.versionId(),
-              file.stored(),
-              new Precondition.None()));
-      return true;
-    } catch (MillraceException e) {
-      if (e.code().kind() == ErrorCode.Kind.RETRYABLE) {
-        throw e;
-      }
-      LOG.warn("event=output-not-stored job={} reason=\"{}\"", id, e.getMessage());
-      return false; // the next job computes it again
-    }
+    Set<String> labels =
+        finished.stream()
+            .map(result -> new Piece(result.task(), result.inputOffset(), result.inputBytes()))
+            .flatMap(piece -> live.layout.segments(piece).stream())
+            .map(Segment::label)
+            .collect(Collectors.toSet());
+    jobs.outputs()
+        .storeFinished(id, live.admitted.spec(), labels, FilesAnswer.of(live.job, finished));
   }
 
   private void end(Duty.End duty) {

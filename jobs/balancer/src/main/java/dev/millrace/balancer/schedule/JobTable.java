@@ -435,7 +435,7 @@ final class JobTable {
     InputLayout cut =
         call.readsInputsTogether()
             ? new InputLayout(List.of(layout.totalBytes()), List.of(""))
-            : layout;
+            : layout.groups();
     return new PieceCutter(
         cut, call.split(), Math.max(1, slots), sizes, pool.size() > 1, Packing.inputsPerPiece(job));
   }

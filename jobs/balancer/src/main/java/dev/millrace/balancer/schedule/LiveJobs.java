@@ -2,6 +2,7 @@ package dev.millrace.balancer.schedule;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.balancer.outputs.OutputPublisher;
 import dev.millrace.balancer.plan.PieceCutter;
 import dev.millrace.balancer.plan.PieceSizes;
 import dev.millrace.balancer.run.Duty;
@@ -62,6 +63,7 @@ public final class LiveJobs implements AutoCloseable {
   private final VolunteerWatch volunteers;
   private final long epoch;
   private final IdSource ids;
+  private final OutputPublisher outputs;
   private final Clock clock;
   private final Outbox outbox = new Outbox();
   private final Set<Thread> drivers = ConcurrentHashMap.newKeySet();
@@ -74,6 +76,7 @@ public final class LiveJobs implements AutoCloseable {
   /// @param epoch of the balancer; 0 outside a cluster
   public LiveJobs(Catalog catalog, Workers workers, long epoch, IdSource ids, Clock clock) {
     this.ids = ids;
+    this.outputs = new OutputPublisher(catalog, ids);
     this.catalog = catalog;
     this.workers = workers;
     this.epoch = epoch;
@@ -546,5 +549,9 @@ public final class LiveJobs implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  public OutputPublisher outputs() {
+    return outputs;
   }
 }

@@ -213,8 +213,9 @@ final class PrefixReuseTest {
     for (int i = 0; i < 11; i++) {
       house.put("p/" + i, "");
     }
-    assertThatThrownBy(() -> new Prefixes(house.catalog, 10).list(prefix(0, "p/"), false))
+    assertThatThrownBy(() -> new Prefixes(house.catalog, 10).list(prefix(0, "p/"), false, false))
         .hasMessageContaining("more than the 10 inputs");
-    assertThat(new Prefixes(house.catalog, 11).list(prefix(0, "p/"), false).refs()).hasSize(11);
+    assertThat(new Prefixes(house.catalog, 11).list(prefix(0, "p/"), false, false).refs())
+        .hasSize(11);
   }
 }

@@ -19,11 +19,13 @@ import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
 import dev.millrace.program.StagePlan;
+import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /// Runs a program once for each input, as if this were the only input of a job. Each answer becomes
 /// a file of the job's answer, named by [EachNames]. All stages of one input run in its task.
@@ -65,15 +67,24 @@ public final class EachCall implements Call {
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
-    for (Segment segment : input.segments()) {
+    int groupSize = program.settings().companions().groupSize();
+    for (int first = 0; first < input.segments().size(); first += groupSize) {
+      List<Segment> group = input.segments().subList(first, first + groupSize);
+      Segment segment = group.getFirst();
       String name = EachNames.output(program, segment.label());
       try {
-        run(new OneInput(input, segment), name, output, context);
+        run(new OneInput(input, segment), files(input, group), name, output, context);
       } catch (MillraceException e) {
         throw ofOneInput(e, segment.label());
       }
     }
     return Bytes.EMPTY;
+  }
+
+  private static List<Map.Entry<String, StoredFile>> files(PieceInput input, List<Segment> group) {
+    return group.size() == 1
+        ? List.of()
+        : group.stream().map(one -> Map.entry(one.label(), input.file(one))).toList();
   }
 
   /// Bad input would end the whole job. Here it is the fault of one input, and the others go on.
@@ -87,9 +98,14 @@ public final class EachCall implements Call {
         ErrorCode.PROGRAM_FAILED, why.contains(name) ? why : "'" + name + "': " + why, failure);
   }
 
-  private void run(OneInput input, String name, OutputStream output, TaskContext task)
+  private void run(
+      OneInput input,
+      List<Map.Entry<String, StoredFile>> group,
+      String name,
+      OutputStream output,
+      TaskContext task)
       throws IOException {
-    OneInputContext context = new OneInputContext(task, name, 0);
+    OneInputContext context = new OneInputContext(task, name, 0, group);
     if (!(call.combine() instanceof Combine.Files)) {
       task.beginFile(name);
     }

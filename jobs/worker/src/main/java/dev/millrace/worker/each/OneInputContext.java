@@ -9,6 +9,7 @@ import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,10 +20,17 @@ final class OneInputContext implements TaskContext {
   private final TaskContext real;
   private final String folder;
   private final int task;
+  private final List<Map.Entry<String, StoredFile>> inputGroup;
   private final Map<String, Long> counters = new HashMap<>();
 
   /// @param task its number in its stage of this input
   OneInputContext(TaskContext real, String folder, int task) {
+    this(real, folder, task, List.of());
+  }
+
+  OneInputContext(
+      TaskContext real, String folder, int task, List<Map.Entry<String, StoredFile>> inputGroup) {
+    this.inputGroup = inputGroup;
     this.real = real;
     this.folder = folder;
     this.task = task;
@@ -48,6 +56,11 @@ final class OneInputContext implements TaskContext {
   @Override
   public int task() {
     return task;
+  }
+
+  @Override
+  public List<Map.Entry<String, StoredFile>> inputGroup() {
+    return inputGroup;
   }
 
   @Override

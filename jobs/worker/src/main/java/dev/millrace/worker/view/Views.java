@@ -2,10 +2,13 @@ package dev.millrace.worker.view;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.JobId;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.mount.BlockCache;
+import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.program.Placeholder;
 import dev.millrace.program.StoredFile;
@@ -36,6 +39,7 @@ public final class Views implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
   private static final String INPUT_FOLDER = "/input";
   private static final String WITH_FOLDER = "/with";
+  private static final String COMPANION = "MILLRACE_COMPANION";
   private static final String MOUNT = "mount";
   private static final int NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
@@ -76,7 +80,11 @@ public final class Views implements AutoCloseable {
   public RunFiles show(Optional<InputFile> input, WithPaths with, TaskContext context) {
     RunFiles files = new RunFiles();
     try {
-      input.ifPresent(file -> addInput(files, file, context));
+      if (context.inputGroup().isEmpty()) {
+        input.ifPresent(file -> addInput(files, file, context));
+      } else {
+        addGroup(files, context);
+      }
       if (!with.files().isEmpty()) {
         addWith(files, with, context);
       }
@@ -98,6 +106,26 @@ public final class Views implements AutoCloseable {
           placed.close();
           file.close();
         });
+  }
+
+  /// Shows an input beside its companions, also when it comes on standard input.
+  private void addGroup(RunFiles files, TaskContext context) {
+    Map<String, StoredFile> byName = new LinkedHashMap<>();
+    List<Map.Entry<String, StoredFile>> group = context.inputGroup();
+    for (int i = 0; i < group.size(); i++) {
+      String name = KeyPaths.name(group.get(i).getKey());
+      if (!BucketTree.isFileName(name)) {
+        throw new MillraceException(
+            ErrorCode.BAD_INPUT,
+            "'" + Text.printable(name) + "': no file can have this name: rename it");
+      }
+      byName.put(name, group.get(i).getValue());
+      files.set(
+          i == 0 ? Placeholder.VARIABLE : COMPANION + (i == 1 ? "" : "_" + i),
+          INPUT_FOLDER + "/" + name);
+    }
+    PlacedView placed = place(byName.keySet(), name -> Objects.requireNonNull(byName.get(name)));
+    files.add(placed, INPUT_FOLDER, context, placed::close);
   }
 
   private void addWith(RunFiles files, WithPaths with, TaskContext context) {

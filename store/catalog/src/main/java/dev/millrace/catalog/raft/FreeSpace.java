@@ -281,6 +281,7 @@ final class FreeSpace {
       case CatalogCommand.PublishJob c -> false;
       case CatalogCommand.ReuseResult c -> false;
       case CatalogCommand.PublishFiles c -> false;
+      case CatalogCommand.ReplaceOutputs c -> c.files().isEmpty();
     };
   }
 }

@@ -41,6 +41,9 @@ final class Decider {
   private final int format;
   private final List<CatalogRecord> records;
 
+  /// The tables don't show the versions that this command has added so far.
+  private int sequencesTaken;
+
   /// @param timeMillis when the leader accepted the command
   /// @param format of the log entry with the command
   /// @param records what was decided is added here; of no use after a refusal
@@ -94,6 +97,10 @@ final class Decider {
       case CatalogCommand.RecordTasks tasks -> jobs().recordTasks(tasks);
       case CatalogCommand.PublishJob publish -> jobs().publish(publish);
       case CatalogCommand.PublishFiles publish -> jobs().publish(publish);
+      case CatalogCommand.ReplaceOutputs replace ->
+          jobs()
+              .replaceOutputs(
+                  rows.requireBucket(replace.bucket()), replace.files(), replace.removals());
       case CatalogCommand.EndJob end -> jobs().end(end);
       case CatalogCommand.ForgetJob forget -> jobs().forget(forget);
       case CatalogCommand.RedactJob redact -> jobs().redact(redact);
@@ -209,11 +216,11 @@ final class Decider {
   /// New versions of several keys, one after the other in the order of versions; one whose id is
   /// there already stays.
   void addVersions(Bucket bucket, List<CatalogCommand.PublishedFile> files) {
-    long sequence = nextSequence();
+
     List<ObjectKey> added = new ArrayList<>();
     for (CatalogCommand.PublishedFile file : files) {
       if (storedBefore(bucket, file.key(), file.versionId()).isEmpty()) {
-        newVersion(bucket, file.key(), file.versionId(), sequence++, timeMillis, file.stored());
+        newVersion(bucket, file.key(), file.versionId(), nextSequence(), timeMillis, file.stored());
         added.add(file.key());
       }
     }
@@ -284,7 +291,7 @@ final class Decider {
   }
 
   long nextSequence() {
-    return rows.last(Rows.Counter.SEQUENCE) + 1;
+    return rows.last(Rows.Counter.SEQUENCE) + ++sequencesTaken;
   }
 
   /// The version or delete marker that has this id already.

@@ -50,13 +50,14 @@ public final class EntryCodec {
           CatalogCommand.ReuseResult _,
           CatalogCommand.RecordTasks _,
           CatalogCommand.PublishJob _,
-          CatalogCommand.PublishFiles _,
           CatalogCommand.EndJob _,
           CatalogCommand.RetryJob _,
           CatalogCommand.ForgetJob _,
           CatalogCommand.ImportVersion _,
           CatalogCommand.Touch _ ->
           FeatureFormat.IDS;
+      case CatalogCommand.PublishFiles publish ->
+          publish.removals().isEmpty() ? FeatureFormat.IDS : FeatureFormat.INDEXES;
       case CatalogCommand.CommitVersion commit ->
           commit.stored().details().equals(ObjectDetails.NONE)
               ? FeatureFormat.IDS
@@ -74,7 +75,10 @@ public final class EntryCodec {
       case ObjectCommand.Import<?> _ -> FeatureFormat.INDEXES;
       case CatalogCommand.ChangeRecords _, CatalogCommand.ReplaceChunks _, ObjectCommand<?> _ ->
           FeatureFormat.RECORDS;
-      case CatalogCommand.IndexJobs _, CatalogCommand.CountUsage _, CatalogCommand.RedactJob _ ->
+      case CatalogCommand.IndexJobs _,
+          CatalogCommand.CountUsage _,
+          CatalogCommand.RedactJob _,
+          CatalogCommand.ReplaceOutputs _ ->
           FeatureFormat.INDEXES;
       case CatalogCommand.WithRecords<?> with ->
           Math.max(FeatureFormat.RECORDS, formatOf(with.command()));

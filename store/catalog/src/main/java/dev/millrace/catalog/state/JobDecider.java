@@ -23,6 +23,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
@@ -310,7 +311,7 @@ final class JobDecider {
     }
     requireGoingOn(job);
     keep(job, publish.history());
-    versions.addVersions(bucket, publish.files());
+    replaceOutputs(bucket, publish.files(), publish.removals());
     records.add(new CatalogRecord.JobReleased(job.id()));
     long sizeBytes = publish.files().stream().mapToLong(file -> file.stored().sizeBytes()).sum();
     Job succeeded =
@@ -327,6 +328,30 @@ final class JobDecider {
           new RecordedResult.Many(job.spec().outputKey(), versionsOf(publish.files())));
     }
     return succeeded;
+  }
+
+  Done replaceOutputs(
+      Bucket bucket, List<CatalogCommand.PublishedFile> files, List<OutputRemoval> removals) {
+    versions.addVersions(bucket, files);
+    Set<ObjectKey> changed = new HashSet<>();
+    files.forEach(file -> changed.add(file.key()));
+    for (OutputRemoval removal : removals) {
+      Optional<ObjectKey> key = currentOutput(bucket, removal.version());
+      if (key.isPresent() && changed.add(key.get())) {
+        versions.addDeleteMarker(
+            new CatalogCommand.AddDeleteMarker(bucket.name(), key.get(), removal.marker()));
+      }
+    }
+    return Done.DONE;
+  }
+
+  /// The key of a version, if a job has written it and it is the current one.
+  private Optional<ObjectKey> currentOutput(Bucket bucket, VersionId id) {
+    return rows.stored(id)
+        .filter(version -> JobVersions.writer(version).isPresent())
+        .map(StoredVersion::key)
+        .filter(key ->
+            rows.current(bucket.id(), key.utf8()).filter(row -> row.id().equals(id)).isPresent());
   }
 
   /// Whether there are files, all below the job's output key.

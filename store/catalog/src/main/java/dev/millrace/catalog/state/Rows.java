@@ -311,7 +311,7 @@ final class Rows {
 
   /// The version with bytes that has this id. The name of its bucket is not known here: it has the
   /// catalog's.
-  private Optional<StoredVersion> stored(VersionId id) {
+  Optional<StoredVersion> stored(VersionId id) {
     return place(id)
         .map(place ->
             version(

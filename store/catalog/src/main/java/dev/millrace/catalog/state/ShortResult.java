@@ -109,6 +109,7 @@ record ShortResult(long number, long millis) {
           CatalogCommand.CountUsage _,
           CatalogCommand.ForgetJob _,
           CatalogCommand.RedactJob _,
+          CatalogCommand.ReplaceOutputs _,
           CatalogCommand.Touch _ ->
           Done.DONE;
     };

@@ -1,0 +1,147 @@
+package dev.millrace.cli.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.local.FileDigest;
+import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.show.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// The files that `--each` has written into one local folder. Only these are ever removed from it.
+/// The list lies in the home, because a file in the folder would be an input of the next step. Not
+/// thread-safe.
+final class WrittenFiles {
+  private static final String LISTS = "outputs";
+  private static final String SEPARATOR = "\0";
+
+  /// @param path below the folder
+  /// @param md5 of the bytes that were written
+  /// @param output the path of the output that it belongs to
+  /// @param input as in [InputNames]
+  record Written(String path, String md5, String output, String input) {}
+
+  private final Path folder;
+  private final Path lists;
+  private final Path list;
+  private final Session session;
+  private final Map<String, Written> files = new TreeMap<>();
+
+  /// @param folder a real path
+  WrittenFiles(Path folder, Session session) {
+    this.folder = folder;
+    this.session = session;
+    this.lists = session.home().resolve(LISTS);
+    this.list =
+        lists.resolve(
+            Text.hex(FileDigest.digest("SHA-256").digest(folder.toString().getBytes(UTF_8))));
+    if (Files.exists(list)) {
+      load();
+    }
+  }
+
+  private void load() {
+    Properties saved = new Properties();
+    try (InputStream in = Files.newInputStream(list)) {
+      saved.load(in);
+    } catch (IOException | IllegalArgumentException e) {
+      warn("read", e);
+    }
+    for (String path : saved.stringPropertyNames()) {
+      String[] fields = saved.getProperty(path).split(SEPARATOR, 3);
+      if (fields.length == 3) {
+        add(new Written(path, fields[0], fields[1], fields[2]));
+      }
+    }
+  }
+
+  void save() {
+    Properties saved = new Properties();
+    for (Written file : files.values()) {
+      saved.setProperty(
+          file.path(), String.join(SEPARATOR, file.md5(), file.output(), file.input()));
+    }
+    try {
+      Path next = Files.createTempFile(Files.createDirectories(lists), "next", "");
+      try (OutputStream out = Files.newOutputStream(next)) {
+        saved.store(out, folder.toString());
+      }
+      Files.move(next, list, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      warn("written", e);
+    }
+  }
+
+  private void warn(String verb, Exception cause) {
+    session.remark(
+        PathNames.shown(list)
+            + ": this list of outputs can't be "
+            + verb
+            + " ("
+            + cause.getMessage()
+            + "): remove outdated files from "
+            + PathNames.shown(folder)
+            + " yourself");
+  }
+
+  void add(Written file) {
+    if (KeyFolder.isPath(file.path())) {
+      files.put(file.path(), file);
+    }
+  }
+
+  /// The selected files that still exist. The other selected ones are forgotten.
+  List<Written> existing(Predicate<Written> selected) {
+    files
+        .values()
+        .removeIf(
+            file -> selected.test(file) && !Files.exists(place(file), LinkOption.NOFOLLOW_LINKS));
+    return files.values().stream().filter(selected).toList();
+  }
+
+  Path place(Written file) {
+    return PathNames.parse(folder, file.path());
+  }
+
+  /// Removes a file, and the folders that it leaves empty. A file that someone has changed stays.
+  ///
+  /// @return whether it was removed
+  boolean remove(Written file) {
+    Path place = place(file);
+    files.remove(file.path());
+    if (!Files.isRegularFile(place)
+        || !LocalInputs.real(place).equals(place)
+        || !FileDigest.md5(LocalFile.at(place), session.stop()).equals(file.md5())) {
+      session.remark(
+          Printable.of(PathNames.shown(place))
+              + ": it is not an output any more, but it was changed, so it stays");
+      return false;
+    }
+    try {
+      for (Path path = place; path != null && !path.equals(folder); path = path.getParent()) {
+        Files.delete(path);
+      }
+    } catch (DirectoryNotEmptyException _) {
+      // It holds other files.
+    } catch (IOException e) {
+      throw LocalErrors.writing(place, e);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,55 @@
+package dev.millrace.cli.show;
+
+import dev.millrace.client.Explanation;
+import dev.millrace.client.Jobs;
+import dev.millrace.model.CompanionRule;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.OutputMark;
+import dev.millrace.model.ProgramSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Explains one stored result. For an output of `--each`, it names only the inputs of that output.
+public final class OwnInputs {
+  private OwnInputs() {}
+
+  /// As [Jobs#explain(JobId, int)], for the job that made `result`.
+  public static Explanation explain(Jobs jobs, ObjectInfo result, int mostInputs) {
+    JobId job = result.producer().orElseThrow();
+    Optional<OutputMark> mark = OutputMark.in(result.metadata());
+    if (mark.isPresent()) {
+      Explanation from = jobs.explain(job, mark.get().input(), 1 + CompanionRule.MOST_PATTERNS);
+      ProgramSettings settings = from.computed().spec().program().settings();
+      if (settings.each()) {
+        return with(from, from.inputs().stream().limit(settings.companions().groupSize()).toList());
+      }
+    }
+    Explanation from = jobs.explain(job, mostInputs);
+    return from.computed().spec().program().settings().each()
+            && JobVersions.isDerived(JobVersions.answer(job), result.id())
+        ? byPath(jobs.explain(job, Integer.MAX_VALUE), result).orElse(from)
+        : from;
+  }
+
+  /// An output of release 0.2 has no mark.
+  private static Optional<Explanation> byPath(Explanation from, ObjectInfo result) {
+    JobSpec spec = from.job().spec();
+    Map<String, Explanation.Input> byOutput = new HashMap<>();
+    from.inputs()
+        .forEach(input -> byOutput.put(EachNames.output(spec.program(), input.label()), input));
+    String path = result.key().value().substring(spec.outputKey().value().length() + 1);
+    return EachNames.outputOf(path, byOutput.keySet(), spec.program())
+        .map(byOutput::get)
+        .map(input -> with(from, List.of(input)));
+  }
+
+  private static Explanation with(Explanation from, List<Explanation.Input> inputs) {
+    return new Explanation(from.job(), from.computed(), inputs.size(), inputs, from.ancestors());
+  }
+}

@@ -1,0 +1,82 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.List;
+import java.util.Optional;
+
+/// One `--companion`, such as `*_R1.fq=*_R2.fq`: how the name of a further file follows from the
+/// name of an input. Each `*` of the companion stands for what the same `*` of the input matched.
+/// Where a name matches in several ways, the earlier `*` takes as much as it can.
+public record CompanionPattern(String input, String companion) {
+  /// @throws MillraceException INVALID_ARGUMENT
+  public CompanionPattern {
+    String text = input + "=" + companion;
+    if (text.contains("/")) {
+      throw invalid(text, "a companion lies in the folder of its input, so it has no '/'");
+    }
+    if (!input.contains("*") || literals(input).size() != literals(companion).size()) {
+      throw invalid(text, "both sides need a '*', and equally many");
+    }
+    if (input.equals(companion)) {
+      throw invalid(text, "both sides are the same");
+    }
+  }
+
+  /// Reads the form of [#toString].
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT
+  public static CompanionPattern parse(String text) {
+    String[] sides = text.split("=", -1);
+    if (sides.length != 2) {
+      throw invalid(text, "it needs exactly one '='");
+    }
+    return new CompanionPattern(sides[0], sides[1]);
+  }
+
+  /// The path of the companion. Absent when the last name of `path` does not match.
+  Optional<String> apply(String path) {
+    int nameBegin = path.lastIndexOf('/') + 1;
+    List<String> from = literals(input);
+    List<String> to = literals(companion);
+    int begin = nameBegin + from.getFirst().length();
+    int end = path.length() - from.getLast().length();
+    if (end < begin
+        || !path.startsWith(from.getFirst(), nameBegin)
+        || !path.endsWith(from.getLast())) {
+      return Optional.empty();
+    }
+    StringBuilder tail = new StringBuilder(to.getLast());
+    for (int i = from.size() - 2; i > 0; i--) {
+      String literal = from.get(i);
+      int at = path.lastIndexOf(literal, end - literal.length());
+      if (at < begin) {
+        return Optional.empty();
+      }
+      tail.insert(0, to.get(i) + path.substring(at + literal.length(), end));
+      end = at;
+    }
+    return Optional.of(
+        path.substring(0, nameBegin) + to.getFirst() + path.substring(begin, end) + tail);
+  }
+
+  private static List<String> literals(String side) {
+    return List.of(side.split("\\*", -1));
+  }
+
+  private static MillraceException invalid(String text, String why) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "--companion '"
+            + Text.printable(text)
+            + "': "
+            + why
+            + ": write it as in '*_R1.fq=*_R2.fq' or '*.bam=*.bam.bai'");
+  }
+
+  @Override
+  public String toString() {
+    return input + "=" + companion;
+  }
+}

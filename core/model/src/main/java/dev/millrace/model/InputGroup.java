@@ -1,0 +1,32 @@
+package dev.millrace.model;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What one output of a job with `--each` is computed from.
+///
+/// @param label of the main input
+/// @param versions the main input, and then its companions
+public record InputGroup(String label, List<ObjectRef> versions) {
+  public InputGroup {
+    versions = List.copyOf(versions);
+  }
+
+  /// The groups of a job by the paths of their outputs, in the order of the inputs.
+  public static Map<String, InputGroup> byOutput(JobSpec spec) {
+    int size = spec.program().settings().companions().groupSize();
+    Map<String, InputGroup> groups = new LinkedHashMap<>();
+    for (int i = 0; i < spec.inputs().size(); i += size) {
+      String label = spec.labels().get(i);
+      groups.put(
+          EachNames.output(spec.program(), label),
+          new InputGroup(label, spec.inputs().subList(i, i + size)));
+    }
+    return groups;
+  }
+
+  public ObjectRef main() {
+    return versions.getFirst();
+  }
+}

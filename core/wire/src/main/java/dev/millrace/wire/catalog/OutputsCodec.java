@@ -1,0 +1,80 @@
+package dev.millrace.wire.catalog;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
+import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
+import dev.millrace.model.catalog.OutputRemoval;
+import dev.millrace.wire.proto.Command;
+
+/// Converts the commands that add and remove the files of jobs to messages, and back.
+final class OutputsCodec {
+  private OutputsCodec() {}
+
+  static Command.PublishFiles write(PublishFiles publish) {
+    Command.PublishFiles.Builder message =
+        Command.PublishFiles.newBuilder().setId(NounCodec.write(publish.id().value()));
+    publish.files().forEach(file -> message.addFiles(message(file)));
+    publish.removals().forEach(removal -> message.addRemovals(message(removal)));
+    publish.nodes().forEach(node -> message.addNodes(NounCodec.write(node.value())));
+    VolunteerCodec.write(publish.volunteers()).ifPresent(message::setVolunteers);
+    message.addAllNotes(publish.notes());
+    return message.setHistory(HistoryCodec.field(publish.history())).build();
+  }
+
+  static Command.ReplaceOutputs write(ReplaceOutputs replace) {
+    Command.ReplaceOutputs.Builder message =
+        Command.ReplaceOutputs.newBuilder().setBucket(replace.bucket().value());
+    replace.files().forEach(file -> message.addFiles(message(file)));
+    replace.removals().forEach(removal -> message.addRemovals(message(removal)));
+    return message.build();
+  }
+
+  static PublishFiles read(Command.PublishFiles publish) {
+    return new PublishFiles(
+        new JobId(NounCodec.read(publish.getId())),
+        publish.getFilesList().stream().map(OutputsCodec::noun).toList(),
+        publish.getNodesList().stream().map(node -> new NodeId(NounCodec.read(node))).toList(),
+        HistoryCodec.read(publish.getHistory()),
+        VolunteerCodec.read(publish.getVolunteers()),
+        publish.getNotesList(),
+        publish.getRemovalsList().stream().map(OutputsCodec::noun).toList());
+  }
+
+  static ReplaceOutputs read(Command.ReplaceOutputs replace) {
+    return new ReplaceOutputs(
+        new BucketName(replace.getBucket()),
+        replace.getFilesList().stream().map(OutputsCodec::noun).toList(),
+        replace.getRemovalsList().stream().map(OutputsCodec::noun).toList());
+  }
+
+  private static Command.PublishFiles.File.Builder message(PublishedFile file) {
+    return Command.PublishFiles.File.newBuilder()
+        .setKey(file.key().value())
+        .setVersionId(NounCodec.write(file.versionId().value()))
+        .setStored(NounCodec.write(file.stored()));
+  }
+
+  private static Command.OutputRemoval.Builder message(OutputRemoval removal) {
+    return Command.OutputRemoval.newBuilder()
+        .setVersion(NounCodec.write(removal.version().value()))
+        .setMarker(NounCodec.write(removal.marker().value()));
+  }
+
+  private static PublishedFile noun(Command.PublishFiles.File file) {
+    return new PublishedFile(
+        new ObjectKey(file.getKey()),
+        new VersionId(NounCodec.read(file.getVersionId())),
+        NounCodec.read(file.getStored()));
+  }
+
+  private static OutputRemoval noun(Command.OutputRemoval removal) {
+    return new OutputRemoval(
+        new VersionId(NounCodec.read(removal.getVersion())),
+        new VersionId(NounCodec.read(removal.getMarker())));
+  }
+}

@@ -1,0 +1,186 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.balancer.admission.JobAdmission.Asked;
+import dev.millrace.balancer.outputs.OutputFolder;
+import dev.millrace.balancer.outputs.OutputSet;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.InputGroup;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Losses;
+import dev.millrace.wire.task.ResultKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Compares the inputs of a request with `--each` with the outputs that are stored. It changes
+/// nothing. Thread-safe.
+///
+/// An input is left out when its output is up to date: one job with the same program and owner
+/// wrote it in this place, from the same versions; all its files are current and can be read; and
+/// no other job of the owner has left files for this input.
+public final class EachPlanner {
+  private final Catalog catalog;
+  private final Supplier<Losses> knownLosses;
+  private final OfferedPrograms programs;
+
+  public EachPlanner(Catalog catalog, Supplier<Losses> knownLosses, OfferedPrograms programs) {
+    this.catalog = catalog;
+    this.knownLosses = knownLosses;
+    this.programs = programs;
+  }
+
+  /// What to do for a request.
+  ///
+  /// @param asked the job for the inputs that have to be computed
+  /// @param reuse of that job
+  /// @param pruned the files to delete first
+  /// @param notes for the person who asked
+  public record Plan(
+      Asked asked, JobRequest.Reuse reuse, List<ObjectRef> pruned, List<String> notes) {}
+
+  /// Finds the outputs that have to be computed, and those whose inputs are gone.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT, INVALID_KEY, NO_SUCH_KEY; TOO_LARGE when the
+  ///   inputs to compute are too many for one job
+  public Plan plan(Asked asked, JobRequest request) {
+    EachInputs inputs = new EachInputs(catalog, asked);
+    boolean folders = writesFolders(asked.program());
+    Map<String, InputGroup> wanted = inputs.byOutput(folders);
+    List<KeySelection> localFolders = request.orphans().localFolders();
+    var folder = new OutputFolder(catalog, asked.bucket(), asked.key(), asked.owner());
+    OutputFolder.Contents stored =
+        folder.read(
+            wanted.keySet(),
+            !request.prefixes().isEmpty() || !localFolders.isEmpty(),
+            key -> inputs.has(asked.bucket(), key));
+    List<OutputSet> orphans =
+        stored.sets().stream()
+            .filter(set ->
+                !wanted.containsKey(set.path()) && inputs.lacks(set.source().main(), localFolders))
+            .toList();
+    boolean prune = request.orphans().prune();
+    List<ObjectRef> pruned =
+        prune ? orphans.stream().flatMap(set -> set.files().stream()).toList() : List.of();
+    Set<String> unmatched = inputs.unmatched();
+    requirePrefixes(asked, orphans);
+    if (wanted.isEmpty() && !unmatched.isEmpty() && pruned.isEmpty()) {
+      throw noMatch(unmatched);
+    }
+
+    boolean mayReuse = request.reuse() == JobRequest.Reuse.ALLOWED;
+    Set<String> upToDate = mayReuse ? upToDate(asked, wanted, folder, stored.sets()) : Set.of();
+    wanted.keySet().removeAll(upToDate);
+    // A recorded result would only add its files to those that are there.
+    boolean replacesSets =
+        stored.sets().stream()
+            .anyMatch(set -> wanted.containsKey(set.path()) && (folders || set.isFolder()));
+    List<String> notes = notes(upToDate.size(), unmatched, folders ? stored.foreignFiles() : 0);
+    // For a local folder, the command names the files that lie there.
+    if (!orphans.isEmpty() && !asked.bucket().equals(BucketName.INPUTS)) {
+      notes.add(
+          EachNames.orphanNote(orphans.stream().map(OutputSet::path).distinct().toList(), prune));
+    }
+    return new Plan(
+        jobFor(asked, inputs, wanted.values()),
+        mayReuse && replacesSets ? JobRequest.Reuse.FRESH : request.reuse(),
+        pruned,
+        notes);
+  }
+
+  private static Asked jobFor(Asked asked, EachInputs inputs, Collection<InputGroup> groups) {
+    List<ObjectRef> refs = groups.stream().flatMap(group -> group.versions().stream()).toList();
+    List<String> labels = groups.stream().flatMap(inputs::labels).toList();
+    JobAdmission.checkSize(asked, refs, labels);
+    return asked.with(new InputParts(List.of(new InputParts.Exact(refs, labels))));
+  }
+
+  /// A prefix without files is a mistyped name, unless the outputs of its last files are pruned.
+  private static void requirePrefixes(Asked asked, List<OutputSet> pruned) {
+    for (InputParts.Part part : asked.inputs().parts()) {
+      if (part instanceof InputParts.Prefixed(PrefixInput prefix, _, List<ObjectRef> refs)
+          && refs.isEmpty()
+          && pruned.stream()
+              .map(set -> set.source().main())
+              .noneMatch(gone -> prefix.selects(gone.bucket(), gone.key().value()))) {
+        throw Prefixes.nothing(prefix);
+      }
+    }
+  }
+
+  private static MillraceException noMatch(Set<String> labels) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "--companion: no input matches all patterns: compare their left sides with "
+            + EachNames.listed(labels));
+  }
+
+  private static List<String> notes(int upToDate, Set<String> unmatched, int foreignFiles) {
+    List<String> notes = new ArrayList<>();
+    if (upToDate > 0) {
+      notes.add(
+          (upToDate == 1 ? "1 output is" : upToDate + " outputs are")
+              + " up to date: --fresh computes all again");
+    }
+    if (!unmatched.isEmpty()) {
+      notes.add(
+          "left out what neither matches --companion nor is a companion: "
+              + EachNames.listed(unmatched));
+    }
+    if (foreignFiles > 0) {
+      notes.add(
+          "the folders of the outputs hold "
+              + (foreignFiles == 1 ? "1 file" : foreignFiles + " files")
+              + " that your jobs did not write: such a file stays, unless an output has its name");
+    }
+    return notes;
+  }
+
+  private boolean writesFolders(Program program) {
+    return switch (program) {
+      case Program.Instruction instruction -> programs.info(instruction.name()).files();
+      case Program.Executable command -> command.files();
+    };
+  }
+
+  private Set<String> upToDate(
+      Asked asked, Map<String, InputGroup> wanted, OutputFolder folder, List<OutputSet> sets) {
+    Map<JobId, Boolean> alike = new HashMap<>();
+    Losses losses = knownLosses.get();
+    boolean anyLost = losses.possible();
+    List<OutputSet> matching =
+        sets.stream().collect(Collectors.groupingBy(OutputSet::path)).values().stream()
+            .filter(samePath -> samePath.size() == 1)
+            .map(List::getFirst)
+            .filter(set -> set.source().equals(wanted.get(set.path())))
+            .filter(
+                set -> alike.computeIfAbsent(set.writer().id(), _ -> isLike(set.writer(), asked)))
+            .filter(set ->
+                !anyLost || set.files().stream().noneMatch(file -> losses.affect(file, catalog)))
+            .toList();
+    return folder.whole(matching).map(OutputSet::path).collect(Collectors.toSet());
+  }
+
+  /// Only a job that was accepted with a key for its answer may give answers to later jobs.
+  private static boolean isLike(JobInfo job, Asked asked) {
+    return job.provenance()
+        .filter(from -> from.result().isPresent())
+        .map(from -> ResultKey.kin(job.spec().program(), from.program(), false))
+        .equals(Optional.of(ResultKey.kin(asked.program(), asked.digest(), false)));
+  }
+}

@@ -1,0 +1,205 @@
+package dev.millrace.balancer.outputs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.InputGroup;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOwner;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.OutputMark;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// The folder of a job with `--each`, as far as such jobs of the same owner have written it.
+///
+/// Every version knows the job that wrote it, and the job knows its inputs. So one listing, and one
+/// look-up for each earlier job, give the outputs of each input. Thread-safe.
+///
+/// @param key without the `/` after it
+public record OutputFolder(
+    Catalog catalog, BucketName bucket, ObjectKey key, Optional<JobOwner> owner) {
+  /// Look-ups at the same time, because in a cluster each waits for the masters.
+  public static final int LOOKUPS = 32;
+
+  /// So many outputs are listed one by one, because the folder may be far larger.
+  private static final int FEW_OUTPUTS = 64;
+
+  /// What a listing found.
+  ///
+  /// @param sets several have the same path when several jobs have left files there
+  /// @param foreignFiles how many other files lie in the folders of the named outputs
+  public record Contents(List<OutputSet> sets, int foreignFiles) {}
+
+  /// An earlier job, and its files that were found so far.
+  private record Writer(
+      JobInfo job, Map<String, InputGroup> sources, Map<String, List<ObjectRef>> files) {
+    boolean take(String path, ObjectRef file) {
+      Optional<String> output = EachNames.outputOf(path, sources.keySet(), job.spec().program());
+      output.ifPresent(it -> files.computeIfAbsent(it, _ -> new ArrayList<>()).add(file));
+      return output.isPresent();
+    }
+
+    Stream<OutputSet> sets() {
+      int found = files.values().stream().mapToInt(List::size).sum();
+      boolean whole = job.files().filter(all -> all.count() == found).isPresent();
+      return files.entrySet().stream()
+          .map(set ->
+              new OutputSet(
+                  set.getKey(),
+                  Objects.requireNonNull(sources.get(set.getKey())),
+                  job,
+                  set.getValue(),
+                  whole));
+    }
+  }
+
+  /// Lists the folder.
+  ///
+  /// @param outputs the paths of the outputs that are of interest
+  /// @param others whether the sets with other paths are wanted too
+  /// @param skipped keys that are passed over
+  public Contents read(Set<String> outputs, boolean others, Predicate<ObjectKey> skipped) {
+    Map<Id128, Writer> writers = new HashMap<>();
+    int foreignFiles = 0;
+    Deque<ListRequest> requests = new ArrayDeque<>();
+    prefixes(outputs, others).forEach(it -> requests.add(ListRequest.all(bucket, key + "/" + it)));
+    while (!requests.isEmpty()) {
+      ListRequest request = requests.remove();
+      ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
+      List<Listed> files =
+          page.entries().stream()
+              .filter(file -> !file.folderMarker() && !skipped.test(file.key()))
+              .filter(file -> others || outputs.contains(path(file)) || liesUnder(file, outputs))
+              .toList();
+      findWriters(files, writers);
+      for (Listed file : files) {
+        Writer writer = writers.get(JobVersions.family(file.version()));
+        if ((writer == null || !writer.take(path(file), file.in(bucket)))
+            && liesUnder(file, outputs)) {
+          foreignFiles++;
+        }
+      }
+      page.next().map(request::from).ifPresent(requests::add);
+    }
+    return new Contents(
+        writers.values().stream()
+            .flatMap(Writer::sets)
+            .filter(set -> others || outputs.contains(set.path()))
+            .toList(),
+        foreignFiles);
+  }
+
+  /// The parts of the folder to list. None begins with another.
+  private static Stream<String> prefixes(Set<String> outputs, boolean others) {
+    return others || outputs.size() > FEW_OUTPUTS
+        ? Stream.of("")
+        : outputs.stream().filter(path -> outputs.stream().filter(path::startsWith).count() == 1);
+  }
+
+  /// The sets that lack none of the files that were written for their input.
+  public Stream<OutputSet> whole(List<OutputSet> sets) {
+    Predicate<OutputSet> evident = set -> set.jobIsWhole() || !set.isFolder();
+    return Stream.concat(
+        sets.stream().filter(evident),
+        sets.stream()
+            .filter(evident.negate())
+            .gather(Gatherers.mapConcurrent(LOOKUPS, this::ifWhole))
+            .flatMap(Optional::stream));
+  }
+
+  private Optional<OutputSet> ifWhole(OutputSet set) {
+    return version(set.files().getFirst())
+        .flatMap(file -> OutputMark.in(file.stored().metadata()))
+        .filter(mark -> mark.files() == set.files().size())
+        .map(_ -> set);
+  }
+
+  /// Whether the version of a file was committed and still exists.
+  boolean has(PublishedFile file) {
+    return version(new ObjectRef(bucket, file.key(), Optional.of(file.versionId()))).isPresent();
+  }
+
+  private String path(Listed file) {
+    return file.key().value().substring(key.value().length() + 1);
+  }
+
+  private boolean liesUnder(Listed file, Set<String> outputs) {
+    return EachNames.outputOf(path(file), outputs, true).isPresent();
+  }
+
+  private void findWriters(List<Listed> files, Map<Id128, Writer> known) {
+    Map<Id128, ObjectRef> samples = new HashMap<>();
+    files.stream()
+        .filter(file -> file.file().equals(FileAttributes.NONE)) // Jobs give their files none.
+        .forEach(file -> samples.put(JobVersions.family(file.version()), file.in(bucket)));
+    samples.keySet().removeIf(known::containsKey);
+    samples.values().stream()
+        .gather(Gatherers.mapConcurrent(LOOKUPS, this::version))
+        .flatMap(Optional::stream)
+        .forEach(
+            file -> writer(file).ifPresent(it -> known.put(JobVersions.family(file.id()), it)));
+  }
+
+  private Optional<Writer> writer(StoredVersion file) {
+    return JobVersions.writer(file)
+        .flatMap(this::job)
+        .filter(job -> isOwn(job.spec()))
+        .map(job -> {
+          Job computed = job.reusedFrom().flatMap(this::job).orElse(job);
+          return new Writer(JobInfo.of(job), InputGroup.byOutput(computed.spec()), new HashMap<>());
+        });
+  }
+
+  private boolean isOwn(JobSpec spec) {
+    return spec.program().settings().each()
+        && spec.outputKey().equals(key)
+        && spec.owner().map(JobOwner::id).equals(owner.map(JobOwner::id));
+  }
+
+  private Optional<StoredVersion> version(ObjectRef ref) {
+    return unlessRemoved(new CatalogQuery.GetVersion(ref))
+        .filter(StoredVersion.class::isInstance)
+        .map(StoredVersion.class::cast);
+  }
+
+  private Optional<Job> job(JobId id) {
+    return unlessRemoved(new CatalogQuery.GetJob(id));
+  }
+
+  private <R> Optional<R> unlessRemoved(CatalogQuery<R> query) {
+    try {
+      return Optional.of(catalog.query(query));
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,228 @@
+package dev.millrace.balancer.outputs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.InputGroup;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.OutputMark;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
+import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
+import dev.millrace.model.catalog.OutputRemoval;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Catalog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Stores the outputs of jobs with `--each`. The new files of an input take the place of all its
+/// earlier ones, in one command. Thread-safe.
+///
+/// Until an upgrade from release 0.2 is finished, the catalog takes no removals. Earlier files then
+/// stay, and their input does not count as up to date.
+public final class OutputPublisher {
+  private static final Logger LOG = LoggerFactory.getLogger(OutputPublisher.class);
+
+  /// Commands that are on their way at the same time, so that they share entries of the log.
+  private static final int COMMITS = 32;
+
+  private static final int LOCKS = 64;
+
+  /// What becomes of the output of one input.
+  private record Change(List<PublishedFile> files, List<ObjectRef> outdated) {}
+
+  private final Catalog catalog;
+  private final IdSource ids;
+
+  /// Jobs with one folder take turns, so that each sees the files of the one before.
+  private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
+
+  public OutputPublisher(Catalog catalog, IdSource ids) {
+    this.catalog = catalog;
+    this.ids = ids;
+  }
+
+  /// Stores all outputs of a job, and ends it.
+  public Job publish(JobSpec spec, PublishFiles plain) {
+    synchronized (lock(spec)) {
+      Collection<Change> changes = changes(plain.id(), spec, _ -> true, plain.files());
+      List<PublishedFile> files = changes.stream().flatMap(it -> it.files().stream()).toList();
+      List<ObjectRef> outdated = changes.stream().flatMap(it -> it.outdated().stream()).toList();
+      Function<List<OutputRemoval>, PublishFiles> command =
+          removals ->
+              new PublishFiles(
+                  plain.id(),
+                  files,
+                  plain.nodes(),
+                  plain.history(),
+                  plain.volunteers(),
+                  plain.notes(),
+                  removals);
+      try {
+        return catalog.execute(command.apply(removeExcess(spec.outputBucket(), outdated)));
+      } catch (MillraceException e) {
+        requireUpgrading(e);
+        return catalog.execute(command.apply(List.of()));
+      }
+    }
+  }
+
+  /// Stores the outputs of the inputs that succeeded, although their job fails. A file that is
+  /// stored twice, also by a retry of the job, is one version.
+  ///
+  /// @param labels of these inputs
+  public void storeFinished(
+      JobId job, JobSpec spec, Set<String> labels, List<PublishedFile> files) {
+    synchronized (lock(spec)) {
+      changes(job, spec, labels::contains, files).stream()
+          .gather(Gatherers.mapConcurrent(COMMITS, change -> tryToStore(job, spec, change)))
+          .forEach(_ -> {});
+    }
+  }
+
+  /// Deletes outputs. A file that someone has replaced in the meantime stays.
+  ///
+  /// @throws MillraceException UNSUPPORTED until an upgrade is finished
+  public void remove(BucketName bucket, List<ObjectRef> files) {
+    files.stream()
+        .gather(Gatherers.windowFixed(OutputRemoval.PER_COMMAND))
+        .forEach(some -> catalog.execute(new ReplaceOutputs(bucket, List.of(), removals(some))));
+  }
+
+  private Object lock(JobSpec spec) {
+    return locks.get(Math.floorMod(Objects.hash(spec.outputBucket(), spec.outputKey()), LOCKS));
+  }
+
+  private Collection<Change> changes(
+      JobId job, JobSpec spec, Predicate<String> finished, List<PublishedFile> files) {
+    Map<String, Change> changes = additions(spec, finished, files);
+    if (changes.isEmpty()) {
+      return List.of();
+    }
+    Set<ObjectKey> staying = new HashSet<>();
+    files.forEach(file -> staying.add(file.key()));
+    spec.inputs().stream()
+        .filter(input -> input.bucket().equals(spec.outputBucket()))
+        .forEach(input -> staying.add(input.key()));
+    var folder = new OutputFolder(catalog, spec.outputBucket(), spec.outputKey(), spec.owner());
+    for (OutputSet set : folder.read(changes.keySet(), false, staying::contains).sets()) {
+      Change change = Objects.requireNonNull(changes.get(set.path()));
+      // A failed job may have stored these files, and a later job replaced them. They don't become
+      // current again when the failed job is retried, so the later set must stay whole.
+      boolean overtaken =
+          set.writer().id().compareTo(job) > 0
+              && change.files().stream().limit(1).anyMatch(folder::has);
+      if (!overtaken) {
+        change.outdated().addAll(set.files());
+      }
+    }
+    return changes.values();
+  }
+
+  /// The marked files of each finished input, by the path of its output.
+  private static Map<String, Change> additions(
+      JobSpec spec, Predicate<String> finished, List<PublishedFile> files) {
+    Map<String, InputGroup> groups = InputGroup.byOutput(spec);
+    Map<String, List<PublishedFile>> written =
+        files.stream()
+            .collect(Collectors.groupingBy(file -> outputOf(file, spec, groups.keySet())));
+    Map<String, Change> changes = new LinkedHashMap<>();
+    int input = 0;
+    for (Map.Entry<String, InputGroup> group : groups.entrySet()) {
+      if (finished.test(group.getValue().label())) {
+        List<PublishedFile> set = written.getOrDefault(group.getKey(), List.of());
+        OutputMark mark = new OutputMark(input, set.size());
+        List<PublishedFile> marked =
+            set.stream()
+                .map(file ->
+                    new PublishedFile(file.key(), file.versionId(), mark.applyTo(file.stored())))
+                .toList();
+        changes.put(group.getKey(), new Change(marked, new ArrayList<>()));
+      }
+      input += group.getValue().versions().size();
+    }
+    return changes;
+  }
+
+  private static String outputOf(PublishedFile file, JobSpec spec, Set<String> outputs) {
+    String path = file.key().value().substring(spec.outputKey().value().length() + 1);
+    return EachNames.outputOf(path, outputs, spec.program())
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.BUG,
+                "file '" + Text.printable(path) + "': it is the output of no input: report this"));
+  }
+
+  private boolean tryToStore(JobId job, JobSpec spec, Change change) {
+    try {
+      store(spec.outputBucket(), change);
+      return true;
+    } catch (MillraceException e) {
+      if (e.code().kind() == ErrorCode.Kind.RETRYABLE) {
+        throw e;
+      }
+      LOG.warn("event=output-not-stored job={} reason=\"{}\"", job, e.getMessage());
+      return false; // the next job computes it again
+    }
+  }
+
+  private void store(BucketName bucket, Change change) {
+    if (change.files().size() > 1 || !change.outdated().isEmpty()) {
+      try {
+        catalog.execute(
+            new ReplaceOutputs(bucket, change.files(), removeExcess(bucket, change.outdated())));
+        return;
+      } catch (MillraceException e) {
+        requireUpgrading(e);
+      }
+    }
+    for (PublishedFile file : change.files()) {
+      catalog.execute(
+          new CatalogCommand.CommitVersion(
+              bucket, file.key(), file.versionId(), file.stored(), new Precondition.None()));
+    }
+  }
+
+  /// Deletes the files that are too many for one command, and returns the removals of the others.
+  private List<OutputRemoval> removeExcess(BucketName bucket, List<ObjectRef> files) {
+    int fitting = Math.min(files.size(), OutputRemoval.PER_COMMAND);
+    remove(bucket, files.subList(fitting, files.size()));
+    return removals(files.subList(0, fitting));
+  }
+
+  private List<OutputRemoval> removals(List<ObjectRef> files) {
+    return files.stream()
+        .map(file ->
+            new OutputRemoval(file.version().orElseThrow(), new VersionId(ids.timeOrdered())))
+        .toList();
+  }
+
+  /// Throws a failure again, unless the format or the leading master is too old for the command.
+  private static void requireUpgrading(MillraceException failure) {
+    if (failure.code() != ErrorCode.UNSUPPORTED && failure.code() != ErrorCode.HOME_VERSION) {
+      throw failure;
+    }
+  }
+}
