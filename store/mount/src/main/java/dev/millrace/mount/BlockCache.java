@@ -27,9 +27,9 @@ public final class BlockCache {
   static final int BLOCK_BYTES = Limits.FRAME_BYTES;
 
   /// The most blocks ahead of one reader. They come in two requests.
-  private static final int MOST_AHEAD = 192;
+  private static final int MOST_AHEAD = 512;
 
-  /// The kernel sends several reads at once, so they arrive out of order by up to this many blocks.
+  /// The kernel sends several reads at once, so they arrive out of order by up to this many reads.
   private static final int DISORDER = 4;
 
   /// The bytes of a file that never changes. Thread-safe.
@@ -169,16 +169,17 @@ public final class BlockCache {
     @Override
     public void read(ByteBuffer target, long offset) {
       long start = offset - target.position();
+      int disorder = DISORDER * Math.ceilDiv(target.remaining(), BLOCK_BYTES);
       for (long at = offset;
           target.hasRemaining() && at < sizeBytes;
           at = start + target.position()) {
-        Block block = find(at / BLOCK_BYTES);
+        Block block = find(at / BLOCK_BYTES, disorder);
         Waits.uninterrupted(block.settled::await);
         copy(block, (int) (at % BLOCK_BYTES), target);
       }
     }
 
-    private Block find(long index) {
+    private Block find(long index, int disorder) {
       Block block;
       boolean missing;
       List<Block> ahead;
@@ -186,7 +187,7 @@ public final class BlockCache {
         Block known = blocks.get(new Key(this, index));
         missing = known == null;
         block = known == null ? expect(this, index) : known;
-        follow(index);
+        follow(index, disorder);
         ahead = ahead();
       }
       if (!ahead.isEmpty()) {
@@ -199,8 +200,8 @@ public final class BlockCache {
     }
 
     @GuardedBy("BlockCache.this")
-    private void follow(long index) {
-      if (Math.abs(index - highest) > DISORDER) {
+    private void follow(long index, int disorder) {
+      if (Math.abs(index - highest) > disorder) {
         first = index;
         highest = index;
         aheadEnd = 0;

@@ -38,7 +38,10 @@ import java.util.function.UnaryOperator;
 /// libfuse runs no other call on a path while that path, or a folder above it, is renamed or
 /// removed.
 public final class BucketTree implements FileTree, AutoCloseable {
-  private static final long CACHE_BYTES = 48 * ByteUnits.MIB;
+  /// A request fills at most a quarter of it, and larger requests cost the node less.
+  private static final long CACHE_BYTES =
+      Math.min(Runtime.getRuntime().maxMemory() / 4, 128 * ByteUnits.MIB);
+
   private static final int FOLDER_MODE = 0755;
   private static final int MOST_LINK_BYTES = 4095;
 

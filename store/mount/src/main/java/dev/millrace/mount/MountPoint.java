@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A folder on which Millrace mounts.
@@ -20,6 +21,11 @@ public final class MountPoint {
 
   /// The field of the mount point in a line of the table, see `proc_pid_mountinfo(5)`.
   private static final int PATH_FIELD = 4;
+
+  private static final int DEVICE_FIELD = 2;
+
+  /// The largest read that FUSE sends.
+  private static final int READ_AHEAD_KIB = 1024;
 
   /// Waits for the end of standard input, and then unmounts. It outlives the signals that end its
   /// parent.
@@ -49,6 +55,25 @@ public final class MountPoint {
 
   /// Whether Millrace is mounted here, dead or alive. Does not touch the folder.
   public boolean mounted() {
+    return device().isPresent();
+  }
+
+  /// Lets the kernel read this mount in larger requests than its usual 128 KiB, if the user is
+  /// root.
+  public void widenReadAhead() {
+    device()
+        .ifPresent(device -> {
+          try {
+            Files.writeString(
+                Path.of("/sys/class/bdi", device, "read_ahead_kb"), READ_AHEAD_KIB + "\n");
+          } catch (IOException _) {
+            // Reading is only slower.
+          }
+        });
+  }
+
+  /// The device number of the mount, as `major:minor`.
+  private Optional<String> device() {
     String escaped =
         path.toString()
             .replace("\\", "\\134")
@@ -58,9 +83,12 @@ public final class MountPoint {
     try {
       return Stream.of(new String(Files.readAllBytes(TABLE), UTF_8).split("\n", -1))
           .filter(line -> line.contains(" - fuse." + SUBTYPE + " "))
-          .anyMatch(line -> line.split(" ", -1)[PATH_FIELD].equals(escaped));
+          .map(line -> line.split(" ", -1))
+          .filter(fields -> fields[PATH_FIELD].equals(escaped))
+          .map(fields -> fields[DEVICE_FIELD])
+          .findFirst();
     } catch (IOException e) {
-      return false; // not Linux
+      return Optional.empty(); // not Linux
     }
   }
 

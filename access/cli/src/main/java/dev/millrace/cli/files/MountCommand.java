@@ -77,6 +77,7 @@ public final class MountCommand implements Command {
     Mount.Use use = writes ? Mount.Use.WRITING : Mount.Use.READING;
     try (Mount mount = Mount.start(tree, point, use, e -> session.remark("" + e.getMessage()));
         tree) {
+      point.widenReadAhead();
       announce(new ObjectName(name.bucket(), prefix), point, writes, session);
       awaitEnd(mount, session);
       for (String lost : tree.unsaved()) {
