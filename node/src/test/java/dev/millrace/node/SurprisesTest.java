@@ -56,6 +56,8 @@ final class SurprisesTest {
     String command = "gzip -c {} > {.}.gz; mkdir d empty; touch d/x .cache '/out/a b'";
     assertThat(run(0, "run --each mr://lab/in -o mr://lab/out/ --exec", command).err())
         .contains("thrown away ('d/', 'out/a b', '{.}.gz')", "--files", "{.} is not replaced");
+    assertThat(run(0, "run --each mr://lab/in -o mr://lab/out/ --exec", command).err())
+        .contains("up to date", "thrown away");
     assertThat(run(0, "run mr://lab/in --exec cat --reduce", "touch {1..99}").err())
         .contains("thrown away ('1', ", " and more)");
   }

@@ -91,6 +91,7 @@ public final class EachPlanner {
         stored.sets().stream()
             .anyMatch(set -> wanted.containsKey(set.path()) && (folders || set.isFolder()));
     List<String> notes = notes(upToDate.size(), unmatched, folders ? stored.foreignFiles() : 0);
+    earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
     // For a local folder, the command names the files that lie there.
     if (!orphans.isEmpty() && !asked.bucket().equals(BucketName.INPUTS)) {
       notes.add(
@@ -149,6 +150,16 @@ public final class EachPlanner {
               + " that your jobs did not write: such a file stays, unless an output has its name");
     }
     return notes;
+  }
+
+  /// What was said when one of the outputs that are up to date was computed.
+  private static Optional<String> earlierNote(List<OutputSet> sets, Set<String> upToDate) {
+    return sets.stream()
+        .filter(set -> upToDate.contains(set.path()))
+        .flatMap(set -> set.writer().provenance().stream())
+        .flatMap(from -> from.notes().stream())
+        .findFirst()
+        .map(note -> "in an earlier run, " + note);
   }
 
   private boolean writesFolders(Program program) {
