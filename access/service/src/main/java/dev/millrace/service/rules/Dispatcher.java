@@ -128,7 +128,21 @@ record Dispatcher(
           .collect(Collectors.groupingBy(Plan::empty))
           .values()
           .forEach(this::start);
+      requeueCompanions(plans);
     }
+  }
+
+  /// A companion that came first may have been taken for an input. Its next plan drops it.
+  private void requeueCompanions(List<Plan> plans) {
+    ledger.apply(
+        plans.stream()
+            .flatMap(plan -> plan.planned().stream())
+            .flatMap(file -> file.companions().stream())
+            .filter(action::takes)
+            .distinct()
+            .flatMap(key -> ledger.file(key).stream())
+            .map(file -> new RuleLedger.Transition(file, file.changed()))
+            .toList());
   }
 
   private List<TrackedFile> nextFiles() {

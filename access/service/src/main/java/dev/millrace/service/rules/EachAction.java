@@ -5,7 +5,9 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.access.Caller;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.FailureKind;
+import dev.millrace.model.InputGroup;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobState;
@@ -31,7 +33,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
 
   @Override
   public int mostFiles() {
-    return CatalogCommand.PublishFiles.FILES;
+    return CatalogCommand.PublishFiles.FILES / companions().groupSize();
   }
 
   @Override
@@ -41,12 +43,16 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
 
   @Override
   public boolean takes(ObjectKey key) {
-    return scope.selects(key);
+    return scope.selects(key) && !(hasSets() && companions().of(key.value()).isEmpty());
   }
 
   @Override
   public boolean hasSets() {
-    return false;
+    return !companions().isEmpty();
+  }
+
+  private CompanionRule companions() {
+    return pattern.program().settings().companions();
   }
 
   /// A job's inputs are looked up after its program was checked. So a job over a file that does not
@@ -69,7 +75,14 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
 
   @Override
   public TrackedFile plan(TrackedFile file, StoredVersion current) {
-    return file;
+    List<ObjectKey> needed =
+        companions().of(file.key().value()).stream().map(ObjectKey::new).toList();
+    TrackedFile planned = file.planned(needed, "");
+    return needed.stream()
+        .filter(key -> parts.versions().find(scope.current(key)).isEmpty())
+        .findFirst()
+        .map(planned::waitingFor)
+        .orElse(planned);
   }
 
   @Override
@@ -100,7 +113,11 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
       return Map.of();
     }
     List<ObjectRef> inputs =
-        parts.catalog().query(new CatalogQuery.GetJob(job.id())).spec().inputs();
+        InputGroup.byOutput(parts.catalog().query(new CatalogQuery.GetJob(job.id())).spec())
+            .values()
+            .stream()
+            .map(InputGroup::main)
+            .toList();
     // An empty input shares the task of another. Then a task's number does not name its input.
     if (inputs.size() > 1
         && RuleParts.lookUp(
