@@ -1,5 +1,6 @@
 package dev.millrace.worker.executable;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.program.RunNotes;
@@ -15,7 +16,8 @@ import java.util.List;
 /// standard error, each between [#MARK] and a zero byte. This class takes them out again. Hidden
 /// files and empty folders are left out: the folder is also the command's `HOME`. One thread.
 final class DiscardedFiles {
-  private static final byte[] MARK = "\0millrace-left:".getBytes(UTF_8);
+  private static final String WORD = "millrace-left:";
+  private static final byte[] MARK = ("\0" + WORD).getBytes(UTF_8);
   private static final int NAME_BYTES = 512;
 
   /// It starts no process except the command. Its own standard error is closed, because the shell
@@ -56,8 +58,20 @@ final class DiscardedFiles {
 
   /// Takes the next bytes of standard error, and returns those that the command wrote.
   byte[] filter(byte[] bytes, int length) {
+    // Programs can say gigabytes. A block without a mark is passed on in one piece, up to its last
+    // bytes, where one may begin.
+    int plain = length - MARK.length;
+    boolean unmarked =
+        plain > 0
+            && matched < MARK.length
+            && (matched == 0 || bytes[0] != MARK[matched])
+            && !new String(bytes, 0, length, ISO_8859_1).contains(WORD);
     ByteBuffer rest = ByteBuffer.allocate(length + MARK.length);
-    for (int i = 0; i < length; i++) {
+    if (unmarked) {
+      rest.put(MARK, 0, matched).put(bytes, 0, plain);
+      matched = 0;
+    }
+    for (int i = unmarked ? plain : 0; i < length; i++) {
       byte next = bytes[i];
       if (matched == MARK.length) {
         takeName(next);
