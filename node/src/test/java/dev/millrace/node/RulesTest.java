@@ -22,10 +22,12 @@ import dev.millrace.client.operation.RuleOperations.RuleName;
 import dev.millrace.client.operation.RuleOperations.RuleState;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CompanionRule;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.RecordChange;
@@ -170,6 +172,32 @@ final class RulesTest {
     call(RuleOperations.RETRY_RULE, "beds");
     settle("beds");
     assertThat(versions("out/")).isEqualTo(written);
+  }
+
+  @Test
+  void anInputWaitsForItsCompanionAndFollowsIt() {
+    var settings =
+        ProgramSettings.NONE
+            .withEach(true)
+            .withCompanions(CompanionRule.parse(List.of("*.fq=*_2.fq")));
+    var whole = new Program.Cut(Program.Cut.Unit.WHOLE, 0, "");
+    add(
+        "join",
+        "in/",
+        "out/",
+        new Program.Executable(
+            "cat {} $MILLRACE_COMPANION", whole, Optional.empty(), false, List.of(), settings));
+    put("in/a.fq", "1");
+    put("in/b_2.fq", "4");
+    assertThat(settle("join").rule().done()).isZero();
+    put("in/a_2.fq", "2");
+    put("in/b.fq", "3");
+    assertThat(settle("join").incomplete()).isEmpty();
+    put("in/b_2.fq", "5");
+    settle("join");
+
+    assertThat(get("out/a.fq") + get("out/b.fq")).isEqualTo("1235");
+    assertThat(versions("out/")).containsExactly("out/a.fq", "out/b.fq", "out/b.fq");
   }
 
   @Test
