@@ -65,10 +65,13 @@ final class ClusterBackupTest {
       try {
         during(
             cli,
-            () ->
-                shell(
-                    cli,
-                    "$MILLRACE rm -r hot/doomed/ cold/doomed/ && $MILLRACE rm -r --old-versions hot/doomed/ cold/doomed/ && $MILLRACE key rotate"));
+            () -> {
+              // A command would take longer to start than the backup takes to end.
+              cluster.client().admin().rotateKey();
+              shell(
+                  cli,
+                  "$MILLRACE rm -r hot/doomed/ cold/doomed/ && $MILLRACE rm -r --old-versions hot/doomed/ cold/doomed/");
+            });
         shell(cli, "$MILLRACE put in/ cold/later/ && $MILLRACE put in/ hot/later/");
         int earlier = acknowledged.size();
         Await.until("writes under the new key", acknowledged::size, now -> now > earlier + 10);

@@ -23,10 +23,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster erases a popular file under a running job, and then loses its catalog.
+/// A cluster erases a popular file under a running job, and then loses its catalog. The restore
+/// brings neither the file back, nor access that a policy denied.
 @Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ClusterEraseTest {
+  /// Prints what anna gets for two files. With `DENY`, it first stores them and denies one.
+  private static final String READ_AS_ANNA =
+      """
+      AWS_EC2_METADATA_DISABLED=true /usr/bin/python3 - "$($MILLRACE users key anna --json)" $DENY << 'END'
+      import boto3, json, sys
+      key = json.loads(sys.argv[1])
+      s3 = boto3.client("s3", "us-east-1", endpoint_url=key["endpoint"], verify=False,
+                        aws_access_key_id=key["accessKey"], aws_secret_access_key=key["secretKey"])
+      if sys.argv[2:]:
+          for name in "open", "denied":
+              s3.put_object(Bucket="anna", Key=name, Body=b"read")
+          s3.put_bucket_policy(Bucket="anna", Policy=json.dumps({"Statement": [{
+              "Effect": "Deny", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::anna/denied"}]}))
+      for name in "open", "denied":
+          try:
+              print(s3.get_object(Bucket="anna", Key=name)["Body"].read().decode())
+          except s3.exceptions.ClientError as refusal:
+              print(refusal.response["Error"]["Code"])
+      END
+      """;
+
   @TempDir Path work;
 
   @Test
@@ -39,6 +61,9 @@ final class ClusterEraseTest {
       }
       Cluster cluster = machines.found("master,storage,gateway,worker,balancer");
       store(cluster.client());
+      assertOneFileIsDenied(
+          cluster,
+          "echo 'correct horse' | $MILLRACE users add anna --password-stdin >&2; DENY=yes");
       // The target asks for more copies, so the bytes are written again.
       cluster.ok("cp", "-r", "ward/bed/", "safe/copy/");
       cluster.ok("run", "sort", "mr://safe/copy/large", "-o", "mr://safe/sorted");
@@ -84,7 +109,13 @@ final class ClusterEraseTest {
       machines.startAll();
       var _ = cluster.awaitHealth();
       assertOnlyTheOtherIsLeft(cluster);
+      assertOneFileIsDenied(cluster, "$MILLRACE users enable anna >&2");
     }
+  }
+
+  private static void assertOneFileIsDenied(Cluster cluster, String preparation) throws Exception {
+    Cli.Result reads = cluster.cli().shell(preparation + "\n" + READ_AS_ANNA);
+    assertThat(reads.out()).as(reads.err()).isEqualTo("read\nAccessDenied\n");
   }
 
   private static void store(Millrace client) {
