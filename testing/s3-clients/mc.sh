@@ -9,6 +9,7 @@ export MC_UPDATE=off MC_DISABLE_PAGER=true MC_UPLOAD_MULTIPART_SIZE=5MiB
 for number in 1 2 3; do
   endpoint=ENDPOINT_$number
   mc alias set "g$number" "${!endpoint}" "$AWS_ACCESS_KEY_ID" "$AWS_SECRET_ACCESS_KEY"
+  timeout 120 mc ready "g$number"
 done
 
 mc mb g1/minio-client
@@ -20,6 +21,7 @@ mc cp --quiet --attr colour=red g2/minio-client/tree/large g2/minio-client/copy
 mc stat g3/minio-client/copy | grep -i 'colour *: red'
 mc tag set g1/minio-client/copy 'kind=a b'
 mc tag list g2/minio-client/copy | grep 'kind *: a b'
+equal "$(mc find g1/minio-client --tags 'kind=a b')" g1/minio-client/copy
 echo newer | mc pipe --quiet g3/minio-client/copy
 equal "$(mc cat g1/minio-client/copy)" newer
 mc undo g2/minio-client/copy

@@ -7,11 +7,14 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
+import dev.millrace.client.access.Caller;
 import dev.millrace.content.GatewayPlans;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.PopularReads;
 import dev.millrace.foreign.ClientDesk;
 import dev.millrace.foreign.KnownClients;
+import dev.millrace.gateway.Availability;
+import dev.millrace.gateway.AvailabilityCheck;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.home.GatewayList;
 import dev.millrace.model.ChunkId;
@@ -225,7 +228,7 @@ final class ClusterNode implements AutoCloseable {
                 keys::token,
                 service,
                 volunteers,
-                this::notReady));
+                notReady(new AvailabilityCheck(service.as(Caller.HOME), basis.clock()))));
     volunteers.advertise(basis.home().node());
     admin.reachableAt(listener.address().toString());
     serveClients(keys, service.guard().clientFiles());
@@ -264,10 +267,11 @@ final class ClusterNode implements AutoCloseable {
     return read;
   }
 
-  private Optional<String> notReady() {
-    return membership().awaitOpen(Duration.ZERO)
-        ? Optional.empty()
-        : Optional.of("it has not reached a leading master yet");
+  private Supplier<Optional<String>> notReady(AvailabilityCheck check) {
+    return () ->
+        membership().awaitOpen(Duration.ZERO) && check.current().atLeast(Availability.CATALOG)
+            ? Optional.empty()
+            : Optional.of("it does not reach a leading master");
   }
 
   /// Commands on this home use the other gateways when its own does not answer.
