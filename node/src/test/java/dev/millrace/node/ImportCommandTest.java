@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-/// `import s3` from a bucket `NAME` of a node's own endpoint into its bucket `NAME-copy`.
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// `import s3` from a bucket `NAME` of a node's own endpoint into its bucket `NAME-copy`.
 final class ImportCommandTest extends AbstractS3LabTest {
   private static final String LIFECYCLE =
       "<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>tmp/</Prefix>"

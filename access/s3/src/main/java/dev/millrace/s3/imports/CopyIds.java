@@ -5,15 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Id128;
 import dev.millrace.model.VersionId;
 import dev.millrace.s3.protocol.Hasher;
+// |
+import java.nio.ByteBuffer;
+
 /// The ids of imported versions. An import keeps no journal: the id of an imported version says
 /// what it is a copy of, and is committed with it.
 ///
 /// ```
 /// | upper half of a new id | 40 bits of a hash of the source's version | 24 bits of a hash of both
-// |
 /// ```
-import java.nio.ByteBuffer;
-
 final class CopyIds {
   private static final int CHECK_BITS = 24;
 

@@ -10,10 +10,10 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
-/// Decodes metadata. MinIO and AWS send a value that is not ASCII as encoded words (RFC 2047).
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+/// Decodes metadata. MinIO and AWS send a value that is not ASCII as encoded words (RFC 2047).
 final class EncodedWords {
   private static final Pattern WORD = Pattern.compile("(?i)=\\?utf-8\\?([bq])\\?([!->@-~]*)\\?=");
 

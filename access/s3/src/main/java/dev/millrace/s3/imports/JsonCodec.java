@@ -3,10 +3,10 @@ package dev.millrace.s3.imports;
 import dev.millrace.base.ExternalSort;
 import dev.millrace.client.operation.RecordJson;
 import java.io.DataInput;
-/// Writes the items of a long sort as JSON.
 import java.io.DataOutput;
 import java.io.IOException;
 
+/// Writes the items of a long sort as JSON.
 record JsonCodec<T>(Class<T> type) implements ExternalSort.Codec<T> {
   @Override
   public void write(T item, DataOutput out) throws IOException {

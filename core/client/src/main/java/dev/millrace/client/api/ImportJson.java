@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-/// The field `imported` of [ApiNames#S3_ATTRIBUTES]. Neighbouring parts of one size are written
-/// once, as `COUNTxBYTES`, so that they fit into a header.
 import java.util.stream.Stream;
 
+/// The field `imported` of [ApiNames#S3_ATTRIBUTES]. Neighbouring parts of one size are written
+/// once, as `COUNTxBYTES`, so that they fit into a header.
 public final class ImportJson {
   private static final int MOST_RUNS = 300;
 

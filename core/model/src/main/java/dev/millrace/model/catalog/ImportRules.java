@@ -4,7 +4,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketSettings;
-/// Decides the commands of an import, for [ObjectRules].
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ImportOrigin;
@@ -20,6 +19,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import java.util.Optional;
 
+/// Decides the commands of an import, for [ObjectRules].
 record ImportRules(ObjectRules.State state, long nowMillis) {
   Object decide(ObjectCommand.Import<?> command) {
     return switch (command) {

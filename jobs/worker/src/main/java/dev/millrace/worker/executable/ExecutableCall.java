@@ -123,10 +123,12 @@ final class ExecutableCall implements Call {
     }
     boolean closed = true;
     for (List<Portion> portions : runs) {
-      closed =
+      boolean recognised =
           portions.getFirst().format().isPresent()
-                  && !prefixed()
-                  && program.cut().headerLines() == 0
+              && !prefixed()
+              && program.cut().headerLines() == 0;
+      closed =
+          recognised
               ? runRecognised(input, portions.getFirst(), output, context)
               : run(input, portions, output, context);
     }

@@ -92,8 +92,9 @@ final class AlignmentRecipeTest {
         cmp <(samtools view local.bam chr1) <(samtools view aligned/$bam chr1)
         samtools view -c local.bam chr1:1-5000 | cmp - counts/$bam
         samtools view -c -f PROPER_PAIR aligned/$bam
-        """;
-    assertThat(sh(script.formatted(sample))).isEqualTo(2 * PAIRS + "\n");
+        """
+            .formatted(sample);
+    assertThat(sh(script)).isEqualTo(2 * PAIRS + "\n");
   }
 
   /// Writes both ends of random fragments of the genome.
