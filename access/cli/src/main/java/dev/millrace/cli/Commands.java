@@ -265,7 +265,7 @@ final class Commands {
       case "why" -> new WhyCommand();
       case "share" -> new ShareCommand();
       case "run" -> new RunCommand(() -> HelpCommand.page("run"));
-      case "rules" -> new RulesCommand();
+      case "rules" -> new RulesCommand(AnalyseCommand::templateArgument);
       case "inputs" -> new InputsCommand();
       case "analyse", "analyze" -> new AnalyseCommand();
       case "templates" -> new TemplatesCommand();

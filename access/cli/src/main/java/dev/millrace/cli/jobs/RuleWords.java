@@ -1,7 +1,6 @@
 package dev.millrace.cli.jobs;
 
 import dev.millrace.base.Text;
-import dev.millrace.cli.analysis.AnalyseCommand;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.SelectionOptions;
@@ -16,6 +15,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Reads the definition of a rule from the arguments of `rules add`.
 final class RuleWords {
@@ -40,7 +40,8 @@ final class RuleWords {
     return syntax.unknownOptionsAreWordsAfter(PROGRAM + 1);
   }
 
-  static RuleDefinition definition(Arguments arguments, Session session) {
+  static RuleDefinition definition(
+      Arguments arguments, Session session, Supplier<String> template) {
     ObjectName input = stored(arguments.word(2));
     ObjectName output =
         stored(
@@ -74,7 +75,7 @@ final class RuleWords {
         arguments.values(SelectionOptions.EXCLUDE),
         output.bucket(),
         output.folder() ? output.path() : output.path() + "/",
-        analyses ? Optional.of(template(program, arguments, session)) : Optional.empty(),
+        analyses ? Optional.of(template(program, template)) : Optional.empty(),
         analyses ? Optional.empty() : Optional.of(job(program, executable, arguments, session)));
   }
 
@@ -88,9 +89,9 @@ final class RuleWords {
     return ObjectName.parse(word);
   }
 
-  private static String template(List<String> program, Arguments arguments, Session session) {
+  private static String template(List<String> program, Supplier<String> template) {
     SubWords.count(program, 1, 1, "rules add NAME INPUT -o OUT analyse [--template T]");
-    return AnalyseCommand.templateArgument(arguments, session);
+    return template.get();
   }
 
   private static String job(

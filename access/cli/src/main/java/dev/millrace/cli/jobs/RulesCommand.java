@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /// Lists and changes rules. Without a running node, the command does the work of the rules itself.
 public final class RulesCommand implements Command {
@@ -41,6 +42,13 @@ public final class RulesCommand implements Command {
           "rm NAME");
   private static final Duration POLL = Duration.ofMillis(200);
 
+  private final BiFunction<Arguments, Session, String> template;
+
+  /// @param template reads the options of an analysis
+  public RulesCommand(BiFunction<Arguments, Session, String> template) {
+    this.template = template;
+  }
+
   @Override
   public void define(Syntax syntax) {
     RuleWords.define(syntax)
@@ -54,7 +62,8 @@ public final class RulesCommand implements Command {
   public void run(Arguments arguments, Session session) {
     switch (SubWords.action("rules", USAGES, arguments)) {
       case "add" -> {
-        RuleDefinition definition = RuleWords.definition(arguments, session);
+        RuleDefinition definition =
+            RuleWords.definition(arguments, session, () -> template.apply(arguments, session));
         changed("added", session.millrace().call(RuleOperations.ADD_RULE, definition), session);
       }
       case "show" -> show(call(RuleOperations.GET_RULE, arguments.word(1), session), session);
