@@ -67,6 +67,23 @@ final class ProvisioningTest extends AbstractS3LabTest {
   }
 
   @Test
+  void aStartBetweenARestoreAndItsConfirmationDoesNotLockRootOut() {
+    var shell = new BackupShell(folder);
+    startOn("home");
+    shell.init("usb");
+    shell.snapshot();
+    shell.ok("backup restore usb KEY --home new");
+    startOn("new");
+    assertThat(shell.ok("backup resume --restore-access --home new")).contains("keeper");
+  }
+
+  private void startOn(String home) {
+    try (var node = EmbeddedNode.open(folder.resolve(home))) {
+      start(Map.of(USER, "keeper", PASSWORD, "password-1"), node);
+    }
+  }
+
+  @Test
   void wrongValuesNameTheirVariable() {
     lab.user("plain");
     assertRefused(ErrorCode.RECORD_EXISTS, Map.of(USER, "plain", PASSWORD, "password-1"));
@@ -83,8 +100,12 @@ final class ProvisioningTest extends AbstractS3LabTest {
   }
 
   private void start(Map<String, String> variables) {
+    start(variables, lab.node());
+  }
+
+  private void start(Map<String, String> variables, EmbeddedNode node) {
     Provisioning.read(Terminals.of(variables, folder, OutputStream.nullOutputStream()))
-        .apply(lab.node().service());
+        .apply(node.service());
   }
 
   private String listing(String id, String secret) {

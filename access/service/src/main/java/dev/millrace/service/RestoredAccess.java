@@ -69,7 +69,7 @@ public final class RestoredAccess {
     List<String> notes = new ArrayList<>();
     if (any) {
       notes.add(
-          "the last changes to access may be missing, so all sessions, tokens and links have ended, and all"
+          "the last changes to access may be missing, so all sessions, tokens, access keys and links have ended, and all"
               + " accounts are disabled: check them with 'millrace users ls', then run 'millrace users enable NAME'");
     }
     List<String> closed = RestoredBuckets.suspend(restored);

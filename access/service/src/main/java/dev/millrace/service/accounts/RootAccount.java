@@ -60,10 +60,12 @@ record RootAccount(Accounts.Parts parts, Directory directory, Users users, Acces
     if (account.passwordHash().isEmpty() && account.external().isEmpty()) {
       account = account.withPassword(Optional.of(parts.passwords().hashOfAccount(secret)));
     }
-    changes.addAll(
-        row.isPresent()
-            ? users.replacing(Caller.HOME, row.get(), account)
-            : users.creating(Caller.HOME, account));
+    if (row.isEmpty()) {
+      changes.addAll(users.creating(Caller.HOME, account));
+    } else if (!row.get().value().equals(account)) {
+      // After a restore, only an account that no one has written is enabled again.
+      changes.addAll(users.replacing(Caller.HOME, row.get(), account));
+    }
     changes.add(FirstRun.close());
     parts.records().change(changes);
     return account;
