@@ -212,6 +212,20 @@ final class ImportCommandTest extends AbstractS3LabTest {
   }
 
   @Test
+  void aRemovedBucketAndAnEmptyPrefixAreNamed(@TempDir Path folder) {
+    send("PUT /removed", "");
+    send("PUT /removed/a", "x");
+    String line = "import --home " + folder + " s3 http://127.0.0.1:" + s3Port();
+    assertThat(shell.ok(line + "/removed/typo/")).contains("none under 'typo/'");
+    shell.ok(line + "/removed");
+    send("DELETE /removed/a", "");
+    send("DELETE /removed", "");
+
+    assertThat(shell.run(line + " --check", 1))
+        .contains("removed differs: it was imported from a bucket");
+  }
+
+  @Test
   void onlyAnAdministratorChoosesADateAndTheNodeVerifiesTheParts() {
     var order = new ImportOrder("http://old/anna", "", 5, Optional.empty());
     var imported =

@@ -13,6 +13,7 @@ import dev.millrace.cli.command.UsageException;
 import dev.millrace.model.BucketName;
 import dev.millrace.s3.imports.BucketImport;
 import dev.millrace.s3.imports.ImportRun;
+import dev.millrace.s3.imports.RemovedBuckets;
 import dev.millrace.s3.imports.SourceAccess;
 import dev.millrace.s3.imports.SourceAddress;
 import dev.millrace.s3.imports.SourceServer;
@@ -79,6 +80,9 @@ public final class ImportCommand implements Command {
               report.begin(target);
               work.run();
             });
+      }
+      if (address.bucket().isEmpty() && mode != ImportRun.Mode.DRY_RUN) {
+        RemovedBuckets.report(run, server, buckets);
       }
       report.print();
     }

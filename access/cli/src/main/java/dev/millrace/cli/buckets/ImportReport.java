@@ -159,7 +159,11 @@ final class ImportReport implements ImportListener, AutoCloseable {
   @GuardedBy("this")
   private void show() {
     progress.at(
-        receivedBytes, -1, (versions + markers + present) + " versions, at " + buckets.getLast());
+        receivedBytes,
+        -1,
+        (versions + markers + present)
+            + " versions"
+            + (buckets.isEmpty() ? "" : ", at " + buckets.getLast()));
   }
 
   synchronized void print() {

@@ -3,27 +3,21 @@ package dev.millrace.s3.imports;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ExternalSort;
-import dev.millrace.base.Limits;
 import dev.millrace.client.operation.ImportOperations;
 import dev.millrace.client.operation.ImportOperations.BucketSetting;
 import dev.millrace.client.operation.ImportOperations.SettingsImport;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.s3.SourceSettings;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ListPage;
-import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.catalog.Page;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.Stream;
 
 /// Imports one bucket: it repairs each key, compares both sides again, and carries the settings
 /// over. The settings come last, so that no lifecycle rule sees half of a history.
@@ -40,6 +34,7 @@ public final class BucketImport {
   private final BucketName bucket;
   private final Workers workers;
   private volatile boolean incomplete;
+  private volatile boolean anyKey;
 
   /// Asks the source about its bucket `name`, which goes to `bucket`.
   public BucketImport(
@@ -76,6 +71,12 @@ public final class BucketImport {
           exists,
           (name, key) -> key.difference().ifPresent(how -> run.listener().differs(name, how)));
     }
+    if (!anyKey && !source.listing().prefix().isEmpty()) {
+      source.omit(
+          "files (the source has none under '"
+              + source.listing().prefix()
+              + "': check the prefix)");
+    }
     var reader = new SettingsReader(source);
     SourceSettings settings = reader.read(bucket);
     if (exists) {
@@ -96,6 +97,7 @@ public final class BucketImport {
               .listing()
               .forEachKey(key -> {
                 listed.add(key.key());
+                anyKey = true;
                 start.accept(() -> visit(key, action), key.largestBytes());
               }));
       if (!exists) {
@@ -103,7 +105,7 @@ public final class BucketImport {
       }
       workers.runAll(start -> {
         Iterator<String> atSource = listed.sorted().iterator();
-        Iterator<Listed> copies = stored(source.listing().prefix()).iterator();
+        Iterator<Listed> copies = run.stored(bucket, source.listing().prefix()).iterator();
         String passed = "";
         String last = "";
         while (copies.hasNext()) {
@@ -135,26 +137,14 @@ public final class BucketImport {
     }
   }
 
-  private Stream<Listed> stored(String prefix) {
-    return Page.<Listed>stream(last -> {
-      run.listener().received(0);
-      var after =
-          last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.version())));
-      ListPage page =
-          run.target()
-              .files()
-              .list(new ListRequest(bucket, prefix, "", true, after, Limits.PAGE_ENTRIES));
-      return new Page<>(page.entries(), page.next().isEmpty());
-    });
-  }
-
   private void carry(SourceSettings settings, Set<BucketSetting> skipped) {
     if (!settings.lifecycle().isEmpty() && (incomplete || !source.locksKnown())) {
       skipped.add(BucketSetting.LIFECYCLE_RULES);
       source.omit("lifecycle rules (they wait until all versions and their locks are imported)");
     }
     boolean shared =
-        stored("").anyMatch(it -> !it.deleteMarker() && !CopyIds.isImported(it.version()));
+        run.stored(bucket, "")
+            .anyMatch(it -> !it.deleteMarker() && !CopyIds.isImported(it.version()));
     var request =
         new SettingsImport(
             bucket,

@@ -1,7 +1,15 @@
 package dev.millrace.s3.imports;
 
 import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
 import dev.millrace.client.Millrace;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.catalog.Page;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What all buckets of one import share.
 ///
@@ -27,5 +35,19 @@ public record ImportRun(
 
   boolean writes() {
     return mode == Mode.IMPORT;
+  }
+
+  /// The versions that Millrace has under a prefix.
+  Stream<Listed> stored(BucketName bucket, String prefix) {
+    return Page.<Listed>stream(last -> {
+      listener.received(0);
+      var after =
+          last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.version())));
+      ListPage page =
+          target
+              .files()
+              .list(new ListRequest(bucket, prefix, "", true, after, Limits.PAGE_ENTRIES));
+      return new Page<>(page.entries(), page.next().isEmpty());
+    });
   }
 }
