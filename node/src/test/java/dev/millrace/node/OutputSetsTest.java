@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.JobId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ final class OutputSetsTest {
     shell.write("~a/in/x", "1\n2\n");
     shell.write("~a/out/x/notes", "mine");
     assertThat(shell.run(0, split))
-        .contains("1 output is up to date", "1 file that your jobs did not write");
+        .contains("1 output is up to date", "1 file that your jobs did not write", "'x/notes'")
+        .doesNotContain("this run deletes");
     assertThat(shell.read("~a/out/"))
         .containsOnlyKeys("x/xaa", "x/xab", "x/notes", "y/xaa", "y/xab");
     assertThat(shell.run(0, split)).contains("2 outputs are up to date");
@@ -50,6 +52,40 @@ final class OutputSetsTest {
     shell.run(0, split);
     assertThat(shell.computed()).containsExactly("y");
     assertThat(shell.read("~a/out/")).containsEntry("y/xab", "5\n");
+  }
+
+  @Test
+  void notesNameReplacedSetsAndHiddenOutputs() throws IOException {
+    shell.write("~n/one/x", "1\n2\n");
+    shell.write("~n/two/x", "3\n");
+    shell.run(0, "run --each split -l 1 ~n/one/ -o ~n/out/");
+    for (String other : List.of("-l 2 ~n/one/", "-l 2 ~n/two/")) {
+      assertThat(shell.run(0, "run --each split " + other + " -o ~n/out/"))
+          .contains("another input left in 'x'");
+    }
+    shell.write("~n/out/x/", "");
+    assertThat(shell.run(0, "run --each sort ~n/two/ -o ~n/out/"))
+        .contains("hides it in a mount ('x')");
+  }
+
+  @Test
+  void storedLinksAreNamedOnceAlsoWhenTheResultIsReused() throws IOException {
+    shell.write("linked/real", "1\n");
+    Files.createSymbolicLink(shell.folder.resolve("linked/link"), Path.of("real"));
+    shell.run(0, "put --links keep linked/ ~l/in/");
+    for (String words :
+        List.of(
+            "count ~l/in/",
+            "count ~l/in/",
+            "count ~l/in/link",
+            "--each sort ~l/in/ -o ~l/out/",
+            "--exec cat --with ~l/in/ ~l/in/real",
+            "--each --exec cat --companion *real=*link ~l/in/real -o ~l/pair/")) {
+      assertThat(shell.run(0, "run " + words))
+          .as(words)
+          .containsOnlyOnce("only the path in 'lab/own/l/in/link'");
+    }
+    assertThat(shell.run(0, "run archive ~l/in/ -o ~l/all.zip")).doesNotContain("symbolic");
   }
 
   @Test

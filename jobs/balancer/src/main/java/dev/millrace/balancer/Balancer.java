@@ -52,6 +52,7 @@ import dev.millrace.net.Workers;
 import dev.millrace.program.Programs;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -312,12 +313,19 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       VolunteerRule.check(request, asked.call(), live.volunteers().ledger());
     }
     if (!request.program().settings().each()) {
-      return accept(id, request, asked);
+      return noted(accept(id, request, asked), asked, List.of());
     }
     EachPlanner.Plan plan = each.plan(asked, request);
     live.outputs().remove(asked.bucket(), plan.pruned());
     JobProgress begun = accept(id, request.with(request.program(), plan.reuse()), plan.asked());
-    return plan.notes().isEmpty() ? begun : begun.withNotes(plan.notes());
+    return noted(begun, asked, plan.notes());
+  }
+
+  private static JobProgress noted(JobProgress begun, Asked asked, List<String> ofPlan) {
+    List<String> notes = new ArrayList<>(ofPlan);
+    asked.linkNote().ifPresent(notes::add);
+    notes.addAll(begun.notes());
+    return begun.withNotes(notes);
   }
 
   private JobProgress accept(JobId id, JobRequest request, Asked asked) {

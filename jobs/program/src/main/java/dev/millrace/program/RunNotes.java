@@ -48,7 +48,7 @@ public final class RunNotes {
         && !program.settings().asFile()
         && !Placeholder.replace(text).equals(text)) {
       notes.add(
-          "standard input was empty, because {} stands for the path of the input: --keep-braces leaves {} to the command, as xargs needs");
+          "standard input was empty, because {} stands for the path of the input: --keep-braces leaves {} to the command, as xargs needs, and --as-file says that you mean the path");
     }
     List<String> forms = Placeholder.unsupported(text);
     if (!forms.isEmpty()) {

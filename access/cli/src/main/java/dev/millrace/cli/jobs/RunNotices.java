@@ -7,6 +7,7 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
+import java.util.List;
 
 /// What `run` says on standard error about how an answer came to be.
 final class RunNotices {
@@ -45,8 +46,10 @@ final class RunNotices {
   }
 
   /// Prints the notes of a command, such as how its inputs were cut.
-  static void atEnd(JobProgress ended, Session session) {
-    ended.notes().forEach(note -> session.remark(Printable.of(note)));
+  static void notes(JobProgress job, List<String> printed, Session session) {
+    job.notes().stream()
+        .filter(note -> !printed.contains(note))
+        .forEach(note -> session.remark(Printable.of(note)));
   }
 
   private static boolean isAuto(Program program) {

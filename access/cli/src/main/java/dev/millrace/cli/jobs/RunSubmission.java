@@ -112,9 +112,7 @@ final class RunSubmission {
     JobProgress begun = jobs.submit(request);
     RunNotices.atStart(request.program(), begun.job(), session);
     RunNotices.ofFormat(request, begun.job(), session);
-    if (request.program().settings().each()) {
-      begun.notes().forEach(session::remark);
-    }
+    RunNotices.notes(begun, List.of(), session);
     return begun;
   }
 
@@ -135,7 +133,7 @@ final class RunSubmission {
       return begun;
     }
     JobProgress ended = jobs.progress(id);
-    RunNotices.atEnd(ended, session);
+    RunNotices.notes(ended, begun.notes(), session);
     ended.volunteers().filter(_ -> volunteers).ifPresent(work -> session.remark(work.describe()));
     return ended;
   }

@@ -120,7 +120,7 @@ final class EachInputs {
 
   private Optional<ObjectRef> current(ObjectRef name) {
     try {
-      return Optional.of(ObjectRef.of(JobSources.input(catalog, name)));
+      return Optional.of(asked.found().noted(JobSources.input(catalog, name)));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_KEY) {
         throw e;

@@ -21,6 +21,7 @@ import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,12 +86,17 @@ public final class EachPlanner {
 
     boolean mayReuse = request.reuse() == JobRequest.Reuse.ALLOWED;
     Set<String> upToDate = mayReuse ? upToDate(asked, wanted, folder, stored.sets()) : Set.of();
+    List<String> notes =
+        notes(upToDate.size(), unmatched, folders ? stored.foreignFiles() : List.of());
+    if (!folders) {
+      clashNote(stored, wanted.keySet()).ifPresent(notes::add);
+    }
     wanted.keySet().removeAll(upToDate);
+    replacementNote(asked, wanted, stored.sets()).ifPresent(notes::add);
     // A recorded result would only add its files to those that are there.
     boolean replacesSets =
         stored.sets().stream()
             .anyMatch(set -> wanted.containsKey(set.path()) && (folders || set.isFolder()));
-    List<String> notes = notes(upToDate.size(), unmatched, folders ? stored.foreignFiles() : 0);
     earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
     // For a local folder, the command names the files that lie there.
     if (!orphans.isEmpty() && !asked.bucket().equals(BucketName.INPUTS)) {
@@ -131,7 +137,8 @@ public final class EachPlanner {
             + EachNames.listed(labels));
   }
 
-  private static List<String> notes(int upToDate, Set<String> unmatched, int foreignFiles) {
+  private static List<String> notes(
+      int upToDate, Set<String> unmatched, List<String> foreignFiles) {
     List<String> notes = new ArrayList<>();
     if (upToDate > 0) {
       notes.add(
@@ -143,13 +150,54 @@ public final class EachPlanner {
           "left out what neither matches --companion nor is a companion: "
               + EachNames.listed(unmatched));
     }
-    if (foreignFiles > 0) {
+    if (!foreignFiles.isEmpty()) {
       notes.add(
           "the folders of the outputs hold "
-              + (foreignFiles == 1 ? "1 file" : foreignFiles + " files")
-              + " that your jobs did not write: such a file stays, unless an output has its name");
+              + (foreignFiles.size() == 1 ? "1 file" : foreignFiles.size() + " files")
+              + " that your jobs did not write as they are ("
+              + EachNames.listed(foreignFiles)
+              + "): such a file stays, unless an output has its name");
     }
     return notes;
+  }
+
+  /// A key can be a file and a folder at once, but a disk or a mount can't show both.
+  private static Optional<String> clashNote(OutputFolder.Contents stored, Set<String> outputs) {
+    Set<String> clashes = new HashSet<>(stored.markedFolders());
+    stored
+        .foreignFiles()
+        .forEach(path -> EachNames.outputOf(path, outputs, true).ifPresent(clashes::add));
+    return clashes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "a folder has the name of an output, and hides it in a mount ("
+                + EachNames.listed(clashes)
+                + "): remove the folder, or choose another -o");
+  }
+
+  /// Names the folders whose files came from another program or from another file.
+  private static Optional<String> replacementNote(
+      Asked asked, Map<String, InputGroup> wanted, List<OutputSet> sets) {
+    Set<String> replaced = new HashSet<>();
+    for (OutputSet set : sets) {
+      InputGroup next = wanted.get(set.path());
+      if (next != null
+          && set.isFolder()
+          && !(sameName(set.source().main(), next.main())
+              && set.writer().spec().program().equals(asked.program()))) {
+        replaced.add(set.path());
+      }
+    }
+    return replaced.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "this run deletes what another command or another input left in "
+                + EachNames.listed(replaced)
+                + ": to keep both, give each run its own -o");
+  }
+
+  private static boolean sameName(ObjectRef one, ObjectRef other) {
+    return one.bucket().equals(other.bucket()) && one.key().equals(other.key());
   }
 
   /// What was said when one of the outputs that are up to date was computed.

@@ -1,29 +1,56 @@
 package dev.millrace.balancer.admission;
 
+import dev.millrace.model.EachNames;
+import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// What was found when a request's inputs were fixed to their current versions: a job that is run
 /// needs the same of them. Keeps at most [InputContents#KEPT_BYTES]. Several threads may read it
 /// once nothing is added any more.
 final class FoundInputs {
   private final Map<ObjectRef, Stored> kept = new HashMap<>();
+  private final Set<String> links = new HashSet<>();
   private long keptBytes;
 
   /// Keeps a version if there is room for it.
   ///
   /// @return its exact name
   ObjectRef add(StoredVersion version) {
-    ObjectRef ref = ObjectRef.of(version);
+    ObjectRef ref = noted(version);
     keptBytes += InputContents.weightBytes(version.stored());
     if (keptBytes <= InputContents.KEPT_BYTES) {
       kept.put(ref, version.stored());
     }
     return ref;
+  }
+
+  /// Notes whether a version is a symbolic link, and returns its exact name.
+  ObjectRef noted(StoredVersion version) {
+    return noted(ObjectRef.of(version), version.stored().file());
+  }
+
+  ObjectRef noted(ObjectRef ref, FileAttributes file) {
+    if (file.link()) {
+      links.add(ref.bucket() + "/" + ref.key());
+    }
+    return ref;
+  }
+
+  /// A sentence that names the symbolic links.
+  Optional<String> linkNote() {
+    return links.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "symbolic links are not followed, so the program reads only the path in "
+                + EachNames.listed(links)
+                + ": name the files to which they lead, or copy these with 'millrace cp'");
   }
 
   Optional<Stored> of(ObjectRef ref) {

@@ -103,6 +103,11 @@ public final class JobAdmission {
           program, call, digest, notLimited, others, found, bucket, key, options, owner);
     }
 
+    /// A warning of symbolic links among the files. Only an archive stores them as links.
+    public Optional<String> linkNote() {
+      return found.linkNote().filter(_ -> !call.archives());
+    }
+
     /// The key of the answer.
     public Sha256 result() {
       return ResultKey.owned(ResultKey.result(program, digest, inputs.digest()), owner);
@@ -110,7 +115,8 @@ public final class JobAdmission {
   }
 
   public Asked ask(JobId id, JobRequest request) {
-    Program program = WithVersions.fix(request.program(), catalog);
+    FoundInputs found = new FoundInputs();
+    Program program = WithVersions.fix(request.program(), catalog, found);
     ProgramText.check(program);
     EachInputs.checkOptions(request);
     OfferedPrograms.Prepared prepared = programs.prepare(program, request.options());
@@ -120,7 +126,6 @@ public final class JobAdmission {
     if (request.outputBucket().isPresent() != request.outputKey().isPresent()) {
       throw invalid("output", "its bucket or its key is missing", "give both, or neither");
     }
-    FoundInputs found = new FoundInputs();
     InputParts inputs = parts(request, call, found);
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
@@ -151,7 +156,7 @@ public final class JobAdmission {
     int from = 0;
     for (PrefixInput prefix : request.prefixes()) {
       parts.addAll(exact(request, from, prefix.before(), found));
-      parts.add(prefixes.list(prefix, call.archives(), request.orphans().prune()));
+      parts.add(prefixes.list(prefix, call.archives(), request.orphans().prune(), found));
       from = prefix.before();
     }
     parts.addAll(exact(request, from, request.inputs().size(), found));

@@ -34,8 +34,8 @@ final class Prefixes {
   /// @param folders whether the markers of folders are inputs
   /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY when there is nothing; INVALID_ARGUMENT
   ///   when there is too much
-  Prefixed list(PrefixInput prefix, boolean folders, boolean mayBeEmpty) {
-    List<ObjectRef> refs = refs(prefix, folders);
+  Prefixed list(PrefixInput prefix, boolean folders, boolean mayBeEmpty, FoundInputs found) {
+    List<ObjectRef> refs = refs(prefix, folders, found);
     if (refs.isEmpty() && !mayBeEmpty) {
       throw nothing(prefix);
     }
@@ -46,7 +46,7 @@ final class Prefixes {
         refs);
   }
 
-  private List<ObjectRef> refs(PrefixInput prefix, boolean folders) {
+  private List<ObjectRef> refs(PrefixInput prefix, boolean folders, FoundInputs found) {
     List<ObjectRef> refs = new ArrayList<>();
     Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
     while (next.isPresent()) {
@@ -57,7 +57,7 @@ final class Prefixes {
           continue;
         }
         if (folders || !listed.folderMarker()) {
-          refs.add(listed.in(prefix.bucket()));
+          refs.add(found.noted(listed.in(prefix.bucket()), listed.file()));
         }
       }
       if (refs.size() > mostInputs) {

@@ -22,7 +22,7 @@ final class WithVersions {
   private WithVersions() {}
 
   /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY; INVALID_ARGUMENT for too many files
-  static Program fix(Program program, Catalog catalog) {
+  static Program fix(Program program, Catalog catalog, FoundInputs found) {
     if (program.settings().with().isEmpty()) {
       return program;
     }
@@ -30,7 +30,7 @@ final class WithVersions {
     int count = 0;
     for (WithFiles named : program.settings().with()) {
       List<ObjectRef> versions =
-          named.versions().isEmpty() ? current(named, catalog) : named.versions();
+          named.versions().isEmpty() ? current(named, catalog, found) : named.versions();
       count += versions.size();
       if (count > WithFiles.MOST_FILES) {
         throw new MillraceException(
@@ -46,10 +46,10 @@ final class WithVersions {
   }
 
   /// Stops listing when there are too many.
-  private static List<ObjectRef> current(WithFiles named, Catalog catalog) {
+  private static List<ObjectRef> current(WithFiles named, Catalog catalog, FoundInputs found) {
     if (!named.isFolder()) {
       ObjectRef ref = ObjectRef.current(named.bucket(), new ObjectKey(named.path()));
-      return List.of(ObjectRef.of(JobSources.with(catalog, ref)));
+      return List.of(found.noted(JobSources.with(catalog, ref)));
     }
     List<ObjectRef> versions = new ArrayList<>();
     ListRequest first = ListRequest.all(named.bucket(), named.path());
@@ -58,7 +58,7 @@ final class WithVersions {
       ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
       page.entries().stream()
           .filter(file -> !file.key().value().endsWith("/")) // some tools mark folders so
-          .map(file -> new ObjectRef(named.bucket(), file.key(), Optional.of(file.version())))
+          .map(file -> found.noted(file.in(named.bucket()), file.file()))
           .forEach(versions::add);
       next = page.next().map(first::from);
     }

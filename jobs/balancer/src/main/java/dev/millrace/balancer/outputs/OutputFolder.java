@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,8 +54,10 @@ public record OutputFolder(
   /// What a listing found.
   ///
   /// @param sets several have the same path when several jobs have left files there
-  /// @param foreignFiles how many other files lie in the folders of the named outputs
-  public record Contents(List<OutputSet> sets, int foreignFiles) {}
+  /// @param foreignFiles the paths of the other files in the folders of the named outputs
+  /// @param markedFolders the named outputs that are stored as folders, or have such folders
+  public record Contents(
+      List<OutputSet> sets, List<String> foreignFiles, Set<String> markedFolders) {}
 
   /// An earlier job, and its files that were found so far.
   private record Writer(
@@ -86,7 +89,8 @@ public record OutputFolder(
   /// @param skipped keys that are passed over
   public Contents read(Set<String> outputs, boolean others, Predicate<ObjectKey> skipped) {
     Map<Id128, Writer> writers = new HashMap<>();
-    int foreignFiles = 0;
+    List<String> foreignFiles = new ArrayList<>();
+    Set<String> markedFolders = new HashSet<>();
     Deque<ListRequest> requests = new ArrayDeque<>();
     prefixes(outputs, others).forEach(it -> requests.add(ListRequest.all(bucket, key + "/" + it)));
     while (!requests.isEmpty()) {
@@ -97,12 +101,16 @@ public record OutputFolder(
               .filter(file -> !file.folderMarker() && !skipped.test(file.key()))
               .filter(file -> others || outputs.contains(path(file)) || liesUnder(file, outputs))
               .toList();
+      page.entries().stream()
+          .filter(Listed::folderMarker)
+          .flatMap(marker -> EachNames.outputOf(path(marker), outputs, true).stream())
+          .forEach(markedFolders::add);
       findWriters(files, writers);
       for (Listed file : files) {
         Writer writer = writers.get(JobVersions.family(file.version()));
         if ((writer == null || !writer.take(path(file), file.in(bucket)))
             && liesUnder(file, outputs)) {
-          foreignFiles++;
+          foreignFiles.add(path(file));
         }
       }
       page.next().map(request::from).ifPresent(requests::add);
@@ -112,7 +120,8 @@ public record OutputFolder(
             .flatMap(Writer::sets)
             .filter(set -> others || outputs.contains(set.path()))
             .toList(),
-        foreignFiles);
+        foreignFiles,
+        markedFolders);
   }
 
   /// The parts of the folder to list. None begins with another.

@@ -213,9 +213,13 @@ final class PrefixReuseTest {
     for (int i = 0; i < 11; i++) {
       house.put("p/" + i, "");
     }
-    assertThatThrownBy(() -> new Prefixes(house.catalog, 10).list(prefix(0, "p/"), false, false))
+    assertThatThrownBy(() ->
+            new Prefixes(house.catalog, 10).list(prefix(0, "p/"), false, false, new FoundInputs()))
         .hasMessageContaining("more than the 10 inputs");
-    assertThat(new Prefixes(house.catalog, 11).list(prefix(0, "p/"), false, false).refs())
+    assertThat(
+            new Prefixes(house.catalog, 11)
+                .list(prefix(0, "p/"), false, false, new FoundInputs())
+                .refs())
         .hasSize(11);
   }
 }
