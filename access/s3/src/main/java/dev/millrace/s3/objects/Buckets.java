@@ -57,7 +57,7 @@ public final class Buckets {
   }
 
   /// As in the first region of AWS, making one's own bucket again succeeds and changes nothing. It
-  /// fails when the request names another region, or asks for a lock, tags or grants.
+  /// fails when the request asks for a lock, tags or grants.
   public static void create(S3Call call) {
     if (call.bucket().value().matches("(\\d+\\.){3}\\d+")) {
       throw S3Error.INVALID_BUCKET_NAME.exception("The name of a bucket can't be an IP address");
@@ -82,8 +82,7 @@ public final class Buckets {
       if (e.code() != ErrorCode.BUCKET_EXISTS || !call.access().owns()) {
         throw e;
       }
-      String region = configuration.text("LocationConstraint").orElse("");
-      if (lock || !tags.isEmpty() || !List.of("", REGION).contains(region)) {
+      if (lock || !tags.isEmpty()) {
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
       }
       if (acl.grantsToOthers() || call.access().rules().acl().grantsToOthers()) {

@@ -134,7 +134,7 @@ public final class Tags {
     List<BucketRules.Tag> tags = body(call);
     var _ = check(tags, OF_BUCKET);
     call.millrace().bucketRules().setTags(call.bucket(), tags);
-    call.answer(200);
+    call.answer(204);
   }
 
   public static void deleteOfBucket(S3Call call) {
