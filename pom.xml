@@ -33,6 +33,7 @@
     <module>testing/testkit/contracts</module>
     <module>jobs/instructions</module>
     <module>jobs/analysis</module>
+    <module>jobs/sql</module>
     <module>jobs/balancer</module>
     <module>access/signin</module>
     <module>access/service</module>
@@ -141,6 +142,7 @@
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
+      <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>2.0.0.1</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-plugin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-model</artifactId><version>${project.version}</version></dependency>
@@ -162,6 +164,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-worker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-instructions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-analysis</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-balancer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-signin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-service</artifactId><version>${project.version}</version></dependency>

@@ -4,7 +4,7 @@
 #
 #   lib/      the jars; millrace-node.jar names the others in its manifest
 #   stamp     has the time at which the build of lib/ started
-#   native/   the libraries of RocksDB and zstd for this machine, from their jars
+#   native/   the libraries of RocksDB, zstd and DuckDB for this machine, from their jars
 #   aot/      the JVM's caches of loaded classes, see aot.sh
 #   commit    the commit of the sources; it counts only when the stamp is not newer
 #   build.log the output of Maven
@@ -121,4 +121,19 @@ take_out_libraries() {
     mv "$1/unpacked/$library_zstd"/libzstd-jni-* "$1/native/zstd-jni"
   fi
   rm -rf "$1/unpacked"
+  take_out_duckdb "$1" > /dev/null 2>&1 || :
+  rm -rf "$1/unpacked"
 }
+
+# take_out_duckdb FOLDER: makes FOLDER/native/duckdb, with DuckDB's library and a driver that lacks it.
+# A driver that contains the library would unpack 70 MB for each query.
+take_out_duckdb() (
+  case $(uname -s)-$(uname -m) in
+    Linux-x86_64) library_duckdb=libduckdb_java.so_linux_amd64 ;;
+    Linux-aarch64) library_duckdb=libduckdb_java.so_linux_arm64 ;;
+    *) return ;;
+  esac
+  mkdir "$1/unpacked" && cd "$1/unpacked" &&
+    "$jdk/bin/jar" xf "$built"/lib/duckdb_jdbc-*.jar org "$library_duckdb" &&
+    "$jdk/bin/jar" c0f driver.jar org && rm -r org && mv "$1/unpacked" "$1/native/duckdb"
+)

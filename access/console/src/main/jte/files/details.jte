@@ -27,6 +27,7 @@
         @if(!(current.preview() instanceof Preview.None))
           <a class="button" href="${Folder.urlOf(current.file().ref(), "/view")}">Open</a>
         @endif
+        @template.sql.ask(file = current.file().ref())
         @if(folder.allows(visit.caller(), Right.SHARE))
           <button class="button" formaction="${folder.url("/share-dialog")}">@template.frame.icon("link")Share</button>
         @endif

@@ -18,6 +18,8 @@
       </tbody>
     </table>
   </div>
+@elseif(preview instanceof Preview.Parquet)
+  <p class="muted" hx-post="${Folder.urlOf(file.ref(), "/rows")}" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Reading the first rows …</p>
 @elseif(preview instanceof Preview.Image)
   <div class="card preview"><img src="${Folder.urlOf(file.ref(), "/image")}" alt="Preview"></div>
 @elseif(preview instanceof Preview.Media media)

@@ -6,6 +6,7 @@
 !{var folder = Folder.containing(file.bucket(), file.key().value());}
 @template.frame.layout(visit = visit, title = visit.formats().name(folder.shownName(file.key())), above = folder.crumbs(visit, true), actions = @`
   <a class="button" href="${Folder.urlOf(file.ref())}">Details</a>
+  @template.sql.ask(file = file.ref())
   <a class="button button--primary" href="${Folder.urlOf(file.ref(), "/download")}" hx-boost="false">@template.frame.icon("download")Download</a>
 `, content = @`
 <div class="page__body">
@@ -14,6 +15,8 @@
       Version of ${visit.formats().time(file.createdMillis())} · ${visit.formats().size(file.sizeBytes())}.
       @if(view.preview() instanceof Preview.None)
         This file has no preview.
+      @elseif(view.preview() instanceof Preview.Parquet)
+        Up to 100 rows are shown.
       @elseif(!view.preview().whole())
         This is only its beginning. Download it to see all.
       @endif

@@ -57,6 +57,7 @@ import dev.millrace.cli.jobs.LogsCommand;
 import dev.millrace.cli.jobs.RetryCommand;
 import dev.millrace.cli.jobs.RulesCommand;
 import dev.millrace.cli.jobs.RunCommand;
+import dev.millrace.cli.jobs.SqlCommand;
 import dev.millrace.cli.jobs.VerifyCommand;
 import dev.millrace.cli.process.DoctorCommand;
 import dev.millrace.cli.process.DownCommand;
@@ -126,6 +127,7 @@ final class Commands {
               List.of(
                   new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
                   new Summary("rules", "[add|show …]", "Run a program for every file that arrives"),
+                  new Summary("sql", "QUERY", "Ask a question in SQL over stored tables"),
                   new Summary("jobs", "", "List jobs, newest first"),
                   new Summary("job", "ID", "Show one job"),
                   new Summary("logs", "ID", "Show the standard error of a job's program"),
@@ -266,6 +268,7 @@ final class Commands {
       case "share" -> new ShareCommand();
       case "run" -> new RunCommand(() -> HelpCommand.page("run"));
       case "rules" -> new RulesCommand(AnalyseCommand::templateArgument);
+      case "sql" -> new SqlCommand();
       case "inputs" -> new InputsCommand();
       case "analyse", "analyze" -> new AnalyseCommand();
       case "templates" -> new TemplatesCommand();

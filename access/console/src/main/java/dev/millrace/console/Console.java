@@ -34,6 +34,7 @@ import dev.millrace.console.overview.OverviewPage;
 import dev.millrace.console.share.ColleaguePages;
 import dev.millrace.console.share.LinkPages;
 import dev.millrace.console.share.SharePages;
+import dev.millrace.console.sql.SqlPages;
 import dev.millrace.http.Route;
 import java.util.List;
 
@@ -63,6 +64,7 @@ public final class Console {
     ColleaguePages.addTo(routes, access);
     JobForm.addTo(routes);
     RulePages.addTo(routes);
+    SqlPages.addTo(routes);
     JobPages.addTo(routes, live);
     JobActions.addTo(routes);
     ResultActions.addTo(routes);

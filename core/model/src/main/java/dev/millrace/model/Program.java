@@ -8,10 +8,23 @@ import java.util.Optional;
 
 /// What a job runs.
 public sealed interface Program {
+  /// The name of the instruction that runs a query.
+  String SQL = "sql";
+
   /// The program as a person would type it, in one line.
   String displayName();
 
   ProgramSettings settings();
+
+  /// Whether it is a query, which needs no inputs.
+  default boolean isQuery() {
+    return this instanceof Instruction named && named.name().equals(SQL);
+  }
+
+  /// Whether its tasks start processes, which need a sandbox, memory and cores.
+  default boolean startsProcesses() {
+    return this instanceof Executable || isQuery();
+  }
 
   /// The same program with other settings.
   Program with(ProgramSettings other);

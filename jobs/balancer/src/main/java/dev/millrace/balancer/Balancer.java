@@ -313,7 +313,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       VolunteerRule.check(request, asked.call(), live.volunteers().ledger());
     }
     if (!request.program().settings().each()) {
-      return noted(accept(id, request, asked), asked, List.of());
+      JobRequest.Reuse allowed =
+          asked.call().repeatable() ? request.reuse() : JobRequest.Reuse.APART;
+      return noted(accept(id, request.with(request.program(), allowed), asked), asked, List.of());
     }
     EachPlanner.Plan plan = each.plan(asked, request);
     live.outputs().remove(asked.bucket(), plan.pruned());

@@ -19,6 +19,16 @@ public interface Call {
   /// How the answers of the pieces are combined. Always the same for the same arguments.
   Combine combine();
 
+  /// False when the answer may also depend on the clock or on chance. It is then never reused.
+  default boolean repeatable() {
+    return true;
+  }
+
+  /// The same call with a way to start processes, for an instruction that needs one.
+  default Call with(Subprocess.Runner runner) {
+    return this;
+  }
+
   /// The state that a piece would have if its inputs had other positions in the job. With it, a
   /// later job with the same inputs can reuse the piece instead of running it. Absent when this is
   /// not possible for the piece. If it is absent for the empty state, it is not possible for any
@@ -64,7 +74,7 @@ public interface Call {
   }
 
   /// The resources that this machine can't limit for the program, one word each. Always empty,
-  /// except for executables.
+  /// except for programs that start processes.
   default List<String> notLimited() {
     return List.of();
   }

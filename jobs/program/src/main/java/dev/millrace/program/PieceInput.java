@@ -34,6 +34,9 @@ public interface PieceInput {
   /// Says that the task reads about so many bytes, and not [#sizeBytes]. It corrects the progress.
   default void willRead(long bytes) {}
 
+  /// Sets the progress of a task that reads through [#file]. Any thread may call this.
+  default void progress(long readBytes) {}
+
   /// The size of the input that the segment is a part of. The default is for pieces of whole
   /// inputs.
   default long inputBytes(Segment segment) {

@@ -5,6 +5,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,7 +29,34 @@ public final class RunNotes {
   /// The most files that a note names.
   public static final int NAMED_FILES = 5;
 
+  /// Begins a counter that is a whole note. Its value is the note's position.
+  private static final String NOTE = "note ";
+
+  private static final int MOST_NOTES = 24;
+  private static final int NOTE_CHARS = 1500;
+
   private RunNotes() {}
+
+  /// Gives the notes of its only task to a job.
+  public static void report(List<String> notes, TaskContext context) {
+    List<String> all =
+        notes.stream().map(note -> Text.printable(note, NOTE_CHARS)).distinct().toList();
+    for (int i = 0; i < Math.min(all.size(), MOST_NOTES); i++) {
+      context.add(NOTE + all.get(i), i);
+    }
+    if (all.size() > MOST_NOTES) {
+      context.add(NOTE + "further notes are not shown: " + (all.size() - MOST_NOTES), MOST_NOTES);
+    }
+  }
+
+  private static List<String> reported(List<TaskResult> tasks) {
+    return tasks.stream()
+        .flatMap(task -> task.counters().entrySet().stream())
+        .filter(counter -> counter.getKey().startsWith(NOTE))
+        .sorted(Map.Entry.comparingByValue())
+        .map(counter -> counter.getKey().substring(NOTE.length()))
+        .toList();
+  }
 
   /// Whether a task with these counters keeps another one. It keeps one file more than a note
   /// names, however many runs it has.
@@ -67,7 +95,7 @@ public final class RunNotes {
   public static List<String> ofTasks(
       Program program, List<TaskResult> pieces, List<TaskResult> last) {
     if (!(program instanceof Program.Executable command)) {
-      return List.of();
+      return program.isQuery() ? reported(pieces) : List.of();
     }
     List<String> notes = kinds(command, pieces);
     runs(command, pieces).ifPresent(notes::add);

@@ -8,7 +8,6 @@ import dev.millrace.model.Evidence;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskOrder;
@@ -217,7 +216,7 @@ final class LocalAttempt implements Runnable {
 
   /// A suspended command keeps its memory, so the reservation outlasts its turns in the slots.
   private Computed computeWithReservation() throws IOException {
-    if (!(order.job().program() instanceof Program.Executable)) {
+    if (!order.job().program().startsProcesses()) {
       return computeInSlot();
     }
     try (var _ = parts.reservations().reserve(demand(), this::noteWait)) {

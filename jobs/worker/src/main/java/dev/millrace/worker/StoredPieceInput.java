@@ -78,6 +78,11 @@ final class StoredPieceInput implements PieceInput {
   }
 
   @Override
+  public void progress(long readBytes) {
+    attempt.bytesRead(readBytes);
+  }
+
+  @Override
   public void willRead(long bytes) {
     share = bytes > pieceBytes ? (double) pieceBytes / bytes : 1;
   }

@@ -175,7 +175,7 @@ public final class ExecutableOptions {
   }
 
   /// Calls `noun`, and reports a value that it refuses as wrong usage.
-  private static <T> T typed(Supplier<T> noun) {
+  static <T> T typed(Supplier<T> noun) {
     try {
       return noun.get();
     } catch (MillraceException e) {
@@ -214,7 +214,11 @@ public final class ExecutableOptions {
   }
 
   JobOptions options() {
-    TaskLimits usual = TaskLimits.USUAL;
+    return options(TaskLimits.USUAL);
+  }
+
+  /// The same with other defaults.
+  JobOptions options(TaskLimits usual) {
     TaskLimits limits =
         typed(() ->
             new TaskLimits(

@@ -12,7 +12,6 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
-import dev.millrace.model.Program;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +128,7 @@ final class RunSubmission {
     }
     follow(id, sink);
     boolean volunteers = request.options().volunteers().wanted();
-    if (!json && !volunteers && !(request.program() instanceof Program.Executable)) {
+    if (!json && !volunteers && !request.program().startsProcesses()) {
       return begun;
     }
     JobProgress ended = jobs.progress(id);

@@ -32,7 +32,7 @@ public final class FilePages {
   }
 
   /// The version that the address of a request names.
-  static ObjectRef ref(Visit visit) {
+  public static ObjectRef ref(Visit visit) {
     return new ObjectRef(
         new BucketName(visit.path("bucket")),
         new ObjectKey(visit.query().required("file")),

@@ -12,6 +12,7 @@ import java.util.Optional;
 public record FileType(String label, String icon, Optional<String> mediaType) {
   static final FileType TABLE = new FileType("Table", "table", Optional.empty());
 
+  static final FileType PARQUET = new FileType("Parquet table", "table", Optional.empty());
   public static final FileType WORKBOOK = new FileType("Workbook", "table", Optional.empty());
 
   public static FileType of(ObjectKey key) {
@@ -21,6 +22,7 @@ public record FileType(String label, String icon, Optional<String> mediaType) {
       case "csv", "tsv" -> TABLE;
       case "png", "gif", "webp", "jpeg" -> media("Image", "image/" + ending);
       case "jpg" -> media("Image", "image/jpeg");
+      case "parquet" -> PARQUET;
       case "xlsx" -> WORKBOOK;
       case "pdf" -> media("PDF", "application/pdf");
       case "wav", "flac", "aac" -> media("Audio", "audio/" + ending);

@@ -32,6 +32,9 @@ public sealed interface Preview {
   /// A table whose first row is its head.
   record Table(List<List<String>> rows, boolean whole) implements Preview {}
 
+  /// A table whose first rows a query fetches after the page is shown.
+  record Parquet() implements Preview {}
+
   record Image() implements Preview {}
 
   /// A PDF, a sound or a video, which the browser shows or plays itself.
@@ -55,6 +58,9 @@ public sealed interface Preview {
         return new Media(media);
       }
       return file.sizeBytes() <= IMAGE_BYTES ? new Image() : new None();
+    }
+    if (type.equals(FileType.PARQUET)) {
+      return new Parquet();
     }
     if (type.equals(FileType.WORKBOOK)) {
       return workbook(files, file, mostLines);

@@ -77,7 +77,7 @@ public final class JobForm {
   static Choice choice(Visit visit, String name) {
     Jobs jobs = visit.millrace().jobs();
     return new Choice(
-        jobs.instructions(),
+        offered(jobs),
         name.equals(COMMAND) ? Optional.empty() : Optional.of(jobs.instruction(name)));
   }
 
@@ -102,6 +102,11 @@ public final class JobForm {
         ? command(form)
         : new Program.Instruction(
             name, arguments(form, visit.millrace().jobs().instruction(name)), settings(form));
+  }
+
+  /// The instructions to choose from. A query has a page of its own.
+  static List<InstructionInfo> offered(Jobs jobs) {
+    return jobs.instructions().stream().filter(info -> !info.name().equals(Program.SQL)).toList();
   }
 
   private static Program.Executable command(Form form) {

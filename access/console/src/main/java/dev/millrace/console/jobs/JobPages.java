@@ -49,7 +49,7 @@ public final class JobPages {
     return "/jobs/" + id;
   }
 
-  static JobId id(Visit visit) {
+  public static JobId id(Visit visit) {
     return JobId.parse(visit.path("id"));
   }
 

@@ -9,6 +9,7 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Program;
 import dev.millrace.model.Remaining;
+import dev.millrace.sql.Query;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -32,7 +33,11 @@ public record JobSummary(JobProgress progress) {
   public String title() {
     Program program = job().spec().program();
     return Text.printable(
-        program instanceof Program.Executable it ? it.command() : program.displayName(),
+        program instanceof Program.Executable it
+            ? it.command()
+            : Query.of(program)
+                .map(query -> query.sql().replaceAll("\\s+", " "))
+                .orElseGet(program::displayName),
         TITLE_CHARACTERS);
   }
 

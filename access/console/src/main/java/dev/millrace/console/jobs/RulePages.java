@@ -119,7 +119,7 @@ public final class RulePages {
   private static NewRule form(Visit visit) {
     return new NewRule(
         Folder.of(visit),
-        visit.millrace().jobs().instructions(),
+        JobForm.offered(visit.millrace().jobs()),
         visit
             .query()
             .optional("program")

@@ -35,6 +35,13 @@ public final class ResultName {
     }
     return switch (instruction.name()) {
       case "archive", "compress", "decompress" -> EachNames.output(program, stem);
+      case Program.SQL ->
+          "query."
+              + instruction.arguments().stream()
+                  .filter(word -> word.matches("--format=(?:csv|tsv|jsonl?|parquet)"))
+                  .map(word -> word.substring("--format=".length()))
+                  .findFirst()
+                  .orElse("txt");
       default -> stem + "." + instruction.name() + ".txt";
     };
   }

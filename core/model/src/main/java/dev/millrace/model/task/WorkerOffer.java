@@ -74,19 +74,22 @@ public record WorkerOffer(
         && !(job.options().volunteers().wanted() && job.program() instanceof Program.Instruction)) {
       return false;
     }
-    if (job.program() instanceof Program.Executable
-        && !capacity.holds(Resources.of(job.options().limits()))) {
+    if (job.program().startsProcesses() && !capacity.holds(Resources.of(job.options().limits()))) {
       return false;
     }
     return embedded()
         || switch (job.program()) {
           case Program.Instruction instruction ->
-              job.digest().toString().equals(equipment.programs().get(instruction.name()));
-          case Program.Executable _ ->
-              !foreign()
-                  && scratchBytes > 0
-                  && (job.options().unsandboxed() || equipment.sandboxComplete());
+              job.digest().toString().equals(equipment.programs().get(instruction.name()))
+                  && (!instruction.startsProcesses() || canStartProcesses(job));
+          case Program.Executable _ -> canStartProcesses(job);
         };
+  }
+
+  private boolean canStartProcesses(JobProgram job) {
+    return !foreign()
+        && scratchBytes > 0
+        && (job.options().unsandboxed() || equipment.sandboxComplete());
   }
 
   public WorkerOffer hostedBy(NodeId member) {

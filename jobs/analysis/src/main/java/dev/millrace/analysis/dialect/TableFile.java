@@ -65,19 +65,26 @@ public final class TableFile {
     };
   }
 
-  static BadRecording damaged(String file) {
+  public static BadRecording damaged(String file) {
     return new BadRecording(file, "it is damaged or ends too early", "store the whole file again");
   }
 
-  private static InputStream unpacked(Source file) throws IOException {
-    byte[] magic = file.bytes(0, 4);
+  /// The bytes of a file, decompressed where its first bytes ask for that.
+  public static InputStream unpacked(Source file) throws IOException {
     InputStream in = file.stream(0);
-    if (begins(magic, "1f8b")) {
+    if (isGzip(file)) {
       return new GZIPInputStream(in, 1 << 16);
     }
+    return isZstd(file) ? new ZstdInputStreamNoFinalizer(in) : in;
+  }
+
+  public static boolean isGzip(Source file) {
+    return begins(file.bytes(0, 4), "1f8b");
+  }
+
+  public static boolean isZstd(Source file) {
     // A file of Zstandard may begin with a frame that is to be skipped.
-    boolean zstd = HexFormat.of().formatHex(magic).matches("28b52ffd|5.2a4d18");
-    return zstd ? new ZstdInputStreamNoFinalizer(in) : in;
+    return HexFormat.of().formatHex(file.bytes(0, 4)).matches("28b52ffd|5.2a4d18");
   }
 
   private static boolean begins(byte[] bytes, String hex) {

@@ -99,7 +99,7 @@ public record TableStart(
   }
 
   /// The number of cells up to the last one that is not empty.
-  static int filledWidth(List<String> cells) {
+  public static int filledWidth(List<String> cells) {
     int width = cells.size();
     while (width > 0 && cells.get(width - 1).isEmpty()) {
       width--;

@@ -275,7 +275,9 @@ public final class JobAdmission {
   }
 
   private static void checkInputs(JobRequest request, Call call) {
-    if (request.inputs().isEmpty() && request.prefixes().isEmpty()) {
+    if (request.inputs().isEmpty()
+        && request.prefixes().isEmpty()
+        && !request.program().isQuery()) {
       throw invalid("inputs", "none given", "name at least one");
     }
     if (request.prefixes().size() > PREFIXES) {

@@ -63,7 +63,7 @@ public final class OfferedPrograms implements AutoCloseable {
   /// @throws MillraceException PRECONDITION_FAILED when versions differ, and what [Worker#describe]
   ///   throws
   Prepared prepare(Program program, JobOptions options) {
-    if (program instanceof Program.Executable) {
+    if (program.startsProcesses()) {
       requireCapacity(options.limits());
     }
     if (!inCluster) {
@@ -96,7 +96,7 @@ public final class OfferedPrograms implements AutoCloseable {
       boolean replaced = !offered.isEmpty() && !offered.contains(digest.toString());
       return described(instruction, options, replaced ? offered.getFirst() : digest.toString());
     }
-    if (program instanceof Program.Executable && !options.unsandboxed()) {
+    if (program.startsProcesses() && !options.unsandboxed()) {
       known.testSandboxes();
     }
     return new Prepared(plan(program, options), own.digest(program), List.of());
@@ -113,7 +113,8 @@ public final class OfferedPrograms implements AutoCloseable {
     if (!versions.digests().isEmpty() && !versions.digests().contains(digest.toString())) {
       throw versions.notOfBalancer();
     }
-    return new Prepared(own.call(program, options), digest, List.of());
+    boolean confined = program.startsProcesses() && !options.unsandboxed();
+    return new Prepared(plan(program, options), digest, confined ? requireSandbox() : List.of());
   }
 
   private Prepared described(Program.Instruction program, JobOptions options, String digest) {

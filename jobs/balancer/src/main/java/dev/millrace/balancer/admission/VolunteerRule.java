@@ -23,6 +23,9 @@ public final class VolunteerRule {
     if (!(request.program() instanceof Program.Instruction instruction)) {
       throw refusal("volunteers run no shell commands");
     }
+    if (instruction.isQuery()) {
+      throw refusal("volunteers run no queries");
+    }
     if (!Instructions.load().has(instruction.name())) {
       throw refusal("volunteers run only the programs that come with Millrace");
     }

@@ -16,7 +16,6 @@ import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.RecordedResult;
 import dev.millrace.model.Sha256;
@@ -70,12 +69,12 @@ public final class Reuse {
   /// Adds the notes of a job that has ended. A reused answer has those of the job that computed it.
   public JobProgress withNotes(JobProgress recorded) {
     JobInfo job = recorded.job();
-    if (!job.state().ended() || !(job.spec().program() instanceof Program.Executable command)) {
+    if (!job.state().ended() || !job.spec().program().startsProcesses()) {
       return recorded;
     }
     Optional<Provenance> computed = job.reusedFrom().flatMap(this::provenance).or(job::provenance);
     return recorded.withNotes(
-        RunNotes.all(command, computed.map(Provenance::notes).orElse(List.of())));
+        RunNotes.all(job.spec().program(), computed.map(Provenance::notes).orElse(List.of())));
   }
 
   private Optional<Provenance> provenance(JobId id) {

@@ -579,7 +579,7 @@ public final class JobRun {
             ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
             : job;
     JobProgress progress = meter.progress(seen, revision, shown, goesOn, now, usableSlots);
-    return ended() && job.spec().program() instanceof Program.Executable
+    return ended() && job.spec().program().startsProcesses()
         ? progress.withNotes(notes())
         : progress;
   }

@@ -10,7 +10,6 @@ import dev.millrace.model.Content;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.Program;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -139,7 +138,7 @@ final class LiveJob {
   }
 
   boolean runsCommands() {
-    return program.program() instanceof Program.Executable;
+    return program.program().startsProcesses();
   }
 
   boolean usesVolunteers() {

@@ -47,7 +47,10 @@ final class WaitReason {
         case Program.Instruction instruction ->
             "no worker that answers has its version of '"
                 + Text.printable(instruction.name())
-                + "'";
+                + "'"
+                + (instruction.startsProcesses()
+                    ? ", a complete sandbox, " + ResourceRule.demand(live).describe()
+                    : "");
         case Program.Executable _ ->
             "no worker that answers has a complete sandbox, free scratch space, "
                 + ResourceRule.demand(live).describe();

@@ -93,6 +93,12 @@ public final class LocalPrograms implements Programs {
 
   /// What [#call] makes of a program, for a balancer in another process.
   public ProgramShape shape(Program program, JobOptions options) {
+    if (program.isQuery()) {
+      // Only a balancer that lacks the instruction asks, and it would divide the inputs.
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED,
+          "sql: the balancer runs an older release: upgrade all nodes, see 'millrace upgrade'");
+    }
     Call call = call(program, options);
     ProgramShape.Answer answer =
         switch (call.combine()) {
@@ -109,14 +115,16 @@ public final class LocalPrograms implements Programs {
   public Call call(Program program, JobOptions options) {
     Call call =
         switch (program) {
-          case Program.Instruction instruction -> call(instruction);
+          case Program.Instruction instruction ->
+              instruction.isQuery() ? query(instruction, options) : call(instruction);
           case Program.Executable executable -> call(InputByName.resolve(executable), options);
         };
     call = unpacking(program, call);
     if (program.settings().each()) {
       call = new EachCall(program, call, files.folder());
     }
-    if (program instanceof Program.Instruction instruction) {
+    // The call of a query has the limits of its own job.
+    if (program instanceof Program.Instruction instruction && !instruction.isQuery()) {
       synchronized (calls) {
         calls.put(instruction, new WeakReference<>(call));
       }
@@ -200,20 +208,33 @@ public final class LocalPrograms implements Programs {
       check(shipped, names);
     }
     WithPaths with = WithPaths.of(executable.settings().with());
-    List<String> notLimited = List.of();
-    if (!options.unsandboxed()) {
-      SandboxReport report = sandbox.report();
-      if (!report.complete()) {
-        throw new MillraceException(ErrorCode.SANDBOX_INCOMPLETE, report.refusal());
-      }
-      notLimited = report.notLimited();
-    }
+    List<String> notLimited = requireSandbox(options);
     Shell.Viewer viewer = (input, context) -> views.show(input, with, context);
     return new ExecutableCall(
         executable,
         cutter,
         new Shell(sandbox, files, executable.shipped(), executable.settings(), options, viewer),
         notLimited);
+  }
+
+  private Call query(Program.Instruction query, JobOptions options) {
+    if (query.extended()) {
+      throw invalid(String.join(" ", query.settings().words()), "it does not work with a query");
+    }
+    return call(query)
+        .with(new SandboxRunner(query.name(), sandbox, views, options, requireSandbox(options)));
+  }
+
+  /// Returns the resources that the sandbox can't limit.
+  private List<String> requireSandbox(JobOptions options) {
+    if (options.unsandboxed()) {
+      return List.of();
+    }
+    SandboxReport report = sandbox.report();
+    if (!report.complete()) {
+      throw new MillraceException(ErrorCode.SANDBOX_INCOMPLETE, report.refusal());
+    }
+    return report.notLimited();
   }
 
   private static void checkLength(String what, String command) {

@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.program.RunNotes;
+import dev.millrace.program.Subprocess;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Running;
 import dev.millrace.sandbox.SandboxEnd;
@@ -66,9 +67,24 @@ final class ProgramRun {
   ///
   /// @throws MillraceException CANCELLED; what reading the input or writing the output fails with
   Ended run(Feed feed, Sink sink) {
+    return runCarriers(() -> feed(feed), () -> sink.from(new Metered(running.stdout())));
+  }
+
+  /// The same with one thread for input and output.
+  Ended run(Subprocess.Exchange exchange) {
+    return runCarriers(
+        () -> {},
+        () -> {
+          try (InputStream stdout = running.stdout()) {
+            feed(stdin -> exchange.run(stdin, new Metered(stdout)));
+          }
+        });
+  }
+
+  private Ended runCarriers(Carrier input, Carrier output) {
     try {
-      carry("stdin", () -> feed(feed));
-      carry("stdout", () -> sink.from(new Metered(running.stdout())));
+      carry("stdin", input);
+      carry("stdout", output);
       carry("stderr", this::listen);
       context.accompanied(new ProgramCompanion(running), this::watch);
       throwFailure();

@@ -147,11 +147,7 @@ final class Shell {
       ProgramRun.Feed feed,
       ProgramRun.Sink sink,
       TaskContext context) {
-    TaskLimits limits =
-        options
-            .limits()
-            .times(context.limitFactor())
-            .withMemoryAtMost(context.reservedMemoryBytes());
+    TaskLimits limits = limits(options, context);
     Optional<InputFile> input =
         feed instanceof InputByName(InputFile file) ? Optional.of(file) : Optional.empty();
     ProgramRun.Ended ended;
@@ -171,6 +167,23 @@ final class Shell {
     check(what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
   }
 
+  /// The limits of this attempt.
+  static TaskLimits limits(JobOptions options, TaskContext context) {
+    return options
+        .limits()
+        .times(context.limitFactor())
+        .withMemoryAtMost(context.reservedMemoryBytes());
+  }
+
+  static SandboxLimits sandboxLimits(TaskLimits limits) {
+    return new SandboxLimits(
+        limits.memoryBytes(),
+        limits.processes() + 1, // for the script around the command
+        limits.milliCores() / MILLI,
+        limits.scratchBytes(),
+        limits.timeMillis());
+  }
+
   private SandboxOrder order(
       List<String> words, Map<String, String> environment, TaskLimits limits) {
     return new SandboxOrder(
@@ -181,12 +194,7 @@ final class Shell {
                 new ReadOnlyFile(
                     files.at(file), ReadOnlyFile.FOLDER + file.plainName(), file.folder()))
             .toList(),
-        new SandboxLimits(
-            limits.memoryBytes(),
-            limits.processes() + 1, // for the script around the command
-            limits.milliCores() / MILLI,
-            limits.scratchBytes(),
-            limits.timeMillis()),
+        sandboxLimits(limits),
         options.unsandboxed());
   }
 
@@ -218,10 +226,7 @@ final class Shell {
             ? limit(what, said(why, ended), "--processes, or --time")
             : limit(what, why, "--time");
       }
-      case SandboxEnd.Refused refused ->
-          throw new MillraceException(
-              ErrorCode.SANDBOX_INCOMPLETE,
-              what + ": its sandbox refused: " + refused.why() + ": see 'millrace doctor'");
+      case SandboxEnd.Refused refused -> throw refusal(what, refused);
     }
   }
 
@@ -235,7 +240,7 @@ final class Shell {
         : " (files in /tmp count, unless --scratch is larger than --memory)";
   }
 
-  private static String said(String end, ProgramRun.Ended ended) {
+  static String said(String end, ProgramRun.Ended ended) {
     return ended.lastLine().isEmpty() ? end : end + ", '" + ended.lastLine() + "'";
   }
 
@@ -270,11 +275,17 @@ final class Shell {
                 + " folder to compute.sandbox-folders");
   }
 
-  private static MillraceException failed(String what, String why, String remedy) {
+  static MillraceException refusal(String what, SandboxEnd.Refused refused) {
+    return new MillraceException(
+        ErrorCode.SANDBOX_INCOMPLETE,
+        what + ": its sandbox refused: " + refused.why() + ": see 'millrace doctor'");
+  }
+
+  static MillraceException failed(String what, String why, String remedy) {
     return new MillraceException(ErrorCode.PROGRAM_FAILED, what + ": " + why + ": " + remedy);
   }
 
-  private static MillraceException limit(String what, String why, String option) {
+  static MillraceException limit(String what, String why, String option) {
     return new MillraceException(
         ErrorCode.LIMIT_HIT, what + ": " + why + ": allow more with " + option);
   }

@@ -12,6 +12,7 @@ import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.program.Placeholder;
 import dev.millrace.program.StoredFile;
+import dev.millrace.program.Subprocess;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Folders;
 import dev.millrace.sandbox.Sandbox;
@@ -88,6 +89,24 @@ public final class Views implements AutoCloseable {
       if (!with.files().isEmpty()) {
         addWith(files, with, context);
       }
+      return files;
+    } catch (RuntimeException | Error e) {
+      files.close();
+      throw e;
+    }
+  }
+
+  /// Makes the inputs of a [Subprocess] visible. The caller closes the result.
+  public RunFiles show(Map<String, StoredFile> inputs, TaskContext context) {
+    RunFiles files = new RunFiles();
+    if (inputs.isEmpty()) {
+      return files;
+    }
+    WithPaths.requireFiles(inputs.keySet(), "input");
+    PlacedView placed = place(inputs.keySet(), path -> Objects.requireNonNull(inputs.get(path)));
+    try {
+      files.set(Subprocess.INPUTS, INPUT_FOLDER);
+      files.add(placed, INPUT_FOLDER, context, placed::close);
       return files;
     } catch (RuntimeException | Error e) {
       files.close();

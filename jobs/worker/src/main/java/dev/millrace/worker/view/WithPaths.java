@@ -9,6 +9,7 @@ import dev.millrace.mount.BucketTree;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The files of `--with` by their paths, which are `BUCKET/KEY`.
@@ -25,27 +26,34 @@ public record WithPaths(Map<String, ObjectRef> files) {
     for (WithFiles named : with) {
       for (ObjectRef version : named.versions()) {
         String path = version.bucket() + "/" + version.key();
-        if (!Stream.of(path.split("/", -1)).allMatch(BucketTree::isFileName)) {
-          throw invalid(path, "no file can have this name", "rename it");
-        }
+
         if (!files.computeIfAbsent(path, _ -> version).equals(version)) {
-          throw invalid(path, "it is named with two versions", "name it once");
+          throw invalid("--with", path, "it is named with two versions", "name it once");
         }
       }
     }
-    for (String path : files.keySet()) {
-      for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
-        if (files.containsKey(path.substring(0, slash))) {
-          throw invalid(path.substring(0, slash), "it is a file and also a folder", "rename one");
-        }
-      }
-    }
+    requireFiles(files.keySet(), "--with");
     return new WithPaths(files);
   }
 
-  private static MillraceException invalid(String path, String why, String remedy) {
+  /// Refuses paths that can't be files of one folder tree.
+  static void requireFiles(Set<String> paths, String what) {
+    for (String path : paths) {
+      if (!Stream.of(path.split("/", -1)).allMatch(BucketTree::isFileName)) {
+        throw invalid(what, path, "no file can have this name", "rename it");
+      }
+      for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+        if (paths.contains(path.substring(0, slash))) {
+          throw invalid(
+              what, path.substring(0, slash), "it is a file and also a folder", "rename one");
+        }
+      }
+    }
+  }
+
+  private static MillraceException invalid(String what, String path, String why, String remedy) {
     return new MillraceException(
         ErrorCode.INVALID_ARGUMENT,
-        "--with '" + Text.printable(path) + "': " + why + ": " + remedy);
+        what + " '" + Text.printable(path) + "': " + why + ": " + remedy);
   }
 }

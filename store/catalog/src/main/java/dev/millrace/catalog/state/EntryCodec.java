@@ -63,7 +63,8 @@ public final class EntryCodec {
               ? FeatureFormat.IDS
               : FeatureFormat.RECORDS;
       case CatalogCommand.AcceptJob accept
-          when accept.spec().program().settings().needsRelease03() ->
+          when accept.spec().program().settings().needsRelease03()
+              || accept.spec().program().isQuery() ->
           FeatureFormat.INDEXES;
       case CatalogCommand.AcceptJob accept ->
           accept.spec().program().extended() ? FeatureFormat.RECORDS : FeatureFormat.IDS;

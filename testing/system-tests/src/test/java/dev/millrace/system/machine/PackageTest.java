@@ -66,6 +66,13 @@ final class PackageTest {
     assertThat(succeed(cli, INSTALL).out()).startsWith("millrace ");
     assertThat(succeed(cli, "./user run compress in -o own/out").err()).contains("Preparing");
     succeed(cli, "zstd -dc own/out | cmp - in");
+    assertThat(succeed(cli, "./user sql --unsandboxed --csv 'select 6 * 7 as n'").out())
+        .isEqualTo("n\n42\n");
+    assertThat(succeed(cli, "find 'un packed' -name '*duckdb*' -size +2M").out().lines())
+        .singleElement()
+        .asString()
+        .contains("native/duckdb/libduckdb_java.so_linux_");
+    succeed(cli, "grep -q 'DuckDB Foundation' 'un packed/NOTICE.md'");
 
     // This mode fails unless the JVM can use its cache.
     Cli.Result version = succeed(cli, "VARIABLE=MILLRACE_JAVA_OPTS=-XX:AOTMode=on ./user version");

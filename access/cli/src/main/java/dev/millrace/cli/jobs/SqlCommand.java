@@ -1,0 +1,169 @@
+package dev.millrace.cli.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.JobOptions;
+import dev.millrace.sql.Answers;
+import dev.millrace.sql.Column;
+import dev.millrace.sql.Query;
+import dev.millrace.sql.QueryText;
+import dev.millrace.sql.ResultFormat;
+import dev.millrace.sql.ResultTable;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// Runs a query over stored files, and delivers its result.
+public final class SqlCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value("FILE", "Read the query from this file, or with - from standard input", "--file")
+        .flag("Print all rows as CSV, and not the first ones as a table", "--csv")
+        .value(
+            "OUT",
+            "Write the result to a local file or mr://BUCKET/KEY. Its name ends with .parquet, .csv, .tsv, .json or .jsonl",
+            "-o",
+            "--output")
+        .values(
+            "[FILE:]NAME=VALUE",
+            "Say how CSV files are written, when a message asks for it: dates=day-first, decimal=comma",
+            "--answer")
+        .flag("Compute the result again, even if one is recorded", "--fresh")
+        .group("Limits")
+        .value("SIZE", "Memory that is reserved for the query (default: 1GiB)", "--memory")
+        .value(
+            "N",
+            "Reserve and use so many cores (default: use up to one for each 256MiB of memory)",
+            "--cores")
+        .value(
+            "SIZE",
+            "Encrypted space on a disk for sorts, joins and the result (default: 8GiB)",
+            "--scratch")
+        .value(
+            "SIZE",
+            "Size of the result (default: 4GiB, or 100 times the input)",
+            ExecutableOptions.MOST_OUTPUT)
+        .value("TIME", "Time of the query, such as 90s or 2h (default: 10min)", "--time")
+        .flag("Run without the sandbox; for administrators", "--unsandboxed")
+        .group("")
+        .words(
+            "[QUERY]",
+            0,
+            1,
+            "A query in DuckDB's SQL. A table is 'mr://BUCKET/KEY', also with wildcards: CSV, Parquet or JSON lines")
+        .example("millrace sql \"select ward, avg(hr) from 'mr://ward/in/*.csv' group by ward\"")
+        .example("millrace sql --file q.sql -o mr://ward/summary.parquet");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Optional<String> output = arguments.value("-o").filter(name -> !name.equals("-"));
+    ResultFormat format = format(arguments, output, session);
+    var query =
+        new Query(
+            text(arguments, session),
+            format,
+            ExecutableOptions.typed(() -> new Answers(arguments.values("--answer"))),
+            arguments.flag("--cores") ? List.of(Query.FIXED_CORES) : List.of());
+    JobOptions options = new ExecutableOptions(arguments).options(Query.USUAL_LIMITS);
+    var table = new ByteArrayOutputStream();
+    try (RunOutput sink =
+        format == ResultFormat.TABLE
+            ? new RunOutput.Standard(table)
+            : RunOutput.open(output, false, session)) {
+      JobRequest request =
+          query.request(
+              sink.published().map(name -> name.ref(Optional.empty())),
+              options,
+              arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
+      new RunSubmission(session, false, session.json() && output.isPresent(), false)
+          .run(request, sink);
+    }
+    if (format == ResultFormat.TABLE) {
+      print(ResultTable.parse(table.toString(UTF_8)), session);
+    }
+  }
+
+  private static ResultFormat format(
+      Arguments arguments, Optional<String> output, Session session) {
+    Optional<ResultFormat> named =
+        output.isPresent()
+            ? ResultFormat.ofFile(output.get())
+            : Optional.of(ResultFormat.JSON).filter(_ -> session.json());
+    if (arguments.flag("--csv")) {
+      if (named.isPresent() && named.get() != ResultFormat.CSV) {
+        throw new UsageException(
+            "--csv: the result is also asked for as " + named.get().word() + ": leave one out");
+      }
+      return ResultFormat.CSV;
+    }
+    if (output.isPresent() && named.isEmpty()) {
+      throw new UsageException(
+          "-o '"
+              + Text.printable(output.get())
+              + "': its format is not known: end the name with .parquet, .csv, .tsv, .json or .jsonl");
+    }
+    return named.orElse(ResultFormat.TABLE);
+  }
+
+  private static String text(Arguments arguments, Session session) {
+    Optional<String> file = arguments.value("--file");
+    if (file.isPresent() != arguments.words().isEmpty()) {
+      throw new UsageException(
+          "one query is needed: write it in quotes, or name its file with --file");
+    }
+    if (file.isEmpty()) {
+      Syntax.requireText("query", arguments.word(0));
+      return arguments.word(0);
+    }
+    Path path = session.path(file.get());
+    try (InputStream in =
+        file.get().equals("-") ? session.terminal().in() : Files.newInputStream(path)) {
+      // So many bytes are too long a query in every script.
+      return UTF_8
+          .newDecoder()
+          .decode(ByteBuffer.wrap(in.readNBytes(4 * QueryText.MOST_CHARS)))
+          .toString();
+    } catch (CharacterCodingException e) {
+      throw new UsageException(
+          "--file '" + Text.printable(file.get()) + "': not valid UTF-8: save it as that");
+    } catch (IOException e) {
+      throw LocalErrors.reading(path, e);
+    }
+  }
+
+  private static void print(ResultTable result, Session session) {
+    var table =
+        new Table(result.columns().stream().map(SqlCommand::heading).toArray(String[]::new));
+    result.rows().forEach(row -> table.row(row.toArray()));
+    table.print(session.out());
+    if (!result.whole()) {
+      session
+          .out()
+          .line(
+              "… only the first " + result.rows().size() + " rows: --csv, --json and -o give all");
+    }
+  }
+
+  private static String heading(Column column) {
+    return (column.numeric() || column.name().startsWith(">") ? ">" : "")
+        + Printable.of(column.name());
+  }
+}

@@ -1,0 +1,52 @@
+package dev.millrace.console.sql;
+
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.sql.ResultTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// One column of numbers as bars, which the first column names. Positions are percentages of the
+/// width.
+public record BarChart(String title, List<Bar> bars) {
+  private static final int MOST_BARS = 60;
+
+  public record Bar(String label, String value, double start, double width) {}
+
+  /// A chart for each of the first three columns of numbers, if the rows are few enough.
+  static List<BarChart> of(ResultTable table) {
+    if (table.rows().size() < 2 || table.rows().size() > MOST_BARS || !table.whole()) {
+      return List.of();
+    }
+    return IntStream.range(1, table.columns().size())
+        .filter(i -> table.columns().get(i).numeric())
+        .limit(3)
+        .mapToObj(i -> of(table, i))
+        .toList();
+  }
+
+  private static BarChart of(ResultTable table, int column) {
+    var range =
+        table.rows().stream().mapToDouble(row -> number(row.get(column))).summaryStatistics();
+    double least = Math.min(0, range.getMin());
+    double span = Math.max(Double.MIN_NORMAL, Math.max(0, range.getMax()) - least);
+    List<Bar> bars = new ArrayList<>();
+    for (List<String> row : table.rows()) {
+      double value = number(row.get(column));
+      bars.add(
+          new Bar(
+              row.getFirst(),
+              row.get(column),
+              (Math.min(0, value) - least) / span * 100,
+              Math.abs(value) / span * 100));
+    }
+    return new BarChart(
+        table.columns().get(column).name() + " by " + table.columns().getFirst().name(), bars);
+  }
+
+  /// NULL, NaN and infinity get no bar.
+  private static double number(String cell) {
+    double value = Numbers.parse(cell, '.');
+    return Double.isNaN(value) ? 0 : value;
+  }
+}

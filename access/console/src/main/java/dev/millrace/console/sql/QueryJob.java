@@ -1,0 +1,80 @@
+package dev.millrace.console.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Visit;
+import dev.millrace.console.jobs.JobSummary;
+import dev.millrace.http.ErrorStatus;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.sql.Query;
+import dev.millrace.sql.ResultFormat;
+import dev.millrace.sql.ResultTable;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.Optional;
+
+/// The job of a query, with its table when that is ready.
+///
+/// @param table absent also when it has expired, or is too large to show
+public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> table) {
+  private static final long MOST_BYTES = 8 * ByteUnits.MIB;
+
+  static QueryJob of(Visit visit, JobId id) {
+    var summary = new JobSummary(visit.millrace().jobs().progress(id));
+    Query query =
+        Query.of(summary.job().spec().program())
+            .orElseThrow(() -> Form.invalid("job " + id + ": not a query: open it under Jobs"));
+    boolean shown = query.format() == ResultFormat.TABLE && summary.job().output().isPresent();
+    return new QueryJob(summary, query, shown ? read(visit, summary.job()) : Optional.empty());
+  }
+
+  private static Optional<ResultTable> read(Visit visit, JobInfo job) {
+    var bytes = new ByteArrayOutputStream();
+    try {
+      visit
+          .millrace()
+          .files()
+          .get(
+              new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()),
+              new ByteRange.Between(0, MOST_BYTES),
+              bytes);
+    } catch (MillraceException e) {
+      if (ErrorStatus.of(e.code()) != 404) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+    return bytes.size() > MOST_BYTES
+        ? Optional.empty()
+        : Optional.of(ResultTable.parse(bytes.toString(UTF_8)));
+  }
+
+  public String url() {
+    return "/sql/" + summary.job().id();
+  }
+
+  public boolean succeeded() {
+    return summary.job().state() == JobState.SUCCEEDED;
+  }
+
+  /// Why it has no result, in the words of the page.
+  public String failure() {
+    return summary
+        .job()
+        .failure()
+        .orElse("")
+        .replaceFirst("^job \\S+: ", "")
+        .replace("add --answer ", "write under “Answers about the files”: ");
+  }
+
+  public List<BarChart> charts() {
+    return table.map(BarChart::of).orElse(List.of());
+  }
+}

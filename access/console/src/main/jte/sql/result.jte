@@ -1,0 +1,46 @@
+@import dev.millrace.sql.ResultFormat
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.console.sql.QueryJob view
+!{var summary = view.summary();}
+!{var format = view.query().format();}
+<div class="stack" data-query>
+  @if(!summary.ended())
+    <span hidden hx-get="/live${view.url()}" hx-trigger="every 500ms" hx-sync="this:drop" hx-target="closest [data-query]" hx-swap="outerHTML" hx-push-url="false"></span>
+    <progress max="100" value="${summary.percent()}" aria-label="Share of the files that was read"></progress>
+    <div class="row">
+      <span class="muted">${summary.waiting().orElse("The query is running.")}</span>
+      <button class="button" type="button" id="stop-${summary.job().id().toString()}" hx-preserve="true" hx-get="${summary.url()}/cancel">Stop</button>
+    </div>
+  @elseif(!view.succeeded())
+    <p class="problem job-text" role="alert">${view.failure()}</p>
+  @elseif(format != ResultFormat.TABLE)
+    <div class="row">
+      <a class="button button--primary" href="${summary.url()}/result" hx-boost="false">@template.frame.icon("download")Download ${format == ResultFormat.PARQUET ? "Parquet" : format.name()}</a>
+      <button class="button" type="button" hx-get="${summary.url()}/save">Save to Files</button>
+    </div>
+  @else
+    <div class="row" data-toasts>
+      <h2>@if(view.table().isPresent())${view.table().get().whole() ? "" : "The first "}${visit.formats().count(view.table().get().rows().size(), "row")}@else Result@endif</h2>
+      <span class="muted push">Download or save as</span>
+      <button class="button" type="button" name="format" value="csv" hx-post="${view.url()}/export" hx-target="#export" hx-swap="innerHTML">CSV</button>
+      <button class="button" type="button" name="format" value="parquet" hx-post="${view.url()}/export" hx-target="#export" hx-swap="innerHTML">Parquet</button>
+    </div>
+    <div id="export"></div>
+    @template.sql.table(view = view)
+    @for(var note : summary.progress().notes())
+      <p class="small muted job-text">${note}</p>
+    @endfor
+    @for(var chart : view.charts())
+      <section class="card card--padded stack">
+        <h3 class="job-text">${chart.title()}</h3>
+        <div class="bars">
+          @for(var bar : chart.bars())
+            <span>${bar.label()}</span>
+            <svg viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><rect x="${bar.start()}" width="${bar.width()}" height="1"></rect></svg>
+            <span class="num">${bar.value()}</span>
+          @endfor
+        </div>
+      </section>
+    @endfor
+  @endif
+</div>

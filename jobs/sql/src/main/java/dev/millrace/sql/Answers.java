@@ -1,0 +1,91 @@
+package dev.millrace.sql;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.KeyPattern;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What the user says about files that leave a doubt. Each answer is `NAME=VALUE`, or
+/// `FILE:NAME=VALUE` for the files whose names match a pattern. The last one counts.
+public record Answers(List<String> typed) {
+  private static final Pattern FORM =
+      Pattern.compile("(?s)(?:(?<file>.+):)?(?<name>[a-z-]+)=(?<value>.+)");
+
+  /// A question, with the pattern of its answers.
+  public enum Question {
+    SEPARATOR("tab|[^\"\\r\\n]", "one character, or tab"),
+    DECIMAL("point|comma", "point or comma"),
+    ENCODING("[A-Za-z0-9][\\w.-]*", "a name such as utf-8 or windows-1252"),
+    DATES("day-first|month-first|year-first|text", "day-first, month-first, year-first or text"),
+    HEADER("none|[1-9]\\d{0,2}", "the number of its line, or none"),
+    FOOTER("\\d{1,2}", "the number of rows to leave out at the end"),
+    SHORT_ROWS("fill|skip", "fill or skip"),
+    SHEET(".+", "the name of a sheet");
+
+    private final String pattern;
+    private final String choices;
+
+    Question(String pattern, String choices) {
+      this.pattern = pattern;
+      this.choices = choices;
+    }
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// Checks the answers.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT
+  public Answers {
+    typed = List.copyOf(typed);
+    typed.forEach(Answers::check);
+  }
+
+  /// The answer for the file with this label.
+  public Optional<String> to(Question question, String label) {
+    return typed.reversed().stream()
+        .map(FORM::matcher)
+        .filter(answer -> answer.matches() && answer.group("name").equals(question.word()))
+        .filter(answer ->
+            answer.group("file") == null
+                || new KeyPattern("**/" + answer.group("file")).matches(label))
+        .map(answer -> answer.group("value"))
+        .findFirst();
+  }
+
+  private static void check(String answer) {
+    Matcher parts = FORM.matcher(answer);
+    String name = parts.matches() ? parts.group("name") : "";
+    Question question =
+        Stream.of(Question.values())
+            .filter(one -> one.word().equals(name))
+            .findFirst()
+            .orElseThrow(() ->
+                invalid(
+                    answer,
+                    "NAME=VALUE, with one of the names "
+                        + Stream.of(Question.values()).map(Question::word).collect(joining(", "))));
+    String value = parts.group("value");
+    if (!value.matches(question.pattern)
+        || (question == Question.ENCODING && !Charset.isSupported(value))) {
+      throw invalid(answer, question.choices);
+    }
+  }
+
+  private static MillraceException invalid(String answer, String form) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "--answer '" + Text.printable(answer) + "': not valid: write " + form);
+  }
+}

@@ -1,0 +1,16 @@
+package dev.millrace.sql;
+
+import java.util.regex.Pattern;
+
+/// A column of a table or of a result.
+///
+/// @param type as DuckDB names it
+public record Column(String name, String type) {
+  private static final Pattern NUMERIC =
+      Pattern.compile(
+          "U?(?:INTEGER|(?:TINY|SMALL|BIG|HUGE)INT)|FLOAT|DOUBLE|DECIMAL\\([\\d, ]+\\)");
+
+  public boolean numeric() {
+    return NUMERIC.matcher(type).matches();
+  }
+}

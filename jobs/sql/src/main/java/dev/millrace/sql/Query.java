@@ -1,0 +1,113 @@
+package dev.millrace.sql;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Text;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.TaskLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A query with everything else that decides its result.
+///
+/// @param flags names of flags of the instruction
+public record Query(String sql, ResultFormat format, Answers answers, List<String> flags) {
+  /// The flag that holds a query to the cores of its job's limits.
+  public static final String FIXED_CORES = "fixed-cores";
+
+  /// The flag that keeps a spreadsheet from taking a text for a formula.
+  public static final String SPREADSHEET = "spreadsheet";
+
+  /// Those of a command, with scratch on a disk for sorts, joins and large results.
+  public static final TaskLimits USUAL_LIMITS =
+      new TaskLimits(
+          TaskLimits.USUAL.memoryBytes(),
+          TaskLimits.USUAL.processes(),
+          TaskLimits.USUAL.milliCores(),
+          8 * ByteUnits.GIB,
+          TaskLimits.USUAL.outputBytes(),
+          TaskLimits.USUAL.timeMillis());
+
+  /// The query of a job that [#request] has made.
+  public static Optional<Query> of(Program program) {
+    if (!(program instanceof Program.Instruction named) || !named.name().equals(Program.SQL)) {
+      return Optional.empty();
+    }
+    List<String> words = named.arguments();
+    List<String> sql = values(words, "--query=");
+    List<String> format = values(words, "--format=");
+    if (sql.isEmpty() || format.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> flags =
+        Stream.of(FIXED_CORES, SPREADSHEET).filter(flag -> words.contains("--" + flag)).toList();
+    return ResultFormat.of(format.getFirst())
+        .map(known ->
+            new Query(sql.getFirst(), known, new Answers(values(words, "--answer=")), flags))
+        .filter(query -> query.program().equals(program));
+  }
+
+  private static List<String> values(List<String> words, String option) {
+    return words.stream()
+        .filter(word -> word.startsWith(option))
+        .map(word -> word.substring(option.length()))
+        .toList();
+  }
+
+  public Program program() {
+    List<String> words = new ArrayList<>(List.of("--query=" + sql, "--format=" + format.word()));
+    answers.typed().forEach(answer -> words.add("--answer=" + answer));
+    flags.forEach(flag -> words.add("--" + flag));
+    return new Program.Instruction(Program.SQL, words);
+  }
+
+  /// The job, whose inputs are the files that the query names.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT
+  public JobRequest request(
+      Optional<ObjectRef> output, JobOptions options, JobRequest.Reuse reuse) {
+    var text = new QueryText(sql);
+    List<ObjectRef> inputs = new ArrayList<>();
+    List<String> labels = new ArrayList<>();
+    List<PrefixInput> prefixes = new ArrayList<>();
+    for (StoredName name :
+        Stream.concat(text.tables().stream(), text.rawFiles().stream()).distinct().toList()) {
+      KeySelection keys = name.keys();
+      if (output.isPresent()
+          && output.get().bucket().equals(name.bucket())
+          && keys.selects(output.get().key().value())) {
+        throw QueryText.invalid(
+            "its output would be among its inputs '" + Text.printable(name.text()) + "'",
+            "choose another output");
+      }
+      if (keys.single()) {
+        inputs.add(ObjectRef.current(name.bucket(), new ObjectKey(keys.name())));
+        labels.add(name.text());
+      } else {
+        prefixes.add(
+            new PrefixInput(
+                inputs.size(),
+                name.bucket(),
+                keys.prefix(),
+                name.labelHead(),
+                Optional.of(keys).filter(KeySelection::wildcards)));
+      }
+    }
+    return new JobRequest(
+        program(),
+        inputs,
+        labels,
+        output.map(ObjectRef::bucket),
+        output.map(ObjectRef::key),
+        options,
+        reuse,
+        prefixes);
+  }
+}

@@ -1,0 +1,216 @@
+package dev.millrace.sql;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// What the text of a query says without an engine: its statements, its files, and whether its
+/// result can be reused. Immutable.
+///
+/// No right depends on this class. A file that it misses is not an input of the job, so the engine
+/// can't see it.
+public final class QueryText {
+  /// The most characters of a query.
+  public static final int MOST_CHARS = 1 << 18;
+
+  private static final Set<String> QUERIES =
+      words("select from with values table describe desc show summarize pivot unpivot (");
+  private static final Set<String> PREPARATIONS =
+      words("create insert update delete alter drop set");
+  private static final Set<String> BEFORE_TABLE =
+      words("from join table describe desc show summarize pivot unpivot");
+  private static final Set<String> AFTER_TABLES =
+      words("select where group having order limit qualify window values");
+  private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
+  private static final Set<String> CSV_READERS = words("read_csv read_csv_auto");
+
+  /// Functions of chance, the clock or the machine, and those that run a text as a query.
+  private static final Pattern VOLATILE_CALL =
+      Pattern.compile(
+          "random|setseed|uuid(?:v\\d)?|gen_random_uuid|now|today|age|ago|transaction_timestamp|txid_current|nextval|currval|reservoir_quantile"
+              + "|setval|sleep_ms|stats|vector_type|write_log|get_block_size|query|json_execute_serialized_sql|(?:get_)?current_\\w+|(?:duckdb|pragma|pg)_\\w+");
+
+  private static final Pattern VOLATILE_WORD =
+      Pattern.compile(
+          "current_(?:date|time|timestamp)|localtime(?:stamp)?|tablesample|(?:duckdb|pragma)_\\w+|pg_settings");
+
+  /// What lies inside one pair of brackets.
+  private static final class Scope {
+    final String function;
+    boolean listsTables;
+
+    Scope(String function, boolean listsTables) {
+      this.function = function;
+      this.listsTables = listsTables;
+    }
+  }
+
+  private final List<String> statements = new ArrayList<>();
+  private final Set<StoredName> tables = new LinkedHashSet<>();
+  private final Set<StoredName> rawFiles = new LinkedHashSet<>();
+  private boolean repeatable = true;
+  private boolean mentionsFilename;
+  private boolean readsRawCsv;
+
+  /// Reads a query.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT, INVALID_BUCKET_NAME
+  public QueryText(String sql) {
+    if (sql.length() > MOST_CHARS) {
+      throw invalid(
+          "it has more than " + MOST_CHARS + " characters",
+          "put long lists into a file, and join with that");
+    }
+    if (sql.indexOf('\0') >= 0) {
+      throw invalid("it has a NUL character", "save it as UTF-8");
+    }
+    List<List<Token>> all = divide(Token.split(sql));
+    for (int i = 0; i < all.size(); i++) {
+      List<Token> tokens = all.get(i);
+      requireKind(tokens.getFirst(), i == all.size() - 1);
+      String statement = withoutPlainReaders(sql, tokens);
+      statements.add(statement);
+      scan(Token.split(statement));
+    }
+  }
+
+  /// The last one gives the result, and those before it prepare tables or macros.
+  public List<String> statements() {
+    return List.copyOf(statements);
+  }
+
+  /// The names that stand in the place of a table.
+  public List<StoredName> tables() {
+    return List.copyOf(tables);
+  }
+
+  /// The names that are arguments of DuckDB's own readers.
+  public List<StoredName> rawFiles() {
+    return List.copyOf(rawFiles);
+  }
+
+  /// Whether the result depends only on the text and the files.
+  public boolean repeatable() {
+    return repeatable;
+  }
+
+  public boolean mentionsFilename() {
+    return mentionsFilename;
+  }
+
+  /// Whether it calls DuckDB's reader of CSV with options.
+  public boolean readsRawCsv() {
+    return readsRawCsv;
+  }
+
+  private static List<List<Token>> divide(List<Token> tokens) {
+    List<List<Token>> all = new ArrayList<>();
+    for (int i = 0, first = 0; i <= tokens.size(); i++) {
+      if (i == tokens.size() || tokens.get(i).is(";")) {
+        all.add(tokens.subList(first, i));
+        first = i + 1;
+      }
+    }
+    all.removeIf(List::isEmpty);
+    if (all.isEmpty()) {
+      throw invalid("it is empty", "write one such as select * from 'mr://BUCKET/KEY'");
+    }
+    return all;
+  }
+
+  private static void requireKind(Token first, boolean last) {
+    if (!(last ? QUERIES : PREPARATIONS).contains(first.keyword())) {
+      String start = "begins with '" + Text.printable(first.value()) + "'";
+      throw last
+          ? invalid("its last statement " + start, "end with a SELECT, whose result -o can store")
+          : invalid(
+              "a statement before the last " + start,
+              "only prepare tables or macros there, with CREATE");
+    }
+  }
+
+  /// Replaces `read_csv('mr://…')` by the name alone, so that DuckDB does not guess the dialect.
+  private static String withoutPlainReaders(String sql, List<Token> tokens) {
+    var text = new StringBuilder();
+    int copied = tokens.getFirst().start();
+    for (int i = 0; i + 3 < tokens.size(); i++) {
+      Token name = tokens.get(i + 2);
+      if (CSV_READERS.contains(tokens.get(i).name())
+          && tokens.get(i + 1).is("(")
+          && name.value().startsWith(StoredName.SCHEME)
+          && tokens.get(i + 3).is(")")) {
+        text.append(sql, copied, tokens.get(i).start())
+            .append(SqlQuotes.string(name.value()))
+            .append(' ');
+        copied = tokens.get(i + 3).end();
+      }
+    }
+    return text.append(sql, copied, tokens.getLast().end()).toString();
+  }
+
+  private void scan(List<Token> tokens) {
+    Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope("", false)));
+    boolean tableFollows = false;
+    String before = "";
+    for (int i = 0; i < tokens.size() && !scopes.isEmpty(); i++) {
+      Token token = tokens.get(i);
+      Scope scope = scopes.element();
+      if (token.value().startsWith(StoredName.SCHEME)) {
+        addName(token.value(), tableFollows, scope);
+      }
+      noteWord(before, token);
+      boolean beforeTable = BEFORE_TABLE.contains(token.keyword()) && !before.equals("distinct");
+      switch (token.keyword()) {
+        case "(" -> scopes.push(new Scope(before, tableFollows));
+        case "[" -> scopes.push(new Scope(scope.function, false));
+        case ")", "]" -> scopes.pop();
+        case "from" -> scope.listsTables |= beforeTable;
+        default -> scope.listsTables &= !AFTER_TABLES.contains(token.keyword());
+      }
+      tableFollows =
+          beforeTable
+              || (token.is("(") && tableFollows)
+              || (scope.listsTables && (token.is(",") || token.is(":")));
+      before = token.name();
+    }
+    if (scopes.size() != 1) {
+      throw invalid("its brackets do not match", "close each one that it opens");
+    }
+  }
+
+  private void addName(String name, boolean asTable, Scope scope) {
+    if (asTable) {
+      tables.add(StoredName.parse(name));
+    } else if (READER.matcher(scope.function).matches()) {
+      if (name.contains("[")) {
+        throw invalid(
+            scope.function + " would take the [ in a name for a wildcard", "write ? in its place");
+      }
+      rawFiles.add(StoredName.parse(name));
+      readsRawCsv |= CSV_READERS.contains(scope.function);
+    }
+  }
+
+  private void noteWord(String before, Token token) {
+    mentionsFilename |= token.name().equals("filename");
+    repeatable &=
+        !VOLATILE_WORD.matcher(token.name()).matches()
+            && !(token.is("(") && VOLATILE_CALL.matcher(before).matches())
+            && !(token.is("sample") && before.equals("using"));
+  }
+
+  private static Set<String> words(String list) {
+    return Set.of(list.split(" "));
+  }
+
+  static MillraceException invalid(String why, String remedy) {
+    return new MillraceException(ErrorCode.INVALID_ARGUMENT, "query: " + why + ": " + remedy);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.millrace.sql;
+
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// A result in [ResultFormat#TABLE]. That is CSV with a row of names, a row of types, and up to
+/// [#mostRows] rows. One further row shows that the query has more.
+///
+/// @param rows NULL is an empty cell
+/// @param whole whether these are all rows
+public record ResultTable(List<Column> columns, List<List<String>> rows, boolean whole) {
+  /// Longer cells are shortened.
+  public static final int CELL_CHARS = 500;
+
+  private static final int ROWS = 1000;
+  private static final int CELLS = 20_000;
+
+  public static int mostRows(int columns) {
+    return Math.clamp(CELLS / columns, 1, ROWS);
+  }
+
+  public static ResultTable parse(String text) {
+    List<List<String>> lines =
+        CsvReader.builder().skipEmptyLines(false).ofCsvRecord(text).stream()
+            .map(CsvRecord::getFields)
+            .toList();
+    List<Column> columns =
+        IntStream.range(0, lines.getFirst().size())
+            .mapToObj(i -> new Column(lines.get(0).get(i), lines.get(1).get(i)))
+            .toList();
+    int end = Math.min(lines.size(), 2 + mostRows(columns.size()));
+    return new ResultTable(columns, lines.subList(2, end), end == lines.size());
+  }
+}

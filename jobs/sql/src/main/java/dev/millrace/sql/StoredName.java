@@ -1,0 +1,34 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeySelection;
+import java.util.List;
+
+/// A name in a query: a file, a folder or a pattern.
+///
+/// @param text as it is written
+public record StoredName(String text, BucketName bucket, KeySelection keys) {
+  public static final String SCHEME = "mr://";
+
+  static StoredName parse(String text) {
+    String[] parts = text.substring(SCHEME.length()).split("/", 2);
+    return new StoredName(
+        text,
+        new BucketName(parts[0]),
+        KeySelection.matching(
+            parts.length == 1 ? "" : parts[1],
+            KeySelection.Reach.OBJECT,
+            KeyFilter.of(List.of(), List.of())));
+  }
+
+  /// What the labels of its files have before their keys.
+  String labelHead() {
+    return SCHEME + bucket + "/";
+  }
+
+  /// Whether it means the input with this label.
+  public boolean selects(String label) {
+    return label.startsWith(labelHead()) && keys.selects(label.substring(labelHead().length()));
+  }
+}

@@ -1,0 +1,36 @@
+package dev.millrace.sql.csv;
+
+import dev.millrace.analysis.io.Source;
+import java.lang.ref.WeakReference;
+import org.jspecify.annotations.Nullable;
+
+/// A small file that is read from its start several times. Its bytes are kept until the next
+/// garbage collection. Not thread-safe.
+final class CachedSource implements Source {
+  private final Source file;
+  private WeakReference<@Nullable Source> cache = new WeakReference<>(null);
+
+  CachedSource(Source file) {
+    this.file = file;
+  }
+
+  @Override
+  public String name() {
+    return file.name();
+  }
+
+  @Override
+  public long sizeBytes() {
+    return file.sizeBytes();
+  }
+
+  @Override
+  public int read(long position, byte[] target, int offset, int length) {
+    Source bytes = cache.get();
+    if (bytes == null) {
+      bytes = Source.of(name(), file.bytes(0, Math.toIntExact(sizeBytes())));
+      cache = new WeakReference<>(bytes);
+    }
+    return bytes.read(position, target, offset, length);
+  }
+}

@@ -1,0 +1,43 @@
+package dev.millrace.sql.csv;
+
+/// The types that a column of a CSV file can have.
+enum CellType {
+  /// The type of a column without any value, which goes with every other.
+  UNKNOWN,
+  BOOLEAN,
+  BIGINT,
+  DOUBLE,
+  DATE,
+  TIME,
+  TIMESTAMP,
+  TIMESTAMPTZ,
+  VARCHAR;
+
+  /// The narrowest type that holds the values of both.
+  CellType and(CellType other) {
+    if (this == other || other == UNKNOWN) {
+      return this;
+    }
+    if (this == UNKNOWN) {
+      return other;
+    }
+    if (numeric() && other.numeric()) {
+      return DOUBLE;
+    }
+    return dated() && other.dated() && this != TIMESTAMPTZ && other != TIMESTAMPTZ
+        ? TIMESTAMP
+        : VARCHAR;
+  }
+
+  boolean numeric() {
+    return this == BIGINT || this == DOUBLE;
+  }
+
+  boolean dated() {
+    return this == DATE || this == TIMESTAMP || this == TIMESTAMPTZ;
+  }
+
+  String sql() {
+    return (this == UNKNOWN ? VARCHAR : this).name();
+  }
+}

@@ -1,0 +1,142 @@
+package dev.millrace.sql.csv;
+
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.TimeFormat;
+import java.math.BigInteger;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Reads single cells. Pure.
+final class Cells {
+  /// What stands for NULL in a column that is not text.
+  static final List<String> MISSING =
+      List.of("NA", "N/A", "n/a", "#N/A", "NULL", "null", "NaN", "nan", "None", "\\N", "-", "--");
+
+  /// The forms that DuckDB reads as they are. Both Java and DuckDB use these patterns.
+  static final String ISO_DATE = "\\d{4}-\\d\\d-\\d\\d";
+
+  static final String ISO_TIME = "(?:[01]?\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d(?:\\.\\d{1,6})?)?";
+  static final String ISO_TIMESTAMP = ISO_DATE + "[T ]" + ISO_TIME;
+  static final String ISO_ZONE = "(?:Z|[-+]\\d\\d(?::?\\d\\d)?)";
+
+  private static final int MOST_CHARS = 64;
+  private static final Pattern WITH_POINT = numbers("\\.", ",");
+  private static final Pattern WITH_COMMA = numbers(",", ".");
+  private static final Pattern TIME = Pattern.compile(ISO_TIME + "(?: ?[aApP][mM])?");
+  private static final Pattern ISO =
+      Pattern.compile(ISO_DATE + "|" + ISO_TIMESTAMP + ISO_ZONE + "?");
+
+  private Cells() {}
+
+  private static Pattern numbers(String mark, String group) {
+    return Pattern.compile(
+        "[-+−]?(?="
+            + mark
+            + "?\\d)(?:0|[1-9]\\d*|[1-9]\\d{0,2}([ '’"
+            + group
+            + "])\\d{3}(?:\\1\\d{3})*)?(?:"
+            + mark
+            + "\\d*)?(?:[eE][-+]?\\d{1,3})?");
+  }
+
+  static boolean isMissing(String cell) {
+    return cell.isEmpty()
+        || (cell.length() <= 4 && !Character.isDigit(cell.charAt(0)) && MISSING.contains(cell));
+  }
+
+  /// The number as DuckDB reads it, or null. Digits after a leading zero are a code, and not a
+  /// number.
+  static @Nullable String number(String cell, char mark) {
+    if (isPlainNumber(cell, mark)) {
+      return cell.replace(mark, '.');
+    }
+    int group = cell.indexOf(mark == '.' ? ',' : '.');
+    boolean shortGroup = group >= 0 && cell.length() - group <= 3;
+    if (shortGroup
+        || cell.length() > MOST_CHARS
+        || !(mark == '.' ? WITH_POINT : WITH_COMMA).matcher(cell).matches()) {
+      return null;
+    }
+    return cell.replace(mark == '.' ? "," : ".", "")
+        .replaceAll("[ '’]", "")
+        .replace(mark, '.')
+        .replace('−', '-');
+  }
+
+  /// Recognises most numbers without a pattern.
+  private static boolean isPlainNumber(String cell, char mark) {
+    int first = cell.startsWith("-") ? 1 : 0;
+    int point = cell.indexOf(mark);
+    for (int i = first; i < cell.length(); i++) {
+      if (i != point && (cell.charAt(i) < '0' || cell.charAt(i) > '9')) {
+        return false;
+      }
+    }
+    int digits = (point < 0 ? cell.length() : point) - first;
+    return digits == 1 || (digits > 1 && cell.charAt(first) != '0');
+  }
+
+  /// The type of what [#number] returns. A number that no type holds stays text.
+  static CellType typeOfNumber(@Nullable String number) {
+    if (number == null || number.length() > MOST_CHARS) {
+      return CellType.VARCHAR;
+    }
+    if (number.indexOf('e') >= 0 || number.indexOf('E') >= 0) {
+      return Double.isFinite(Double.parseDouble(number)) ? CellType.DOUBLE : CellType.VARCHAR;
+    }
+    if (number.indexOf('.') >= 0) {
+      return CellType.DOUBLE;
+    }
+    return number.length() < 19 || new BigInteger(number).bitLength() < Long.SIZE
+        ? CellType.BIGINT
+        : CellType.VARCHAR;
+  }
+
+  static boolean isBoolean(String cell) {
+    return cell.equalsIgnoreCase("true") || cell.equalsIgnoreCase("false");
+  }
+
+  static boolean isTime(String cell) {
+    return TIME.matcher(cell).matches();
+  }
+
+  static String time(String cell) {
+    return LocalTime.ofNanoOfDay(DateText.timeOfDay(cell) * 1000).toString();
+  }
+
+  static boolean isIso(String date) {
+    return ISO.matcher(date).matches();
+  }
+
+  /// Recognises the most common dates quickly. UNKNOWN for all other cells.
+  static CellType typeOfCommonDate(String cell) {
+    boolean day = cell.length() == "2027-03-15".length();
+    if (DateText.iso(day ? cell + "T00:00:00" : cell) == DateText.NONE) {
+      return CellType.UNKNOWN;
+    }
+    return day ? CellType.DATE : cell.endsWith("Z") ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
+  }
+
+  /// The date as DuckDB reads it, or null when it is not valid in this order.
+  static @Nullable String date(String cell, TimeFormat order) {
+    if (typeOfCommonDate(cell) != CellType.UNKNOWN) {
+      return cell;
+    }
+    DateText date = DateText.parse(cell);
+    if (date == null || date.in(order) == DateText.NONE) {
+      return null;
+    }
+    LocalDateTime local = LocalDate.EPOCH.atStartOfDay().plus(date.in(order), ChronoUnit.MICROS);
+    return date.timed()
+        ? DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(local)
+            + date.offset().map(ZoneOffset::getId).orElse("")
+        : local.toLocalDate().toString();
+  }
+}

@@ -1,0 +1,34 @@
+package dev.millrace.sql.csv;
+
+import dev.millrace.analysis.dialect.TableFile;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.sql.engine.Engine;
+import java.io.IOException;
+import java.io.InputStream;
+
+/// Prepares a compressed file for DuckDB's own readers.
+public final class Compression {
+  private Compression() {}
+
+  /// The value of DuckDB's option `compression`.
+  static String of(Source file) {
+    return TableFile.isGzip(file) ? "gzip" : TableFile.isZstd(file) ? "zstd" : "none";
+  }
+
+  /// Reads a file of zstd to its end, because DuckDB takes a truncated one for whole.
+  ///
+  /// @throws BadRecording when it is damaged
+  public static void requireWhole(Source file, Engine engine) {
+    if (!TableFile.isZstd(file)) {
+      return;
+    }
+    byte[] buffer = new byte[1 << 20];
+    try (InputStream in = TableFile.unpacked(file)) {
+      while (in.read(buffer) >= 0) {
+        engine.ping();
+      }
+    } catch (IOException _) {
+      throw TableFile.damaged(file.name());
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.millrace.sql.csv;
+
+import static dev.millrace.analysis.dialect.TableStart.filledWidth;
+
+import dev.millrace.analysis.dialect.Rows;
+import dev.millrace.analysis.dialect.TableStart;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.sql.Answers;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The names of a file's columns, and where its data begins.
+///
+/// @param written the cells of the header; none when the file has no header
+/// @param names distinct, whatever their case
+/// @param lastLine the number of the last line before the data, or 0
+record CsvHeader(List<String> written, List<String> names, long lastLine) {
+  private static final int MOST_COLUMNS = 4096;
+
+  /// A comment, or the label of a setting.
+  private static final Pattern REMARK = Pattern.compile("(?s)#.*\\S\\s.*|.*[:=]");
+
+  /// Finds the header among the first rows.
+  static CsvHeader find(CsvFile file, List<Rows.Line> rows, TableStart start) {
+    Optional<String> answer = file.answer(Answers.Question.HEADER);
+    if (answer.isPresent()) {
+      return answer.get().equals("none")
+          ? none(file, rows)
+          : at(
+              file,
+              rows.stream()
+                  .filter(row -> row.number() == Long.parseLong(answer.get()))
+                  .findFirst()
+                  .orElseThrow(() ->
+                      file.doubt(
+                          "no row begins in line " + answer.get(),
+                          "header=LINE with another line")),
+              rows);
+    }
+    Rows.Line first = firstRow(rows, start);
+    List<String> cells = first.cells();
+    if (cells.stream().noneMatch(TableStart::isValue) || namesValues(first, rows)) {
+      return at(file, first, rows);
+    }
+    if (first.number() == 1
+        && cells.stream()
+            .allMatch(cell -> TableStart.isValue(cell) && !cell.matches("(?:19|20)\\d\\d"))) {
+      return none(file, rows);
+    }
+    throw file.doubt(
+        "line " + first.number() + " may be the header or a row of data",
+        "header=" + first.number() + " or header=none");
+  }
+
+  /// The first row after the title. [TableStart] looks for the header of a recording, whose rows
+  /// all have numbers. In other tables it can take rows of text for a title, so a row as wide as
+  /// the table ends the title here.
+  private static Rows.Line firstRow(List<Rows.Line> rows, TableStart start) {
+    int title = Math.min(start.title().size(), rows.size() - 1);
+    int width = filledWidth(rows.get(title).cells());
+    boolean setApart =
+        title > 0
+            && !start.names().isEmpty()
+            && followsGap(rows, title)
+            && !followsGap(rows, title + 1)
+            && rows.stream().limit(title).anyMatch(row -> filledWidth(row.cells()) < width);
+    for (int i = 0; i < title && !setApart; i++) {
+      List<String> cells = rows.get(i).cells();
+      if (filledWidth(cells) >= width && !REMARK.matcher(cells.getFirst()).matches()) {
+        return rows.get(i);
+      }
+    }
+    return rows.get(title);
+  }
+
+  private static boolean followsGap(List<Rows.Line> rows, int index) {
+    return index < rows.size()
+        && rows.get(index).number()
+            > rows.get(index - 1).number() + rows.get(index - 1).text().lines().count();
+  }
+
+  /// Whether a row has a word above a column of numbers or dates.
+  private static boolean namesValues(Rows.Line header, List<Rows.Line> rows) {
+    List<List<String>> data = after(header, rows).toList();
+    return !data.isEmpty()
+        && IntStream.range(0, header.cells().size())
+            .filter(i ->
+                !Cells.isMissing(header.cells().get(i))
+                    && header.cells().get(i).matches("\\p{L}\\D*"))
+            .anyMatch(i ->
+                data.stream()
+                    .allMatch(cells -> i < cells.size() && TableStart.isValue(cells.get(i))));
+  }
+
+  private static Stream<List<String>> after(Rows.Line header, List<Rows.Line> rows) {
+    return rows.stream().filter(row -> row.number() > header.number()).map(Rows.Line::cells);
+  }
+
+  /// A column at the end without a name counts when it has content.
+  private static CsvHeader at(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
+    List<String> cells = List.copyOf(header.cells());
+    int used = after(header, rows).mapToInt(TableStart::filledWidth).max().orElse(1);
+    return new CsvHeader(
+        cells,
+        distinct(
+            file,
+            cells.subList(0, Math.clamp(used, Math.max(1, filledWidth(cells)), cells.size()))),
+        header.number());
+  }
+
+  private static CsvHeader none(CsvFile file, List<Rows.Line> rows) {
+    return new CsvHeader(
+        List.of(), distinct(file, Collections.nCopies(rows.getFirst().cells().size(), "")), 0);
+  }
+
+  private static List<String> distinct(CsvFile file, List<String> cells) {
+    if (cells.size() > MOST_COLUMNS) {
+      throw new BadRecording(
+          file.name(), "it has more than 4,096 columns", "remove those that are not needed");
+    }
+    Set<String> taken = new HashSet<>();
+    List<String> names = new ArrayList<>();
+    for (String cell : cells) {
+      String base = cell.isEmpty() ? "column" + names.size() : cell.replace('\0', ' ');
+      String name = base;
+      for (int i = 1; !taken.add(key(name)); i++) {
+        name = base + "_" + i;
+      }
+      names.add(name);
+    }
+    return names;
+  }
+
+  /// A text that is equal for two names of one column.
+  static String key(String name) {
+    return name.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,233 @@
+package dev.millrace.sql.csv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.sql.Answers;
+import dev.millrace.sql.SqlQuotes;
+import dev.millrace.sql.engine.Engine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// CSV files as one table, whose columns are matched by name. Each file has its own dialect. Not
+/// thread-safe.
+///
+/// A large, plain file gets a [DirectScan]. Every other file is read twice: first for the types,
+/// and then to send its rows to the engine in one standard form.
+public final class CsvTable {
+  private static final long LARGE_BYTES = ByteUnits.MIB;
+  private static final long SAMPLE_ROWS = 2000;
+
+  /// Bounds the memory of the surveys: the columns of each file count.
+  private static final int MOST_COLUMNS = 400_000;
+
+  private static final String FILENAME = "filename";
+
+  private final Engine engine;
+  private final boolean withFilename;
+  private final List<FileSurvey> files = new ArrayList<>();
+  private final Map<String, TableColumn> columns = new LinkedHashMap<>();
+  private int surveyedColumns;
+
+  /// Makes a table without files.
+  ///
+  /// @param withFilename whether it gets a column with the name of each row's file
+  public CsvTable(Engine engine, boolean withFilename) {
+    this.engine = engine;
+    this.withFilename = withFilename;
+  }
+
+  /// Whether the engine may have to open this file itself.
+  public static boolean isLarge(Source file) {
+    return file.sizeBytes() > LARGE_BYTES;
+  }
+
+  /// Adds a file.
+  ///
+  /// @param sampling whether a large file may be judged by its first rows
+  /// @throws BadRecording when its rows leave a doubt
+  public void add(Source source, Answers answers, boolean sampling) throws IOException {
+    engine.ping();
+    var file =
+        new CsvFile(isLarge(source) ? source : new CachedSource(source), answers, engine::ping);
+    FileSurvey survey =
+        FileSurvey.of(
+            file, sampling && isLarge(source) ? SAMPLE_ROWS : Long.MAX_VALUE, engine::ping);
+    if (!survey.whole() && !DirectScan.suits(survey)) {
+      add(source, answers, false);
+      return;
+    }
+    if (!survey.whole()) {
+      Compression.requireWhole(source, engine);
+    }
+    surveyedColumns += survey.columns().size();
+    if (surveyedColumns > MOST_COLUMNS) {
+      throw new BadRecording(
+          source.name(),
+          "the files up to this one have more than 400,000 columns together",
+          "name fewer files");
+    }
+    files.add(survey);
+    for (int i = 0; i < survey.columns().size(); i++) {
+      String name = file.header().names().get(i);
+      ColumnFormat format = survey.columns().get(i);
+      columns.merge(
+          CsvHeader.key(name),
+          new TableColumn(name, format.type(), 1, false, format.doubt()),
+          TableColumn::and);
+    }
+  }
+
+  /// Sends the rows that need it to a scratch file, and returns the query for all rows.
+  public String select(String scratchFile) throws IOException {
+    List<TableColumn> all = List.copyOf(columns.values());
+    var union = new StringJoiner(" UNION ALL ");
+    if (files.stream().anyMatch(FileSurvey::whole)) {
+      engine.write(scratchFile, out -> convert(all, out));
+      String types =
+          DirectScan.declaration(
+              Stream.concat(all.stream().map(TableColumn::sentAs), Stream.of(CellType.VARCHAR))
+                  .toList());
+      union.add(
+          "FROM read_csv('%s', %s, header = true, delim = ',', columns = %s)"
+              .formatted(scratchFile, DirectScan.STRICT, types));
+    }
+    Map<DirectScan.Form, List<String>> scans = new LinkedHashMap<>();
+    files.stream()
+        .filter(survey -> !survey.whole())
+        .forEach(survey ->
+            scans
+                .computeIfAbsent(DirectScan.form(survey, all), _ -> new ArrayList<>())
+                .add(survey.file().name()));
+    scans.forEach((form, names) -> union.add(form.over(names)));
+    String cells =
+        IntStream.range(0, all.size())
+            .mapToObj(i -> named("#" + (i + 1), all.get(i)))
+            .collect(joining(", "));
+    String filename =
+        withFilename && !columns.containsKey(FILENAME)
+            ? ", #" + (all.size() + 1) + " AS " + FILENAME
+            : "";
+    return "SELECT " + cells + filename + " FROM (" + union + ")";
+  }
+
+  /// A doubt stops only a query that uses its column.
+  private static String named(String cell, TableColumn column) {
+    return column
+            .doubt()
+            .map(doubt ->
+                "(CASE WHEN %s IS NOT NULL THEN error(%s) END)::%s"
+                    .formatted(cell, SqlQuotes.string(doubt), column.type().sql()))
+            .orElse(cell)
+        + " AS "
+        + SqlQuotes.identifier(column.name());
+  }
+
+  private void convert(List<TableColumn> all, OutputStream out) throws IOException {
+    try (CsvWriter writer =
+        CsvWriter.builder()
+            .lineDelimiter(LineDelimiter.LF)
+            .build(new ZstdOutputStreamNoFinalizer(out, 1), UTF_8)) {
+      writer.writeRecord(Collections.nCopies(all.size() + 1, "name"));
+      for (FileSurvey survey : files) {
+        if (survey.whole()) {
+          convert(survey, all, writer);
+        }
+      }
+    }
+  }
+
+  private void convert(FileSurvey survey, List<TableColumn> all, CsvWriter writer)
+      throws IOException {
+    CsvFile file = survey.file();
+    int[] positions = survey.positions(all);
+    String[] row = new String[all.size() + 1];
+    row[all.size()] = withFilename ? file.name() : "";
+    file.read(
+        Long.MAX_VALUE,
+        (line, cells) -> {
+          for (int i = 0; i < positions.length; i++) {
+            int at = positions[i];
+            String cell =
+                at < 0 ? "" : survey.columns().get(at).convert(cells.get(at), all.get(i).sentAs());
+            if (cell == null) {
+              throw file.doubt(
+                  "line "
+                      + line
+                      + " has '"
+                      + cells.get(at)
+                      + "', which is not a date in the order "
+                      + survey.columns().get(at).order().word(),
+                  "FILE:dates=ORDER for this file, or dates=text");
+            }
+            row[i] = cell;
+          }
+          writer.writeRecord(row);
+        },
+        () -> {});
+  }
+
+  /// Whether a query may succeed, or get a better message, when all rows are surveyed.
+  public boolean mayExplain(Engine.Failure failure) {
+    String message = String.valueOf(failure.getMessage());
+    boolean untyped =
+        columns.values().stream().anyMatch(column -> column.type() == CellType.UNKNOWN);
+    return !files.stream().allMatch(FileSurvey::whole)
+        && (message.contains(DirectScan.MISFIT)
+            || message.contains("CSV")
+            || message.contains("unicode")
+            || message.contains("GZIP")
+            || (untyped && message.contains("VARCHAR")));
+  }
+
+  /// Sentences that say how the files were read. Files with the same note share one.
+  public List<String> notes(String table) {
+    List<String> notes = new ArrayList<>();
+    for (TableColumn column : columns.values()) {
+      if (column.mixed()) {
+        notes.add(
+            table
+                + ": column "
+                + column.name()
+                + " is text, because its type differs between the files");
+      }
+    }
+    String partial =
+        columns.values().stream()
+            .filter(column -> column.files() < files.size())
+            .map(TableColumn::name)
+            .collect(joining(", "));
+    if (!partial.isEmpty()) {
+      notes.add(table + ": some files lack these columns, which are NULL there: " + partial);
+    }
+    Map<String, List<String>> filesByNote = new LinkedHashMap<>();
+    for (FileSurvey survey : files) {
+      survey
+          .file()
+          .notes()
+          .forEach(note ->
+              filesByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(survey.file().name()));
+    }
+    filesByNote.forEach((note, names) ->
+        notes.add(
+            names.getFirst()
+                + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "")
+                + ": "
+                + note));
+    return notes;
+  }
+}

@@ -1,0 +1,155 @@
+package dev.millrace.sql.csv;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.millrace.analysis.dialect.TableFile;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.sql.Answers;
+import dev.millrace.sql.SqlQuotes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Lets DuckDB read a large file itself, with the types of its first rows.
+///
+/// DuckDB reads all cells as text. Each cell that the query uses must then have the plain form of
+/// its type, or the query fails with [#MISFIT]. So a late fraction is not rounded, and a late `007`
+/// does not become 7.
+final class DirectScan {
+  static final String MISFIT = "a row differs from the first rows";
+
+  /// The options under which DuckDB guesses nothing.
+  static final String STRICT =
+      "auto_detect = false, strict_mode = true, quote = '\"', escape = '\"', hive_partitioning = false";
+
+  private static final String FAIL = "error('" + MISFIT + "')";
+
+  private DirectScan() {}
+
+  /// Whether the first rows of a file promise that a scan will succeed.
+  static boolean suits(FileSurvey survey) throws IOException {
+    CsvFile file = survey.file();
+    return file.separator().matches("[,;|\t]")
+        && file.header().lastLine() <= 1
+        && file.answer(Answers.Question.ENCODING).isEmpty()
+        && file.answer(Answers.Question.FOOTER).isEmpty()
+        && file.beginsWithWholeRow()
+        && !isUtf16Or32(file.source())
+        && survey.columns().stream().allMatch(ColumnFormat::plain)
+        && survey.columns().stream().anyMatch(ColumnFormat::filled);
+  }
+
+  private static boolean isUtf16Or32(Source file) throws IOException {
+    try (InputStream in = TableFile.unpacked(file)) {
+      return HexFormat.of().formatHex(in.readNBytes(2)).matches("fffe|feff|00..|..00");
+    }
+  }
+
+  /// A query around the list of its files. Files with equal forms share one scan.
+  record Form(String head, String tail) {
+    String over(List<String> files) {
+      return head + SqlQuotes.files(files.stream()) + tail;
+    }
+  }
+
+  /// A query for these columns and the name of the file.
+  static Form form(FileSurvey survey, List<TableColumn> columns) {
+    CsvFile file = survey.file();
+    int[] positions = survey.positions(columns);
+    var cells = new StringBuilder();
+    var casts = new StringBuilder();
+    for (int i = 0; i < positions.length; i++) {
+      CellType type = columns.get(i).sentAs();
+      int at = positions[i];
+      if (at < 0) {
+        cells.append("NULL::").append(type.sql()).append(", ");
+      } else {
+        char mark = survey.columns().get(at).mark();
+        String text =
+            type == CellType.DOUBLE && mark == ',' ? "replace(c" + at + ", ',', '.')" : "c" + at;
+        casts.append(", TRY_CAST(%s AS %s) AS v%d".formatted(text, type.sql(), at));
+        cells
+            .append(
+                checked(type, survey.columns().get(at))
+                    .replace("$c", "c" + at)
+                    .replace("$v", "v" + at))
+            .append(", ");
+      }
+    }
+    int width = Math.max(file.header().written().size(), survey.columns().size());
+    return new Form(
+        "SELECT " + cells + "filename FROM (SELECT *, filename" + casts + " FROM read_csv(",
+        ", %s, compression = '%s', header = %s, delim = %s, columns = %s) WHERE %s)"
+            .formatted(
+                STRICT,
+                Compression.of(file.source()),
+                file.header().lastLine() == 1,
+                SqlQuotes.string(file.separator()),
+                declaration(Collections.nCopies(width, CellType.VARCHAR)),
+                isData(survey)));
+  }
+
+  /// Names the columns `c0`, `c1` and so on.
+  static String declaration(List<CellType> types) {
+    return IntStream.range(0, types.size())
+        .mapToObj(i -> "c" + i + ": '" + types.get(i).sql() + "'")
+        .collect(joining(", ", "{", "}"));
+  }
+
+  /// The value of the cell `$c`, of which `$v` is the cast.
+  private static String checked(CellType type, ColumnFormat format) {
+    String fits =
+        switch (type) {
+          case UNKNOWN -> "$c IS NULL";
+          case VARCHAR -> "$c >= '(' AND NOT suffix($c, ' ') OR $c = trim($c, ' ''\t')";
+          case BOOLEAN -> "lower($c) IN ('true', 'false')";
+          case BIGINT -> "$v::VARCHAR = $c";
+          // Only the file's own fractions show its decimal mark.
+          case DOUBLE ->
+              format.type() != CellType.DOUBLE
+                  ? "TRY_CAST($c AS BIGINT)::VARCHAR = $c"
+                  : "isfinite($v) AND ($c >= '1' OR $c < '00')"
+                      + (format.mark() == ',' ? " AND NOT contains($c, '.')" : "");
+          case DATE -> "$v IS NOT NULL AND $c LIKE '____-__-__'";
+          case TIME -> matching(Cells.ISO_TIME);
+          case TIMESTAMP -> matching(Cells.ISO_TIMESTAMP + "|" + Cells.ISO_DATE);
+          case TIMESTAMPTZ -> matching(Cells.ISO_TIMESTAMP + Cells.ISO_ZONE);
+        };
+    String missing = type == CellType.UNKNOWN ? "$c" : "NULL";
+    return "CASE WHEN %s THEN $v WHEN $c IS NULL OR %s THEN %s ELSE %s END"
+        .formatted(fits, isAmong("$c", Cells.MISSING), missing, FAIL);
+  }
+
+  private static String matching(String pattern) {
+    return "$v IS NOT NULL AND regexp_full_match($c, '" + pattern + "')";
+  }
+
+  /// A condition that fails at an empty row, a repeated header, a footer and a row of sums,
+  /// whichever columns the query uses.
+  private static String isData(FileSurvey survey) {
+    List<String> filled =
+        IntStream.range(0, survey.columns().size())
+            .filter(i -> survey.columns().get(i).filled())
+            .mapToObj(i -> "c" + i)
+            .toList();
+    List<String> labels = new ArrayList<>(FileSurvey.TOTALS);
+    survey.file().header().written().stream()
+        .limit(1)
+        .forEach(name -> labels.addAll(List.of(name, '\uFEFF' + name)));
+    String empty = filled.stream().limit(2).map(cell -> cell + " IS NULL").collect(joining(" OR "));
+    return "CASE WHEN %s THEN %s WHEN c0 < %s THEN true WHEN %s THEN %2$s ELSE true END"
+        .formatted(empty, FAIL, SqlQuotes.string(Collections.min(labels)), isAmong("c0", labels));
+  }
+
+  /// DuckDB would turn a long IN into a join.
+  private static String isAmong(String cell, List<String> texts) {
+    return "list_contains("
+        + texts.stream().map(SqlQuotes::string).collect(joining(", ", "[", "], "))
+        + cell
+        + ")";
+  }
+}

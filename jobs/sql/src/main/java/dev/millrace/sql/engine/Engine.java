@@ -1,0 +1,143 @@
+package dev.millrace.sql.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.sql.Column;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The worker's connection to an [EngineMain], whose answers it does not trust to be short. An
+/// `IOException` means that the process has ended. Not thread-safe.
+public final class Engine {
+  /// The only folder in which DuckDB may write.
+  public static final String SCRATCH = EngineMain.SCRATCH;
+
+  private static final int MOST_ANSWER_BYTES = 1 << 20;
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  /// A request that the engine has refused, with its message.
+  public static final class Failure extends RuntimeException {
+    private Failure(String message) {
+      super(message);
+    }
+  }
+
+  /// Writes the content of a file.
+  public interface Content {
+    void writeTo(OutputStream file) throws IOException;
+  }
+
+  private final DataOutputStream requests;
+  private final DataInputStream answers;
+  private int answerBytes;
+
+  public Engine(OutputStream stdin, InputStream stdout) {
+    requests = new DataOutputStream(new BufferedOutputStream(stdin, BUFFER_BYTES));
+    answers = new DataInputStream(new BufferedInputStream(stdout, BUFFER_BYTES));
+  }
+
+  /// Limits DuckDB to the inputs and the scratch folder, for good.
+  public void confine() throws IOException {
+    execute(
+        "SET TimeZone = 'UTC'; SET allowed_directories = ['mr:/', '"
+            + SCRATCH
+            + "']; SET enable_external_access = false; SET lock_configuration = true");
+  }
+
+  /// Fails when the process has ended, for example at its time limit.
+  public void ping() {
+    try {
+      requests.write(EngineMain.PING);
+      requests.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public void execute(String statement) throws IOException {
+    request(EngineMain.EXECUTE, statement);
+    answer();
+  }
+
+  /// The columns of a table, or of a query in parentheses.
+  public List<Column> describe(String table) throws IOException {
+    request(EngineMain.EXECUTE, "DESCRIBE FROM " + table);
+    return answer();
+  }
+
+  /// Makes a file below [#SCRATCH].
+  public void write(String path, Content content) throws IOException {
+    request(EngineMain.WRITE, path);
+    content.writeTo(
+        new OutputStream() {
+          @Override
+          public void write(int one) throws IOException {
+            write(new byte[] {(byte) one}, 0, 1);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (length > 0) {
+              requests.writeInt(length);
+              requests.write(bytes, offset, length);
+            }
+          }
+        });
+    requests.writeInt(0);
+    answer();
+  }
+
+  /// Copies a file from below [#SCRATCH].
+  public void read(String path, OutputStream sink) throws IOException {
+    request(EngineMain.READ, path);
+    requests.flush();
+    byte[] buffer = new byte[BUFFER_BYTES];
+    for (long left = answers.readLong(); left > 0; left -= BUFFER_BYTES) {
+      int length = (int) Math.min(left, BUFFER_BYTES);
+      answers.readFully(buffer, 0, length);
+      sink.write(buffer, 0, length);
+    }
+  }
+
+  private void request(int kind, String text) throws IOException {
+    byte[] bytes = text.getBytes(UTF_8);
+    requests.write(kind);
+    requests.writeInt(bytes.length);
+    requests.write(bytes);
+  }
+
+  private List<Column> answer() throws IOException {
+    requests.flush();
+    answerBytes = 0;
+    List<Column> columns = new ArrayList<>();
+    for (int kind = answers.readByte(); kind != EngineMain.DONE; kind = answers.readByte()) {
+      switch (kind) {
+        case EngineMain.ROW -> columns.add(new Column(readText(), readText()));
+        case EngineMain.FAILED -> throw new Failure(readText());
+        default -> throw new IOException("the engine's answer is not valid");
+      }
+    }
+    return columns;
+  }
+
+  private String readText() throws IOException {
+    int length = answers.readInt();
+    if (length < 0 || length > MOST_ANSWER_BYTES - answerBytes) {
+      throw new MillraceException(
+          ErrorCode.BAD_INPUT,
+          "sql: the names and types of a table's columns have more than 1 MiB: select fewer columns");
+    }
+    answerBytes += Integer.BYTES + length;
+    return new String(answers.readNBytes(length), UTF_8);
+  }
+}

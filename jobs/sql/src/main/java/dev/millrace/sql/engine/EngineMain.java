@@ -1,0 +1,144 @@
+package dev.millrace.sql.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.program.Subprocess;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Properties;
+import org.duckdb.DuckDBConnection;
+
+/// The process in the sandbox. It answers the requests of an [Engine] until its input ends. It uses
+/// only the JDK and DuckDB, and decides nothing, so that it starts quickly.
+///
+/// ```
+/// request                     answer
+/// PING
+/// EXECUTE  statement          (ROW first-cell second-cell)…  DONE or FAILED message
+/// WRITE    name  block… ""    DONE or FAILED message
+/// READ     name               length of eight bytes, content
+/// ```
+///
+/// A length of four bytes precedes each text and block.
+public final class EngineMain {
+  static final int PING = 0;
+  static final int EXECUTE = 1;
+  static final int WRITE = 2;
+  static final int READ = 3;
+  static final int ROW = 4;
+  static final int DONE = 5;
+  static final int FAILED = 6;
+
+  /// The folder of scratch files, relative to the working folder.
+  static final String SCRATCH = "scratch/";
+
+  /// The most characters of a text in an answer.
+  static final int MOST_CHARS = 1 << 14;
+
+  private final DataInputStream in =
+      new DataInputStream(System.in); // house: the pipe from the worker
+  private final DataOutputStream out =
+      new DataOutputStream(
+          new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16));
+
+  private EngineMain() {}
+
+  /// Takes DuckDB's settings as pairs of name and value.
+  public static void main(String[] settings) throws Exception {
+    Files.createDirectory(Path.of(SCRATCH));
+    String inputs = System.getenv(Subprocess.INPUTS); // house: the sandbox sets it
+    if (inputs != null) {
+      // With this link, mr://BUCKET/KEY is a relative path.
+      Files.createSymbolicLink(Path.of("mr:"), Path.of(inputs));
+    }
+    var properties = new Properties();
+    for (int i = 0; i < settings.length; i += 2) {
+      properties.setProperty(settings[i], settings[i + 1]);
+    }
+    new EngineMain().serve(DuckDBConnection.newConnection("jdbc:duckdb:", false, properties));
+    Runtime.getRuntime().halt(0); // house: nothing is left to save
+  }
+
+  private void serve(Connection database) throws IOException {
+    for (int request = in.read(); request >= 0; request = in.read()) {
+      switch (request) {
+        case PING -> {}
+        case EXECUTE -> execute(database, readText());
+        case WRITE -> write(Path.of(readText()));
+        case READ -> read(Path.of(readText()));
+        default -> throw new IOException("unknown request");
+      }
+      out.flush();
+    }
+  }
+
+  private void execute(Connection database, String sql) throws IOException {
+    try (Statement statement = database.createStatement()) {
+      if (statement.execute(sql)) {
+        ResultSet rows = statement.getResultSet();
+        while (rows.next() && sql.startsWith("DESCRIBE")) {
+          out.write(ROW);
+          writeText(rows.getString(1));
+          writeText(rows.getString(2));
+        }
+      }
+      out.write(DONE);
+    } catch (SQLException e) {
+      fail(e);
+    }
+  }
+
+  private void write(Path path) throws IOException {
+    byte[] block = readBlock();
+    try (OutputStream file = Files.newOutputStream(path)) {
+      for (; block.length > 0; block = readBlock()) {
+        file.write(block);
+      }
+    } catch (IOException e) {
+      while (block.length > 0) {
+        block = readBlock();
+      }
+      fail(e);
+      return;
+    }
+    out.write(DONE);
+  }
+
+  private void read(Path path) throws IOException {
+    out.writeLong(Files.size(path));
+    try (InputStream file = Files.newInputStream(path)) {
+      file.transferTo(out);
+    }
+  }
+
+  private void fail(Exception why) throws IOException {
+    out.write(FAILED);
+    writeText(String.valueOf(why.getMessage()));
+  }
+
+  private byte[] readBlock() throws IOException {
+    return in.readNBytes(in.readInt());
+  }
+
+  private String readText() throws IOException {
+    return new String(readBlock(), UTF_8);
+  }
+
+  private void writeText(String text) throws IOException {
+    byte[] bytes = text.substring(0, Math.min(text.length(), MOST_CHARS)).getBytes(UTF_8);
+    out.writeInt(bytes.length);
+    out.write(bytes);
+  }
+}

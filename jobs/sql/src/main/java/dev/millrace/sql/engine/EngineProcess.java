@@ -1,0 +1,96 @@
+package dev.millrace.sql.engine;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.program.StoredFile;
+import dev.millrace.program.Subprocess;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.duckdb.DuckDBConnection;
+
+/// The command and the files that start an [EngineMain].
+public final class EngineProcess {
+  /// The memory of the JVM and of DuckDB's code, which DuckDB does not count.
+  private static final long OVERHEAD_BYTES = 96 * ByteUnits.MIB;
+
+  /// What the engine needs of Java. They are named one by one, because distributions replace some
+  /// by links to folders that the sandbox hides.
+  private static final List<String> JAVA_FILES =
+      List.of(
+          "bin/java",
+          "conf/security/java.security",
+          "lib/jvm.cfg",
+          "lib/libjava.so",
+          "lib/libjimage.so",
+          "lib/libjli.so",
+          "lib/libnet.so",
+          "lib/libnio.so",
+          "lib/libverify.so",
+          "lib/libzip.so",
+          "lib/modules",
+          "lib/server/classes.jsa",
+          "lib/server/libjvm.so",
+          "lib/tzdb.dat");
+
+  private static final String JAVA =
+      "/program/java/bin/java -Xmx64m -Xms16m -Xss8m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1"
+          + " -XX:-UsePerfData -XX:+DisplayVMOutputToStderr -Xlog:disable -Duser.timezone=UTC -Djava.io.tmpdir=. --enable-native-access=ALL-UNNAMED"
+          // Otherwise the driver loads the flight recorder, which takes a third of the start.
+          + " --limit-modules=java.sql";
+
+  private static final List<String> SWITCHED_OFF =
+      List.of(
+          "autoinstall_known_extensions",
+          "autoload_known_extensions",
+          "allow_community_extensions",
+          "allow_persistent_secrets");
+
+  private EngineProcess() {}
+
+  /// A process with one thread for each core of its limits.
+  public static Subprocess of(Map<String, StoredFile> inputs, TaskLimits limits)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of(JAVA.split(" ")));
+    command.addAll(List.of("-cp", "/program/lib/*", EngineMain.class.getName()));
+    SWITCHED_OFF.forEach(setting -> command.addAll(List.of(setting, "false")));
+    long memoryBytes = Math.max(ByteUnits.MIB, (limits.memoryBytes() - OVERHEAD_BYTES) * 3 / 4);
+    command.addAll(List.of("memory_limit", memoryBytes + "B"));
+    command.addAll(List.of("threads", Integer.toString(Math.ceilDiv(limits.milliCores(), 1000))));
+    command.addAll(List.of("temp_directory", Engine.SCRATCH + "spill"));
+    return new Subprocess(command, files(), inputs, limits);
+  }
+
+  private static Map<String, Path> files() throws IOException {
+    Map<String, Path> files = new TreeMap<>();
+    Path java = Path.of(System.getProperty("java.home"));
+    for (String name : JAVA_FILES) {
+      if (Files.exists(java.resolve(name))) {
+        files.put("java/" + name, java.resolve(name).toRealPath());
+      }
+    }
+    files.put("lib/engine.jar", location(EngineMain.class));
+    Path driver = location(DuckDBConnection.class);
+    Path unpacked = driver.resolveSibling("../native/duckdb").normalize();
+    if (Files.isDirectory(unpacked)) {
+      try (Stream<Path> parts = Files.list(unpacked)) {
+        parts.forEach(part -> files.put("lib/" + part.getFileName(), part));
+      }
+    } else {
+      // The launcher has not prepared this build, so the driver unpacks its library at each start.
+      files.put("lib/driver.jar", driver);
+    }
+    return files;
+  }
+
+  private static Path location(Class<?> type) throws IOException {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()))
+        .toRealPath();
+  }
+}

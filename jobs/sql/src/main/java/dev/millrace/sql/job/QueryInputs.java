@@ -1,0 +1,121 @@
+package dev.millrace.sql.job;
+
+import dev.millrace.analysis.io.Source;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.StoredFile;
+import dev.millrace.sql.QueryText;
+import dev.millrace.sql.StoredName;
+import dev.millrace.sql.csv.CsvTable;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/// The inputs of a query, by their labels. Thread-safe.
+final class QueryInputs {
+  /// How a file is read, by the ending of its name.
+  enum Format {
+    CSV,
+    JSON,
+    PARQUET;
+
+    static Format of(String label) {
+      if (label.matches("(?is).*\\.(?:parquet|parq|pq)")) {
+        return PARQUET;
+      }
+      return label.matches("(?is).*\\.(?:json|jsonl|ndjson)(?:\\.gz|\\.zst)?") ? JSON : CSV;
+    }
+  }
+
+  private final Map<String, Input> byLabel = new TreeMap<>();
+  private final AtomicLong readBytes = new AtomicLong();
+  private final PieceInput piece;
+  private final Runnable check;
+
+  QueryInputs(PieceInput piece, Runnable check) {
+    this.piece = piece;
+    this.check = check;
+    for (Segment segment : piece.segments()) {
+      check.run();
+      byLabel.put(segment.label(), new Input(segment.label(), piece.file(segment)));
+    }
+  }
+
+  /// The files of a name, at least one.
+  List<Source> of(StoredName name) {
+    List<Source> files = List.copyOf(selected(name).toList());
+    if (files.isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.BAD_INPUT,
+          "sql: '"
+              + Text.printable(name.text())
+              + "' is not an input of the job: use 'millrace sql'");
+    }
+    return files;
+  }
+
+  private Stream<Input> selected(StoredName name) {
+    return byLabel.values().stream().filter(file -> name.selects(file.name()));
+  }
+
+  /// The files that the engine may open itself, by bucket and key.
+  Map<String, StoredFile> shown(QueryText query) {
+    Map<String, StoredFile> files = new HashMap<>();
+    Stream.concat(
+            query.rawFiles().stream().flatMap(this::selected),
+            query.tables().stream()
+                .flatMap(this::selected)
+                .filter(file -> Format.of(file.name()) != Format.CSV || CsvTable.isLarge(file)))
+        .forEach(file -> files.put(file.name().substring(StoredName.SCHEME.length()), file));
+    return files;
+  }
+
+  /// Its reads count as progress, up to its size.
+  private final class Input implements StoredFile, Source {
+    private final String label;
+    private final StoredFile file;
+    private final AtomicLong counted = new AtomicLong();
+
+    Input(String label, StoredFile file) {
+      this.label = label;
+      this.file = file;
+    }
+
+    @Override
+    public String name() {
+      return label;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return file.sizeBytes();
+    }
+
+    @Override
+    public void transferTo(long offset, long length, OutputStream sink) {
+      file.transferTo(offset, length, sink);
+      piece.progress(
+          readBytes.addAndGet(Math.clamp(sizeBytes() - counted.getAndAdd(length), 0, length)));
+    }
+
+    @Override
+    public int read(long position, byte[] target, int offset, int length) {
+      check.run();
+      int count = Math.clamp(sizeBytes() - position, 0, length);
+      if (count > 0) {
+        var bytes = new ByteArrayOutputStream(count);
+        transferTo(position, count, bytes);
+        System.arraycopy(bytes.toByteArray(), 0, target, offset, count);
+      }
+      return count;
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package dev.millrace.sql.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import dev.millrace.sql.Column;
+import dev.millrace.sql.Query;
+import dev.millrace.sql.ResultFormat;
+import dev.millrace.sql.ResultTable;
+import dev.millrace.sql.SqlQuotes;
+import dev.millrace.sql.engine.Engine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/// The result of a query as a scratch file of the engine. Nothing leaves the engine before the
+/// query has succeeded.
+final class ResultFile {
+  private static final String PATH = Engine.SCRATCH + "result";
+
+  /// How a cell begins that a spreadsheet would compute.
+  private static final String FORMULA = "^[-=+@\\t\\r]";
+
+  private final Query query;
+  private final Engine engine;
+  private List<Column> columns = List.of();
+
+  ResultFile(Query query, Engine engine) {
+    this.query = query;
+    this.engine = engine;
+  }
+
+  void compute(String statement) throws IOException {
+    String rows = "(" + statement + ")";
+    columns = engine.describe(rows);
+    String cells =
+        IntStream.range(0, columns.size())
+            .mapToObj(i -> cell("#" + (i + 1), columns.get(i)) + " AS " + heading(columns.get(i)))
+            .collect(joining(", "));
+    String limit =
+        query.format() == ResultFormat.TABLE
+            ? " LIMIT " + (ResultTable.mostRows(columns.size()) + 1)
+            : "";
+    engine.execute(
+        "COPY (SELECT "
+            + cells
+            + " FROM "
+            + rows
+            + limit
+            + ") TO '"
+            + PATH
+            + "' ("
+            + options()
+            + ")");
+  }
+
+  void copyTo(OutputStream output) throws IOException {
+    if (query.format() == ResultFormat.TABLE) {
+      output.write((line(Column::name) + line(Column::type)).getBytes(UTF_8));
+    }
+    engine.read(PATH, output);
+  }
+
+  /// CSV quotes a cell as SQL quotes an identifier.
+  private String line(Function<Column, String> cell) {
+    return columns.stream().map(cell).map(SqlQuotes::identifier).collect(joining(",", "", "\n"));
+  }
+
+  private String options() {
+    return switch (query.format()) {
+      case CSV -> "FORMAT csv, HEADER true";
+      case TSV -> "FORMAT csv, HEADER true, DELIMITER '\t'";
+      case JSON -> "FORMAT json, ARRAY true";
+      case JSONL -> "FORMAT json";
+      case PARQUET -> "FORMAT parquet";
+      case TABLE -> "FORMAT csv, HEADER false";
+    };
+  }
+
+  private boolean forSpreadsheet() {
+    return query.flags().contains(Query.SPREADSHEET);
+  }
+
+  private String heading(Column column) {
+    return SqlQuotes.identifier(
+        forSpreadsheet() ? column.name().replaceFirst(FORMULA, "'$0") : column.name());
+  }
+
+  private String cell(String value, Column column) {
+    String template =
+        switch (query.format()) {
+          case CSV, TSV ->
+              forSpreadsheet() && !column.numeric()
+                  ? "regexp_replace($::VARCHAR, '" + FORMULA + "', '''\\0')"
+                  : "$";
+          // JSON has no numbers for NaN and infinity.
+          case JSON, JSONL ->
+              column.type().matches("DOUBLE|FLOAT")
+                  ? "if(isfinite($), to_json($), to_json($::VARCHAR))"
+                  : "$";
+          // DuckDB would write a sum of integers as DOUBLE, which loses digits.
+          case PARQUET -> column.type().matches("U?HUGEINT") ? "$::DECIMAL(38, 0)" : "$";
+          case TABLE ->
+              "if(length($::VARCHAR) > %1$d, left($::VARCHAR, %1$d) || '…', $::VARCHAR)"
+                  .formatted(ResultTable.CELL_CHARS);
+        };
+    return template.replace("$", value);
+  }
+}

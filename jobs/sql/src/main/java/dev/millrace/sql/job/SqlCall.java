@@ -1,0 +1,108 @@
+package dev.millrace.sql.job;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.RunNotes;
+import dev.millrace.program.Subprocess;
+import dev.millrace.program.TaskContext;
+import dev.millrace.sql.Query;
+import dev.millrace.sql.QueryText;
+import dev.millrace.sql.engine.Engine;
+import dev.millrace.sql.engine.EngineProcess;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// One task that runs a query over all inputs.
+///
+/// @param runner absent until a worker provides it
+record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) implements Call {
+  private static final int MOST_INPUTS = 10_000;
+
+  /// Up to this size of the inputs, one thread and scratch in memory are quickest.
+  private static final long SMALL_BYTES = 4 * ByteUnits.MIB;
+
+  private static final long THREAD_BYTES = 256 * ByteUnits.MIB;
+
+  @Override
+  public Split split() {
+    return new Split.WholeFile();
+  }
+
+  @Override
+  public Combine combine() {
+    return new Combine.ConcatenateInOrder();
+  }
+
+  @Override
+  public boolean readsInputsTogether() {
+    return true;
+  }
+
+  @Override
+  public int mostInputs() {
+    return MOST_INPUTS;
+  }
+
+  @Override
+  public boolean repeatable() {
+    return text.repeatable();
+  }
+
+  @Override
+  public List<String> notLimited() {
+    return runner.map(Subprocess.Runner::notLimited).orElse(List.of());
+  }
+
+  @Override
+  public Call with(Subprocess.Runner other) {
+    return new SqlCall(query, text, Optional.of(other));
+  }
+
+  @Override
+  public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
+    Check.that(
+        input.segments().size() == context.inputs(),
+        "a query with a part of its %d inputs",
+        context.inputs());
+    Subprocess.Runner sandbox = runner.orElseThrow();
+    var inputs = new QueryInputs(input, context::check);
+    boolean small = input.sizeBytes() <= SMALL_BYTES && context.limitFactor() == 1;
+    List<String> notes = new ArrayList<>();
+    sandbox.run(
+        EngineProcess.of(inputs.shown(text), limits(sandbox.limits(context), small)),
+        (stdin, stdout) ->
+            notes.addAll(
+                new QueryRun(query, text, inputs, new Engine(stdin, stdout)).writeTo(output)),
+        context);
+    RunNotes.report(notes, context);
+    return Bytes.EMPTY;
+  }
+
+  private TaskLimits limits(TaskLimits allowed, boolean small) {
+    int threads =
+        small
+            ? 1
+            : Math.clamp(
+                allowed.memoryBytes() / THREAD_BYTES,
+                1,
+                Runtime.getRuntime().availableProcessors());
+    int milliCores =
+        query.flags().contains(Query.FIXED_CORES) ? allowed.milliCores() : threads * 1000;
+    return new TaskLimits(
+        allowed.memoryBytes(),
+        allowed.processes() + milliCores / 1000,
+        milliCores,
+        small ? Math.min(allowed.scratchBytes(), allowed.memoryBytes()) : allowed.scratchBytes(),
+        allowed.outputBytes(),
+        allowed.timeMillis());
+  }
+}

@@ -1,0 +1,57 @@
+package dev.millrace.sql.job;
+
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.Program;
+import dev.millrace.plugin.Option;
+import dev.millrace.plugin.Options;
+import dev.millrace.program.Call;
+import dev.millrace.program.Instruction;
+import dev.millrace.sql.Answers;
+import dev.millrace.sql.Query;
+import dev.millrace.sql.QueryText;
+import dev.millrace.sql.ResultFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Runs a query over the inputs of its job.
+public final class SqlInstruction implements Instruction {
+  private static final InstructionInfo INFO =
+      new InstructionInfo(
+          Program.SQL,
+          "Runs a query over its inputs. 'millrace sql' finds them in the query.",
+          "sql --query \"from 'mr://ward/a.csv'\" mr://ward/a.csv",
+          Option.text("query", "TEXT", "The query, which names its inputs with mr://").required(),
+          Option.choice(
+                  "format",
+                  List.of("csv", "tsv", "json", "jsonl", "parquet", "table"),
+                  "The format of the result")
+              .usual("csv"),
+          Option.text("answer", "NAME=VALUE", "Says how a CSV file is written").repeated(),
+          Option.flag(
+              Query.SPREADSHEET,
+              "Puts ' before a text that a spreadsheet would take for a formula"),
+          Option.flag(Query.FIXED_CORES, "Uses only the cores that the job has reserved"));
+
+  @Override
+  public InstructionInfo info() {
+    return INFO;
+  }
+
+  /// It also increases with each new version of DuckDB.
+  @Override
+  public long semantics() {
+    return 1;
+  }
+
+  @Override
+  public Call call(Options options) {
+    var query =
+        new Query(
+            options.text("query"),
+            ResultFormat.of(options.text("format")).orElseThrow(),
+            new Answers(options.texts("answer")),
+            Stream.of(Query.FIXED_CORES, Query.SPREADSHEET).filter(options::has).toList());
+    return new SqlCall(query, new QueryText(query.sql()), Optional.empty());
+  }
+}

@@ -1,0 +1,99 @@
+package dev.millrace.worker.executable;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.program.Subprocess;
+import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.ReadOnlyFile;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxEnd;
+import dev.millrace.sandbox.SandboxOrder;
+import dev.millrace.worker.view.RunFiles;
+import dev.millrace.worker.view.Views;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the processes of an instruction, each in its own sandbox.
+///
+/// @param name of the instruction
+record SandboxRunner(
+    String name, Sandbox sandbox, Views views, JobOptions options, List<String> notLimited)
+    implements Subprocess.Runner {
+  @Override
+  public TaskLimits limits(TaskContext context) {
+    return Shell.limits(options, context);
+  }
+
+  @Override
+  public void run(Subprocess process, Subprocess.Exchange exchange, TaskContext context) {
+    var broken = new AtomicReference<@Nullable IOException>();
+    ProgramRun.Ended ended;
+    try (RunFiles shown = views.show(process.inputs(), context)) {
+      var order =
+          new SandboxOrder(
+              process.command(),
+              shown.environment(),
+              files(process),
+              Shell.sandboxLimits(process.limits()),
+              options.unsandboxed(),
+              shown.folders());
+      try {
+        ended =
+            new ProgramRun(sandbox.start(order), context, Long.MAX_VALUE)
+                .run((stdin, stdout) -> {
+                  try {
+                    exchange.run(stdin, stdout);
+                  } catch (IOException e) {
+                    broken.set(e);
+                  }
+                });
+      } finally {
+        shown.requireGoodReads(); // a failed read is the cause of what the process reports
+      }
+    }
+    check(ended, process.limits());
+    IOException why = broken.get();
+    if (why != null) {
+      throw new MillraceException(ErrorCode.IO_ERROR, name + ": " + why + ": run it again", why);
+    }
+  }
+
+  private static List<ReadOnlyFile> files(Subprocess process) {
+    return process.files().entrySet().stream()
+        .map(file ->
+            new ReadOnlyFile(
+                file.getValue(),
+                ReadOnlyFile.FOLDER + file.getKey(),
+                Files.isDirectory(file.getValue())))
+        .toList();
+  }
+
+  private void check(ProgramRun.Ended ended, TaskLimits limits) {
+    if (ended.end().equals(new SandboxEnd.Exited(0))) {
+      return;
+    }
+    throw switch (ended.end()) {
+      case SandboxEnd.Exited(int code) -> failed("exit code " + code, ended);
+      case SandboxEnd.Signalled(int signal) -> failed("signal " + signal, ended);
+      case SandboxEnd.OutOfMemory _ ->
+          Shell.limit(
+              name,
+              "it used more than its memory of " + ByteUnits.format(limits.memoryBytes()),
+              "--memory");
+      case SandboxEnd.OutOfTime _ ->
+          Shell.limit(name, "it took longer than " + limits.timeMillis() + " ms", "--time");
+      case SandboxEnd.Refused refused -> Shell.refusal(name, refused);
+    };
+  }
+
+  private MillraceException failed(String end, ProgramRun.Ended ended) {
+    return Shell.failed(
+        name, Shell.said("its process ended with " + end, ended), "see 'millrace logs'");
+  }
+}

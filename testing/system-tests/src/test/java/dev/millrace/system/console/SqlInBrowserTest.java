@@ -1,0 +1,50 @@
+package dev.millrace.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.options.AriaRole;
+import dev.millrace.system.process.Cli;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A query, from the page of its file to a saved result.
+@Tag("full")
+final class SqlInBrowserTest extends AbstractConsoleTest {
+  @Test
+  void aQuestionGivesATableAChartAndAFile() throws Exception {
+    Cli.Result stored =
+        cli.shell(
+            """
+            printf '%s\\n' 'ward;hr;day' 'North;71,5;01.02.2027' 'South;88;02.02.2027' '=<b>East;64;03.02.2027' > a.csv
+            $MILLRACE mb ward && $MILLRACE put a.csv mr://ward/in/a.csv
+            """);
+    assertThat(stored.status()).as(stored.err()).isZero();
+    try (Window window = firstRun()) {
+      window.open("/files/ward?folder=in/");
+      window.follow("a.csv");
+      window.follow("Ask in SQL");
+      window.press("Run");
+      window.see("all dates fit both orders");
+      window.checkBothWidths("sql-doubt");
+      window.page().fill("#answers", "dates=day-first");
+      window.press("Run");
+      window.see("hr by ward");
+      window.see("2027-02-03");
+      window.checkBothWidths("sql");
+
+      window.press("CSV");
+      var download =
+          window.page().waitForDownload(() -> window.find(AriaRole.LINK, "Download CSV").click());
+      assertThat(download.suggestedFilename()).isEqualTo("query.csv");
+      assertThat(download.path()).content().contains("North,71.5,2027-02-01", "'=<b>East");
+
+      window.press("Parquet");
+      window.see("Download Parquet");
+      window.press("Save to Files");
+      window.press("Save");
+      window.see("Ask in SQL");
+      window.see("=<b>East");
+      window.checkBothWidths("parquet");
+    }
+  }
+}
