@@ -8,6 +8,7 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.EventOperations;
 import dev.millrace.content.GatewayPlans;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.PopularReads;
@@ -208,6 +209,11 @@ final class ClusterNode implements AutoCloseable {
                 () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
                 new PopularReads(files, keys.content(), storage.nodes(), network.peers()),
                 new ClusterBackupMasters(membership(), network.peers())));
+    service
+        .handlers()
+        .add(
+            EventOperations.TEST_ALERTS,
+            (_, _) -> AlertTrial.atMasters(membership(), network.peers()));
     var volunteers =
         gateway.add(assembly.newVolunteerDesk(service, workers.foreignHost(basis.clock())));
     Listeners listeners = basis.listeners();

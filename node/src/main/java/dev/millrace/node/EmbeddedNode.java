@@ -17,6 +17,7 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.operation.EventOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.content.SealedContentStore;
@@ -35,6 +36,7 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.Service;
 import dev.millrace.service.ServiceAlerts;
+import dev.millrace.service.events.EventSender;
 import dev.millrace.service.files.FileUses;
 import dev.millrace.service.guard.HomeCommand;
 import dev.millrace.storage.LocalStorageNodes;
@@ -244,6 +246,11 @@ public final class EmbeddedNode implements Millrace {
           closing.add(
               assembly.newService(this, this::publicUrl, files()::openChosen, backups.master()));
       service.s3IsAt(config.s3Url());
+      service
+          .handlers()
+          .add(
+              EventOperations.TEST_ALERTS,
+              (_, _) -> AlertTrial.here(home().node(), config.alerts()));
       service.homeTokenIsReplacedBy(token::replace);
     }
     return service;
@@ -301,12 +308,17 @@ public final class EmbeddedNode implements Millrace {
     return records;
   }
 
-  /// Keeps the ledger and the schedule of backups, and sends the alerts that the settings ask for,
-  /// until the result is closed.
+  EventSender eventSender() {
+    return assembly.newEventSender();
+  }
+
+  /// Keeps the ledger and the schedule of backups, and sends events and alerts, until the result is
+  /// closed.
   Registration startAlerts() {
     return Registration.of(
         health.start(),
         backups.startSchedule(),
+        eventSender().start(),
         AlertDuty.start(
             records,
             config.alerts(),

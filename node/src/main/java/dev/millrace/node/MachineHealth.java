@@ -14,6 +14,7 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.service.backup.BackupHealth;
+import dev.millrace.service.events.EventHealth;
 import dev.millrace.service.volunteers.DoubtedResults;
 import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.StorageVolumes;
@@ -35,6 +36,7 @@ final class MachineHealth implements AutoCloseable {
   private final MachineLedger ledger;
   private final DoubtedResults doubts;
   private final Supplier<BackupHealth> backups;
+  private final EventHealth events;
   private final VolumeLeases leases;
   private volatile Predicate<VolumeId> overdue = _ -> false;
 
@@ -50,6 +52,7 @@ final class MachineHealth implements AutoCloseable {
     ledger.checkKeys(keys);
     this.doubts = new DoubtedResults(catalog);
     this.backups = () -> new BackupHealth(catalog, clock);
+    this.events = new EventHealth(catalog);
     this.losses = new DiskLosses(disks, home.folder().resolve("damaged"), ledger::isComplete);
     this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());
   }
@@ -67,7 +70,7 @@ final class MachineHealth implements AutoCloseable {
 
   LedgerReport report(boolean current) {
     DiskThreads.run(losses::save);
-    return backups.get().addTo(doubts.addTo(ledger.report(current), current));
+    return events.addTo(backups.get().addTo(doubts.addTo(ledger.report(current), current)));
   }
 
   /// The alerts that hold, from those that were told.

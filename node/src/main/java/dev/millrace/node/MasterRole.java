@@ -35,6 +35,8 @@ import dev.millrace.node.cluster.LeaderAdmin;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.ServiceAlerts;
 import dev.millrace.service.backup.BackupHealth;
+import dev.millrace.service.events.EventHealth;
+import dev.millrace.service.events.EventSender;
 import dev.millrace.service.volunteers.DoubtedResults;
 import java.time.Duration;
 import java.util.List;
@@ -124,6 +126,7 @@ final class MasterRole implements AutoCloseable {
     this.upkeep =
         Registration.of(
             serveBackups(),
+            AlertTrial.serve(network.procedures(), basis.home().node(), basis.config().alerts()),
             Periodic.atDisks("home-format", UPKEEP_PAUSE, this::noteFormat),
             Periodic.atDisks(
                 "lost-files", UPKEEP_PAUSE, () -> raft.recoverLost(holder::storeAgain)));
@@ -171,6 +174,7 @@ final class MasterRole implements AutoCloseable {
       LeaderAdmin admin = keepCluster(term, copier, results, duties);
       duties.add(NodeUpkeep.keepCatalog(term.catalog(), copier, time, basis.config(), basis.ids()));
       duties.add(NodeUpkeep.finishErasures(holder.eraseParts(term.catalog())));
+      duties.add(new EventSender(term.catalog(), holder.masterKeys(), basis.clock()).start());
 
       duties.add(
           AlertDuty.start(
@@ -243,7 +247,11 @@ final class MasterRole implements AutoCloseable {
         raft.voters(),
         new LeaderAdmin.Desks(monitors, balancers),
         () ->
-            Stream.of(results.problems(), backups(term.catalog()).problems(), List.of(KEEP_KEYS))
+            Stream.of(
+                    results.problems(),
+                    backups(term.catalog()).problems(),
+                    new EventHealth(term.catalog()).problems(),
+                    List.of(KEEP_KEYS))
                 .flatMap(List::stream)
                 .toList());
   }
@@ -287,7 +295,8 @@ final class MasterRole implements AutoCloseable {
             Optional.ofNullable(doubts)
                 .map(results ->
                     backups(holder.catalog())
-                        .addTo(results.addTo(volumes.report(current), current))));
+                        .addTo(results.addTo(volumes.report(current), current))))
+        .map(report -> new EventHealth(holder.catalog()).addTo(report));
   }
 
   /// Reads and verifies this master's tables.

@@ -14,6 +14,8 @@ import dev.millrace.home.config.NodeConfig;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.service.Service;
+import dev.millrace.service.events.EventSender;
+import dev.millrace.service.feed.OriginCatalog;
 import dev.millrace.service.retention.Requests;
 import dev.millrace.wire.seal.MasterKeys;
 import java.util.Optional;
@@ -33,12 +35,17 @@ final class ServiceAssembly {
   private final LocalFiles files;
 
   ServiceAssembly(Store store, NodeConfig config, IdSource ids, Clock clock) {
-    this.store = store;
+    this.store =
+        new Store(
+            new OriginCatalog(store.catalog(), clock),
+            store.content(),
+            store.leases(),
+            store.keys());
     this.ids = ids;
     this.clock = clock;
     this.requests = new Requests(store.catalog(), clock, config.keepResults());
     this.files =
-        new LocalFiles(store.catalog(), store.content(), store.leases(), ids, requests::count);
+        new LocalFiles(this.store.catalog(), store.content(), store.leases(), ids, requests::count);
   }
 
   /// The files, without a check of rights. Their downloads count for the rules of retention.
@@ -71,6 +78,10 @@ final class ServiceAssembly {
     new BackupAdmin(store.catalog(), backups, service.audit(), ids, clock)
         .addTo(service.handlers());
     return service;
+  }
+
+  EventSender newEventSender() {
+    return new EventSender(store.catalog(), store.keys(), clock);
   }
 
   /// Makes the desk for volunteers, which the caller closes before the service.

@@ -31,6 +31,16 @@ abstract class AbstractS3LabTest {
   @BeforeAll
   final void open(@TempDir Path home) {
     lab = new Lab(home);
+    serve();
+  }
+
+  final void restart() {
+    server.close();
+    lab.restart();
+    serve();
+  }
+
+  private void serve() {
     server =
         S3Server.start(
             new S3Server.Config("127.0.0.1", 0, List.of(), Optional.empty(), Proxies.NONE, true),

@@ -10,6 +10,7 @@ import dev.millrace.model.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,6 +145,11 @@ final class S3Requests {
     sign(key, "UNSIGNED-PAYLOAD");
     query.put("X-Amz-Signature", signature);
     return this;
+  }
+
+  /// For another client, after [#presigned].
+  URI url() {
+    return URI.create("http://127.0.0.1:" + port + path + "?" + joined(query, "=", "&"));
   }
 
   private void sign(IssuedAccessKey key, String payload) {

@@ -45,7 +45,6 @@ final class S3ToleranceTest extends AbstractS3LabTest {
     "PUT /anna/in/a?tagging&acl,accept",
     "DELETE /anna/in/a,x-minio-force-delete",
     "DELETE /anna,x-minio-force-delete",
-    "GET /anna?events=a,accept",
     "GET /?a=b&events=a,accept",
     "GET /anna/in/a?lambdaArn=a,accept"
   })

@@ -14,6 +14,7 @@ import dev.millrace.cli.accounts.VolunteersCommand;
 import dev.millrace.cli.analysis.AnalyseCommand;
 import dev.millrace.cli.analysis.TemplatesCommand;
 import dev.millrace.cli.backup.BackupCommand;
+import dev.millrace.cli.buckets.EventsCommand;
 import dev.millrace.cli.buckets.ImportCommand;
 import dev.millrace.cli.buckets.KeepCommand;
 import dev.millrace.cli.buckets.MakeBucketCommand;
@@ -21,6 +22,7 @@ import dev.millrace.cli.buckets.PolicyCommand;
 import dev.millrace.cli.buckets.QuotaCommand;
 import dev.millrace.cli.buckets.RemoveBucketCommand;
 import dev.millrace.cli.buckets.WhyCommand;
+import dev.millrace.cli.cluster.AlertsCommand;
 import dev.millrace.cli.cluster.BalancersCommand;
 import dev.millrace.cli.cluster.CatalogRepairCommand;
 import dev.millrace.cli.cluster.DisksCommand;
@@ -128,6 +130,8 @@ final class Commands {
                   new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
                   new Summary("rules", "[add|show …]", "Run a program for every file that arrives"),
                   new Summary("sql", "QUERY", "Ask a question in SQL over stored tables"),
+                  new Summary(
+                      "events", "[add|rm …]", "Name the webhooks for the events of buckets"),
                   new Summary("jobs", "", "List jobs, newest first"),
                   new Summary("job", "ID", "Show one job"),
                   new Summary("logs", "ID", "Show the standard error of a job's program"),
@@ -184,6 +188,7 @@ final class Commands {
               "Health and recovery",
               List.of(
                   new Summary("health", "", "Show what is lost or at risk, and what to do"),
+                  new Summary("alerts", "test", "Send a test alert"),
                   new Summary("nodes", "", "List nodes, their disks and damage"),
                   new Summary("disks", "[add|remove PATH]", "List disks, add one, or give one up"),
                   new Summary("scrub", "", "Read and verify all stored data"),
@@ -292,6 +297,8 @@ final class Commands {
       case "audit" -> new AuditCommand();
       case "records" -> new RecordsCommand();
       case "nodes" -> new NodesCommand();
+      case "alerts" -> new AlertsCommand();
+      case "events" -> new EventsCommand();
       case "health" -> new HealthCommand();
       case "volunteers" -> new VolunteersCommand();
       case "volunteer" -> new VolunteerCommand();

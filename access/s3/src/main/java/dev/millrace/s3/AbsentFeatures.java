@@ -3,7 +3,6 @@ package dev.millrace.s3;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
-import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.XmlWriter;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,18 +10,11 @@ import java.util.function.Consumer;
 /// The part of [S3Operations] for settings that no bucket has. Tools that read all settings learn
 /// that these are off. To turn one on answers NotImplemented.
 final class AbsentFeatures {
-  private static final String NOTIFICATIONS = "NotificationConfiguration";
 
   private AbsentFeatures() {}
 
   static List<S3Operation> all() {
     return List.of(
-        operation(
-            "GetBucketNotificationConfiguration", "GET /bucket?notification", empty(NOTIFICATIONS)),
-        operation(
-            "PutBucketNotificationConfiguration",
-            "PUT /bucket?notification",
-            AbsentFeatures::clearNotifications),
         operation("GetBucketLogging", "GET /bucket?logging", empty("BucketLoggingStatus")),
         operation(
             "GetBucketAccelerateConfiguration",
@@ -57,12 +49,5 @@ final class AbsentFeatures {
     return _ -> {
       throw error.exception();
     };
-  }
-
-  private static void clearNotifications(S3Call call) {
-    if (!call.xml(NOTIFICATIONS).children().isEmpty()) {
-      throw S3Exception.notImplemented("Sending notifications");
-    }
-    call.answer(200);
   }
 }

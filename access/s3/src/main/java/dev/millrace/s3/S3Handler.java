@@ -8,6 +8,8 @@ import dev.millrace.client.s3.S3Access;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
 import dev.millrace.http.Response;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.s3.access.Cors;
 import dev.millrace.s3.auth.Payload;
 import dev.millrace.s3.auth.QueryHeaders;
@@ -150,7 +152,7 @@ final class S3Handler implements HttpHandler {
       var file = new Payload(request, form.signer(), form::file, OptionalLong.empty(), true);
       var call = new S3Call(exchange, request, form.signer(), file, access, answerHeaders);
       call.answerWith(headers -> form.answer(sent.url(exchange), headers));
-      run(operation, call);
+      FeedOrigin.NONE.as(FeedEntry.Type.POSTED).run(() -> run(operation, call));
     } else {
       Signer signer = signatures.verify(sent, exchange.clientAddress());
       S3Request whole = QueryHeaders.merge(sent);

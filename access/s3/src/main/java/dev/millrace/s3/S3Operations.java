@@ -6,17 +6,38 @@ import dev.millrace.client.s3.S3Action;
 import dev.millrace.s3.access.Acls;
 import dev.millrace.s3.access.Cors;
 import dev.millrace.s3.access.Policies;
+import dev.millrace.s3.events.EventStream;
+import dev.millrace.s3.events.Notifications;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// The table of all S3 operations. Whatever is not in it answers NotImplemented.
 final class S3Operations {
   static final List<S3Operation> ALL =
-      Stream.of(StorageOperations.all(), access(), AbsentFeatures.all())
+      Stream.of(StorageOperations.all(), access(), events(), AbsentFeatures.all())
           .flatMap(List::stream)
           .toList();
 
   private S3Operations() {}
+
+  private static List<S3Operation> events() {
+    return List.of(
+        operation(
+            "GetBucketNotificationConfiguration",
+            "GET /bucket?notification",
+            S3Action.GET_BUCKET_NOTIFICATION,
+            Notifications::get),
+        operation(
+            "PutBucketNotificationConfiguration",
+            "PUT /bucket?notification",
+            S3Action.PUT_BUCKET_NOTIFICATION,
+            Notifications::put),
+        operation(
+            "ListenBucketNotification",
+            "GET /bucket?events",
+            S3Action.LISTEN_BUCKET_NOTIFICATION,
+            EventStream::listen));
+  }
 
   private static List<S3Operation> access() {
     return List.of(

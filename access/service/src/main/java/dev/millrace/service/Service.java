@@ -14,6 +14,7 @@ import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.s3.BucketEvents;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.SharedReads;
@@ -34,6 +35,8 @@ import dev.millrace.service.copies.FileCopies;
 import dev.millrace.service.copies.NotedCopies;
 import dev.millrace.service.erase.EraseParts;
 import dev.millrace.service.erase.Erasures;
+import dev.millrace.service.events.StoredBucketEvents;
+import dev.millrace.service.events.TargetAdmin;
 import dev.millrace.service.files.FileMoves;
 import dev.millrace.service.files.FileUses;
 import dev.millrace.service.files.Trash;
@@ -167,7 +170,7 @@ public final class Service implements Access, AutoCloseable {
             () -> parts.publicUrl().get().orElse(""),
             () -> s3Endpoint,
             accessRules);
-    this.s3 = new S3Guard(this, accounts, accessRules, audit, parts.clock());
+    this.s3 = new S3Guard(this, accounts, accessRules, addEvents(parts), audit, parts.clock());
     addAccessReviews(parts, records, accessRules);
     addImports(parts, records, accessRules);
     RightCheck rights = guard;
@@ -233,6 +236,11 @@ public final class Service implements Access, AutoCloseable {
     var runner = new RuleRunner(own);
     new RuleAdmin(own, runner, audit).addTo(handlers);
     return runner;
+  }
+
+  private BucketEvents addEvents(Parts parts) {
+    new TargetAdmin(parts.catalog(), parts.keys(), audit, parts.clock()).addTo(handlers);
+    return new StoredBucketEvents(parts.catalog(), audit, parts.ids(), parts.clock());
   }
 
   private void addImports(Parts parts, Records records, AccessRules accessRules) {

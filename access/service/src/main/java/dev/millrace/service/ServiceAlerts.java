@@ -3,6 +3,7 @@ package dev.millrace.service;
 import dev.millrace.base.MillraceException;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.accounts.DepartureCheck;
+import dev.millrace.service.events.EventHealth;
 import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.rules.RuleRecords;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// The alerts about quotas and signing in, for the node that sends alerts.
+/// The alerts about quotas, rules, events and signing in, for the node that sends alerts.
 public final class ServiceAlerts {
   private ServiceAlerts() {}
 
@@ -23,6 +24,7 @@ public final class ServiceAlerts {
       try {
         alerts.putAll(new StoredQuotas(catalog).alerts(told));
         alerts.putAll(new RuleRecords(new Records(catalog)).alerts());
+        alerts.putAll(new EventHealth(catalog).alerts());
         alerts.putAll(DepartureCheck.alerts(new Records(catalog)));
       } catch (MillraceException _) {
         told.forEach(alerts::putIfAbsent);

@@ -6,6 +6,7 @@ import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.backup.BackupRecords;
 import dev.millrace.service.erase.Erasures;
+import dev.millrace.service.events.TargetAdmin;
 import dev.millrace.service.feed.Feed;
 import dev.millrace.service.files.FolderDeletions;
 import dev.millrace.service.firstday.FirstDayRecords;
@@ -35,6 +36,7 @@ public final class StoredKinds {
             Audit.kinds(),
             Erasures.kinds(),
             Feed.kinds(),
+            TargetAdmin.kinds(),
             BackupRecords.kinds(),
             Links.kinds(),
             FirstDayRecords.kinds(),
@@ -55,7 +57,12 @@ public final class StoredKinds {
   static List<Kind<?>> credentials() {
     Set<String> withoutSecret =
         Set.of(
-            "bucket-access", "job-volunteer-bucket", "backup-task", "garbage-hold", "suspension");
+            "bucket-access",
+            "event-target",
+            "job-volunteer-bucket",
+            "backup-task",
+            "garbage-hold",
+            "suspension");
     return all().stream()
         .filter(kind -> kind.access() == Kind.Access.GRANTS && !withoutSecret.contains(kind.name()))
         .toList();

@@ -247,6 +247,13 @@ enum ConfigKey {
       0,
       0,
       "The URL to which [alerts](alerts.md) are posted. The leading master's value counts."),
+  ALERTS_FORMAT(
+      "alerts.format",
+      Unit.TEXT,
+      "slack",
+      0,
+      0,
+      "The body that the webhook gets: `slack`, `teams`, `discord`, `google-chat` or `ntfy`."),
   ALERTS_EMAIL(
       "alerts.email",
       Unit.TEXT,

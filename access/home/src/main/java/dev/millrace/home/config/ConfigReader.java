@@ -14,8 +14,10 @@ import dev.millrace.base.Text;
 import dev.millrace.cluster.alert.AlertChannel;
 import dev.millrace.cluster.alert.Mail;
 import dev.millrace.cluster.alert.Webhook;
+import dev.millrace.cluster.alert.WebhookFormat;
 import dev.millrace.gateway.Site;
 import dev.millrace.http.Proxies;
+import dev.millrace.http.client.WebhookClient;
 import dev.millrace.http.tls.KeyFiles;
 import dev.millrace.model.task.Resources;
 import dev.millrace.signin.SignInKey;
@@ -38,6 +40,7 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Reads `millrace.toml`. An unknown key, a wrong type or a value out of range is a failure, so the
 /// node does not start. The message names the key and its expected value.
@@ -208,8 +211,9 @@ public final class ConfigReader {
   private List<AlertChannel> alerts() {
     List<AlertChannel> channels = new ArrayList<>();
     String url = text(ConfigKey.ALERTS_WEBHOOK);
+    WebhookFormat format = webhookFormat();
     if (!url.equals("none")) {
-      channels.add(new Webhook(webhook(url)));
+      channels.add(new Webhook(webhook(url), format));
     }
     String address = text(ConfigKey.ALERTS_EMAIL);
     if (!address.equals("none")) {
@@ -222,17 +226,24 @@ public final class ConfigReader {
   }
 
   private URI webhook(String text) {
-    try {
-      URI url = URI.create(text);
-      if (text.matches("https?://.+") && url.getHost() != null && url.getUserInfo() == null) {
-        return url;
-      }
-    } catch (IllegalArgumentException _) {
-      // refused below
-    }
-    throw wrong(
-        "alerts.webhook is not a URL without a user",
-        "write one such as \"https://example.org/hook\"");
+    return WebhookClient.parse(text)
+        .orElseThrow(() ->
+            wrong(
+                "alerts.webhook is not a URL without a user",
+                "write one such as \"https://example.org/hook\""));
+  }
+
+  private WebhookFormat webhookFormat() {
+    return Stream.of(WebhookFormat.values())
+        .filter(format -> format.word().equals(text(ConfigKey.ALERTS_FORMAT)))
+        .findFirst()
+        .orElseThrow(() ->
+            wrong(
+                "alerts.format is not known",
+                "write one of "
+                    + Stream.of(WebhookFormat.values())
+                        .map(WebhookFormat::word)
+                        .collect(Collectors.joining(", "))));
   }
 
   private SiteConfig site() {

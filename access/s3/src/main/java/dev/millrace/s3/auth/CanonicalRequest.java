@@ -3,7 +3,6 @@ package dev.millrace.s3.auth;
 import dev.millrace.s3.protocol.S3Request;
 import dev.millrace.s3.protocol.UriCoding;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -21,7 +20,7 @@ final class CanonicalRequest {
   static String of(S3Request request, String path, String signedHeaders, String payloadHash) {
     StringBuilder text = new StringBuilder(512);
     text.append(request.method()).append('\n').append(path).append('\n');
-    text.append(query(request.parameters())).append('\n');
+    text.append(query(request)).append('\n');
     for (String name : signedHeaders.split(";", -1)) {
       String value = request.header(name).orElse("");
       boolean plain = !value.contains("  ") && value.indexOf('\t') < 0;
@@ -41,13 +40,17 @@ final class CanonicalRequest {
     return encoded.equals(sent) ? List.of(sent) : List.of(encoded, UriCoding.bytesOf(sent));
   }
 
-  private static String query(Map<String, String> parameters) {
-    SortedMap<String, String> encoded = new TreeMap<>();
-    parameters.forEach(
-        (name, value) -> encoded.put(UriCoding.encode(name), UriCoding.encode(value)));
+  /// The values of a repeated parameter keep their order, as the clients of MinIO sign them.
+  private static String query(S3Request request) {
+    SortedMap<String, List<String>> encoded = new TreeMap<>();
+    request
+        .parameters()
+        .keySet()
+        .forEach(name -> encoded.put(UriCoding.encode(name), request.values(name)));
     encoded.remove(Signatures.SIGNATURE);
     return encoded.entrySet().stream()
-        .map(it -> it.getKey() + "=" + it.getValue())
+        .flatMap(
+            it -> it.getValue().stream().map(value -> it.getKey() + "=" + UriCoding.encode(value)))
         .collect(Collectors.joining("&"));
   }
 }

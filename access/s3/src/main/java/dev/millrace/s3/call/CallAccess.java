@@ -2,12 +2,15 @@ package dev.millrace.s3.call;
 
 import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.BucketAccess;
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.client.s3.EventFilter;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.Bucket;
 import dev.millrace.s3.protocol.S3Error;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The part of [S3Access] that a handler may use. The policy, ACL and CORS rules are those of the
@@ -73,6 +76,38 @@ public final class CallAccess {
       case PUT_BUCKET_CORS -> before.withCors(after.cors());
       default -> throw S3Error.ACCESS_DENIED.exception();
     };
+  }
+
+  public List<BucketEvents.Notification> notifications() {
+    return events(S3Action.GET_BUCKET_NOTIFICATION).notifications(call.bucket());
+  }
+
+  public void setNotifications(List<BucketEvents.Notification> notifications) {
+    events(S3Action.PUT_BUCKET_NOTIFICATION).configure(call.caller(), call.bucket(), notifications);
+  }
+
+  /// Opens a watch. Only the events of [#listedKeys] may be shown.
+  public BucketEvents.Watch watch(EventFilter filter) {
+    return events(S3Action.LISTEN_BUCKET_NOTIFICATION).watch(call.caller(), call.bucket(), filter);
+  }
+
+  private BucketEvents events(S3Action needed) {
+    if (call.permittedAction() != needed) {
+      throw S3Error.ACCESS_DENIED.exception();
+    }
+    return access.events();
+  }
+
+  /// As [S3Access#listedKeys], for the request's prefix.
+  public Predicate<String> listedKeys() {
+    return access.listedKeys(
+        call.caller(),
+        new S3Access.Attempt(
+            S3Action.LIST_BUCKET,
+            call.bucket(),
+            call.parameter("prefix").orElse(""),
+            Optional.empty(),
+            call.conditionKeys(S3Action.LIST_BUCKET, Optional.empty())::values));
   }
 
   /// Checks an ACL that the caller wants to set, as [S3Access#checkAcl] does.

@@ -159,6 +159,12 @@ public final class S3Call {
     action.ifPresent(this::begin);
   }
 
+  /// As [#confirm], and drops the earlier permits, which a request without an end would pile up.
+  public void confirmAlone() {
+    permitted = null;
+    confirm();
+  }
+
   /// Asks the guard for the action of the operation, before its handler runs.
   public void begin(S3Action action) {
     if (action.need().onObject()) {
@@ -292,6 +298,12 @@ public final class S3Call {
   public void answer(int status, String mediaType, byte[] bytes) {
     answerHeader("Content-Type", mediaType);
     exchange.respond(new Response(status, answerHeaders, bytes));
+  }
+
+  /// Answers with status 200 and a body of unknown length.
+  public void stream(String mediaType, BodyWriter writer) {
+    answerHeader("Content-Type", mediaType);
+    exchange.respond(200, answerHeaders, OptionalLong.empty(), writer);
   }
 
   /// Answers with the bytes of an object. For `HEAD`, `writer` is not called.

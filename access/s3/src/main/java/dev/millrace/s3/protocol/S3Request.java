@@ -29,6 +29,9 @@ public record S3Request(
     Map<String, String> parameters,
     Map<String, String> headers) {
 
+  /// The one parameter that a request to a bucket may repeat. See [#values].
+  public static final String EVENTS = "events";
+
   /// Reads a request in path style, or one to `BUCKET.DOMAIN`.
   ///
   /// @param domains in lower case
@@ -48,16 +51,13 @@ public record S3Request(
     if (bucket.isEmpty() && !key.isEmpty()) {
       throw S3Error.INVALID_BUCKET_NAME.exception();
     }
-    // MinIO's clients repeat this parameter, and must hear that the feature is missing.
-    if (key.isEmpty() && exchange.rawQuery().contains("&events=")) {
-      throw S3Exception.notImplemented("Listening to events");
-    }
+
     return new S3Request(
         exchange.method(),
         path,
         bucket,
         UriCoding.decode(key),
-        parameters(exchange.rawQuery()),
+        parameters(exchange.rawQuery(), key.isEmpty()),
         headers);
   }
 
@@ -80,6 +80,10 @@ public record S3Request(
   ///
   /// @throws S3Exception InvalidArgument when a name comes twice
   public static Map<String, String> parameters(String query) {
+    return parameters(query, false);
+  }
+
+  private static Map<String, String> parameters(String query, boolean joinEvents) {
     Map<String, String> parameters = new LinkedHashMap<>();
     for (String pair : query.split("&", -1)) {
       if (pair.isEmpty()) {
@@ -88,7 +92,9 @@ public record S3Request(
       int equals = pair.indexOf('=');
       String name = UriCoding.decodeQuery(equals < 0 ? pair : pair.substring(0, equals));
       String value = equals < 0 ? "" : UriCoding.decodeQuery(pair.substring(equals + 1));
-      if (parameters.put(name, value) != null) {
+      if (joinEvents && name.equals(EVENTS)) {
+        parameters.merge(name, value, (first, next) -> first + "\n" + next);
+      } else if (parameters.put(name, value) != null) {
         throw S3Error.INVALID_ARGUMENT.exception(
             "The parameter '" + Text.printable(name) + "' is given twice");
       }
@@ -108,6 +114,14 @@ public record S3Request(
 
   public Optional<String> parameter(String name) {
     return Optional.ofNullable(parameters.get(name));
+  }
+
+  /// All values of a parameter, in the order in which they were sent.
+  public List<String> values(String name) {
+    return parameter(name)
+        .map(value ->
+            key.isEmpty() && name.equals(EVENTS) ? List.of(value.split("\n", -1)) : List.of(value))
+        .orElse(List.of());
   }
 
   /// Whether the request changes nothing.

@@ -10,7 +10,6 @@ import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -23,7 +22,8 @@ import java.util.stream.Stream;
 /// the bucket is deleted and made again. Thread-safe.
 public final class Feed {
   /// @param position of the last entry that the subscriber has finished with
-  record Cursor(long position) {}
+  /// @param expiresMillis present for a subscriber that ends with its process
+  record Cursor(long position, Optional<Long> expiresMillis) {}
 
   record Enabled() {}
 
@@ -59,26 +59,65 @@ public final class Feed {
   /// @param together changes of the same commit
   /// @throws MillraceException UNSUPPORTED until the upgrade of a cluster is finished
   public void subscribe(String subscriber, RecordChange... together) {
+    records.change(Stream.concat(Stream.of(together), subscription(subscriber).stream()).toList());
+  }
+
+  /// The changes of [#subscribe], for a commit of the caller.
+  public List<RecordChange> subscription(String subscriber) {
     records.requireUpgraded();
-    List<RecordChange> changes = new ArrayList<>(List.of(together));
-    changes.add(ENABLED.put(bucket.value(), new Enabled()));
-    if (cursor(subscriber).isEmpty()) {
-      changes.add(CURSORS.create(key(subscriber), new Cursor(head())));
-    }
-    records.change(changes);
+    return cursor(subscriber).isPresent()
+        ? List.of(enabling())
+        : List.of(
+            enabling(), CURSORS.create(key(subscriber), new Cursor(head(), Optional.empty())));
+  }
+
+  /// Sets the cursor of a subscriber that [#expire] removes unless this is called again in time.
+  public void subscribeUntil(String subscriber, long position, long expiresMillis) {
+    records.requireUpgraded();
+    records.change(
+        enabling(), CURSORS.put(key(subscriber), new Cursor(position, Optional.of(expiresMillis))));
+  }
+
+  private RecordChange enabling() {
+    return ENABLED.put(bucket.value(), new Enabled());
+  }
+
+  /// Removes the cursors that have expired, and stops the feeds that have none.
+  public static void expire(Catalog catalog, long nowMillis) {
+    var records = new Records(catalog);
+    records.stream(CURSORS, "")
+        .filter(row -> row.value().expiresMillis().orElse(Long.MAX_VALUE) < nowMillis)
+        .forEach(row -> records.change(CURSORS.delete(row)));
+    records.stream(ENABLED, "")
+        .forEach(row -> new Feed(catalog, new BucketName(row.key())).stopIfUnused());
+  }
+
+  static boolean anyIn(Catalog catalog) {
+    return new Records(catalog).any(ENABLED, "");
   }
 
   /// Removes a cursor. After the last one, the catalog stops writing entries.
   public void unsubscribe(String subscriber) {
+    records.change(cancellation(subscriber));
+    stopIfUnused();
+  }
+
+  /// The change that removes a cursor. Call [#stopIfUnused] after its commit.
+  public RecordChange cancellation(String subscriber) {
+    return CURSORS.delete(key(subscriber));
+  }
+
+  /// Stops the feed if it has no cursor, and trims it.
+  public void stopIfUnused() {
     var _ =
         Records.retrying(() -> {
           // Each subscription rewrites this record, so one that comes between is noticed.
           Optional<Row<Enabled>> enabled = records.get(ENABLED, bucket.value());
-          records.change(CURSORS.delete(key(subscriber)));
+
           if (enabled.isPresent() && !records.any(CURSORS, key(""))) {
             records.change(ENABLED.delete(enabled.get()));
           }
-          return subscriber;
+          return enabled;
         });
     trim();
   }
@@ -119,9 +158,17 @@ public final class Feed {
         end);
   }
 
+  /// Whether a batch lacks entries because the feed was full. Otherwise the missed entries are
+  /// older than the subscription, and were trimmed while that was being committed.
+  public boolean overflowed(long after, Batch batch) {
+    return batch.missed() > 0 && head() - after > FeedEntry.CAPACITY;
+  }
+
   /// The change that moves a cursor, unless another process has moved or removed it.
   public static RecordChange advance(Row<Long> cursor, long position) {
-    return CURSORS.put(cursor.key(), new Cursor(position)).expecting(cursor.revision());
+    return CURSORS
+        .put(cursor.key(), new Cursor(position, Optional.empty()))
+        .expecting(cursor.revision());
   }
 
   /// Deletes the entries that all cursors have passed.

@@ -16,6 +16,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.accounts.RightCheck;
@@ -119,6 +120,7 @@ public final class Trash {
     rights.require(caller, Right.READ, scope.bucket(), scope.path());
     Page<Listed> page =
         Page.first(versions.list(scope, true, request.after()).filter(Listed::current), BATCH_KEYS);
+    FeedOrigin origin = FeedOrigin.NONE.by(caller.name(), caller.address());
     List<Outcome> outcomes =
         page.entries().stream()
             .filter(Listed::deleteMarker)
@@ -128,7 +130,8 @@ public final class Trash {
                 Gatherers.mapConcurrent(
                     AT_ONCE,
                     marker ->
-                        unlessMissing(() -> purge(caller, scope.bucket(), marker))
+                        unlessMissing(
+                                () -> origin.call(() -> purge(caller, scope.bucket(), marker)))
                             .filter(_ -> !marker.key().value().endsWith("/"))))
             .flatMap(Optional::stream)
             .toList();

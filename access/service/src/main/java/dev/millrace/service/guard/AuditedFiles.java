@@ -16,6 +16,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.service.audit.Event;
 import java.io.InputStream;
@@ -61,7 +62,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    ObjectInfo version = files.put(request, body);
+    ObjectInfo version = trail.origin().call(() -> files.put(request, body));
     trail.stored(version);
     return version;
   }
@@ -114,7 +115,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
-    DeleteMarker marker = files.delete(bucket, key, current);
+    DeleteMarker marker = trail.origin().call(() -> files.delete(bucket, key, current));
     trail.worked("delete", marker.ref());
     return marker;
   }
@@ -122,20 +123,22 @@ final class AuditedFiles implements Files {
   @Override
   public void destroy(ObjectRef ref) {
     boolean restores = facts.hidesFile(ref);
-    files.destroy(ref);
+    trail.origin().run(() -> files.destroy(ref));
     trail.worked(restores ? "restore" : "destroy", ref);
   }
 
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
-    ObjectInfo copy = files.setAttributes(current, file);
+    ObjectInfo copy =
+        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.setAttributes(current, file));
     trail.worked(Event.copy(current, copy.ref()));
     return copy;
   }
 
   @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
-    ObjectInfo version = files.restore(earlier, current);
+    ObjectInfo version =
+        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.restore(earlier, current));
     trail.worked("restore", earlier);
     return version;
   }
@@ -143,7 +146,8 @@ final class AuditedFiles implements Files {
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    ObjectInfo copy = files.copy(source, bucket, key, file);
+    ObjectInfo copy =
+        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.copy(source, bucket, key, file));
     trail.worked(Event.copy(source, copy.ref()));
     return copy;
   }

@@ -16,6 +16,8 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Amendment;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.service.audit.Event;
@@ -48,7 +50,9 @@ record AuditedObjects(ObjectStore objects, Trail trail, AuditFacts facts) implem
 
   @Override
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
-    return stored(objects.put(object, body, condition));
+    FeedOrigin origin =
+        body.source().isPresent() ? trail.origin().as(FeedEntry.Type.COPIED) : trail.origin();
+    return stored(origin.call(() -> objects.put(object, body, condition)));
   }
 
   private ObjectInfo stored(ObjectInfo version) {
@@ -58,7 +62,7 @@ record AuditedObjects(ObjectStore objects, Trail trail, AuditFacts facts) implem
 
   @Override
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
-    ObjectInfo copy = objects.copy(source, object, condition);
+    ObjectInfo copy = trail.origin().call(() -> objects.copy(source, object, condition));
     trail.worked(Event.copy(source, copy.ref()));
     return copy;
   }
@@ -90,7 +94,7 @@ record AuditedObjects(ObjectStore objects, Trail trail, AuditFacts facts) implem
   @Override
   public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
     boolean restores = facts.hidesFile(ref);
-    Deleted deleted = objects.delete(ref, condition, bypassGovernance);
+    Deleted deleted = trail.origin().call(() -> objects.delete(ref, condition, bypassGovernance));
     switch (deleted.what()) {
       case NOTHING -> {}
       case MARKER_REMOVED -> trail.worked(restores ? "restore" : "destroy", ref);
@@ -154,7 +158,8 @@ record AuditedObjects(ObjectStore objects, Trail trail, AuditFacts facts) implem
     @Override
     public ObjectInfo complete(
         List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition) {
-      return audited.stored(upload.complete(numbers, check, condition));
+      return audited.stored(
+          audited.trail.origin().call(() -> upload.complete(numbers, check, condition)));
     }
 
     @Override

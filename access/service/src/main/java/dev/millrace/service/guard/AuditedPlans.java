@@ -60,7 +60,7 @@ final class AuditedPlans implements Plans {
 
   @Override
   public ObjectInfo commit(Id128 plan, String md5) {
-    ObjectInfo version = plans.commit(plan, md5);
+    ObjectInfo version = trail.origin().call(() -> plans.commit(plan, md5));
     trail.stored(version);
     return version;
   }

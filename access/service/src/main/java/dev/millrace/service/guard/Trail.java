@@ -7,6 +7,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ReadStats;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.audit.Event;
 import dev.millrace.service.quotas.StoredQuotas;
@@ -15,6 +16,11 @@ import java.util.Optional;
 
 /// The audit log, for the calls of one caller.
 record Trail(Caller caller, Audit audit, StoredQuotas quotas) {
+  /// Names the caller in the feeds of buckets.
+  FeedOrigin origin() {
+    return FeedOrigin.current().by(caller.name(), caller.address());
+  }
+
   /// A new bucket. It also counts for the quota of its maker.
   void madeBucket(BucketName name) {
     administered("make-bucket", name.value());

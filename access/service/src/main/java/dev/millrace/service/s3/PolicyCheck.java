@@ -19,7 +19,7 @@ final class PolicyCheck {
           """
           AccelerateConfiguration AnalyticsConfiguration IntelligentTieringConfiguration \
           InventoryConfiguration MetricsConfiguration ReplicationConfiguration BucketLogging \
-          BucketNotification BucketOwnershipControls BucketRequestPayment BucketWebsite\
+          BucketOwnershipControls BucketRequestPayment BucketWebsite\
           """
               .split(" ", -1));
 

@@ -7,9 +7,11 @@ import dev.millrace.client.Access;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Capability;
+import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.BucketAccess;
+import dev.millrace.client.s3.BucketEvents;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.Bucket;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -51,12 +54,20 @@ public final class S3Guard implements S3Access {
   private final Accounts accounts;
   private final AccessRules rules;
   private final Audit audit;
+  private final BucketEvents events;
   private final Clock clock;
   private final WithheldCheck withheld;
   private final FreshCache<String, Policy> keyPolicies;
   private final FreshCache<AttachedPolicies.OfAccount, Policy> accountPolicies;
 
-  public S3Guard(Access access, Accounts accounts, AccessRules rules, Audit audit, Clock clock) {
+  public S3Guard(
+      Access access,
+      Accounts accounts,
+      AccessRules rules,
+      BucketEvents events,
+      Audit audit,
+      Clock clock) {
+    this.events = events;
     this.access = access;
     this.accounts = accounts;
     this.rules = rules;
@@ -81,6 +92,20 @@ public final class S3Guard implements S3Access {
   @Override
   public TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
     return accounts.temporaryKey(accounts.withWebToken(token, address), Optional.empty(), session);
+  }
+
+  @Override
+  public BucketEvents events() {
+    return events;
+  }
+
+  @Override
+  public Predicate<String> listedKeys(Caller caller, Attempt listing) {
+    return switch (decide(caller, listing, rules.of(listing.bucket()))) {
+      case ALLOWED -> _ -> true;
+      case ALLOWED_IN_PART -> key -> caller.may(Right.READ, listing.bucket(), key);
+      case DENIED -> throw denied();
+    };
   }
 
   @Override

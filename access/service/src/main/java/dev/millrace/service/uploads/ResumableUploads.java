@@ -25,6 +25,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.audit.Audit;
@@ -217,11 +218,16 @@ public final class ResumableUploads {
 
     private Upload writePart(Row<OpenUpload> row, UploadBody body) {
       Upload after =
-          withoutSuggestion(row.value().upload().bucket(), () -> writer.write(row, body));
+          withoutSuggestion(
+              row.value().upload().bucket(), () -> origin().call(() -> writer.write(row, body)));
       if (after.finished()) {
         audit.record(caller, "put", name(after));
       }
       return after;
+    }
+
+    private FeedOrigin origin() {
+      return FeedOrigin.NONE.by(caller.name(), caller.address());
     }
 
     private String key(String id) {

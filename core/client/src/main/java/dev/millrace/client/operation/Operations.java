@@ -16,6 +16,7 @@ public final class Operations {
     all.addAll(AuditOperations.ALL);
     all.addAll(CohortOperations.ALL);
     all.addAll(EraseOperations.ALL);
+    all.addAll(EventOperations.ALL);
     all.addAll(BackupOperations.ALL);
     all.addAll(FileOperations.ALL);
     all.addAll(HealthOperations.ALL);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The guard, for the S3 endpoint. Its answers are at most a second old, and a change at this
@@ -89,6 +90,16 @@ public interface S3Access {
   ///   policy
   default TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "STS: not served here: ask a gateway");
+  }
+
+  /// Notifications and watches, for a caller whom [#permit] has allowed them.
+  default BucketEvents events() {
+    throw new MillraceException(ErrorCode.UNSUPPORTED, "events: not served here: ask a gateway");
+  }
+
+  /// Which keys under its prefix a listing would show. ACCESS_DENIED when it would be refused.
+  default Predicate<String> listedKeys(Caller caller, Attempt listing) {
+    return _ -> false;
   }
 
   /// Fails with ACCESS_DENIED when an ACL grants what is withheld from the caller.

@@ -54,7 +54,10 @@ public enum S3Action {
   LIST_MULTIPART_UPLOAD_PARTS("ListMultipartUploadParts", Need.WRITE),
   DELETE_OBJECT("DeleteObject", Need.DELETE),
   DELETE_OBJECT_VERSION("DeleteObjectVersion", Need.DELETE),
-  BYPASS_GOVERNANCE_RETENTION("BypassGovernanceRetention", Need.OBJECT_OWNER);
+  BYPASS_GOVERNANCE_RETENTION("BypassGovernanceRetention", Need.OBJECT_OWNER),
+  GET_BUCKET_NOTIFICATION("GetBucketNotification", Need.ANY_RIGHT),
+  PUT_BUCKET_NOTIFICATION("PutBucketNotification", Need.OWNER),
+  LISTEN_BUCKET_NOTIFICATION("ListenBucketNotification", Need.LIST);
 
   /// What a user needs for an action that no policy allows. A bucket's owners are the users with
   /// all four rights on the whole bucket.

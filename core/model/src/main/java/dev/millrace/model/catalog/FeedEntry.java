@@ -24,11 +24,14 @@ import java.util.Optional;
 ///
 /// ```
 /// | type 1 | time 8 | length 2 | key | version 16 | null version 1 | size 8 | length 2 | ETag |
+/// | bucket 8 | length 2 | principal | length 2 | address |
 /// ```
 ///
 /// @param position from 1, without gaps, in the order of the commits
 /// @param sizeBytes 0 unless a version was created
 /// @param etag empty unless a version was created
+/// @param bucketId tells buckets of the same name apart
+/// @param principal as in [FeedOrigin], like `address`
 public record FeedEntry(
     long position,
     Type type,
@@ -37,7 +40,10 @@ public record FeedEntry(
     VersionId version,
     boolean nullVersion,
     long sizeBytes,
-    String etag) {
+    String etag,
+    long bucketId,
+    String principal,
+    String address) {
 
   /// Its key is the name of a bucket.
   public static final String ENABLED = "feed";
@@ -57,26 +63,52 @@ public record FeedEntry(
     CREATED_FROM_PARTS,
     DELETE_MARKER_CREATED,
     /// A version or a delete marker is gone for good, and the same commit has not replaced it.
-    REMOVED
+    REMOVED,
+    COPIED,
+    /// By the form of a browser, through S3.
+    POSTED;
+
+    public boolean deletes() {
+      return this == DELETE_MARKER_CREATED || this == REMOVED;
+    }
   }
 
-  public static FeedEntry of(long position, long timeMillis, ObjectVersion version, boolean added) {
+  public static FeedEntry of(
+      long position,
+      long timeMillis,
+      long bucketId,
+      ObjectVersion version,
+      boolean added,
+      FeedOrigin origin) {
     if (added && version instanceof StoredVersion file) {
       Type type =
           file.stored().details().parts().isEmpty() ? Type.CREATED : Type.CREATED_FROM_PARTS;
       return new FeedEntry(
           position,
-          type,
+          origin.creation().orElse(type),
           timeMillis,
           file.key(),
           file.id(),
           file.nullVersion(),
           file.sizeBytes(),
-          file.etag());
+          file.etag(),
+          bucketId,
+          origin.principal(),
+          origin.address());
     }
     Type type = added ? Type.DELETE_MARKER_CREATED : Type.REMOVED;
     return new FeedEntry(
-        position, type, timeMillis, version.key(), version.id(), version.nullVersion(), 0, "");
+        position,
+        type,
+        timeMillis,
+        version.key(),
+        version.id(),
+        version.nullVersion(),
+        0,
+        "",
+        bucketId,
+        origin.principal(),
+        origin.address());
   }
 
   public static String recordKey(BucketName bucket, long position) {
@@ -103,6 +135,9 @@ public record FeedEntry(
       out.writeBoolean(nullVersion);
       out.writeLong(sizeBytes);
       out.writeUTF(etag);
+      out.writeLong(bucketId);
+      out.writeUTF(principal);
+      out.writeUTF(address);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -124,6 +159,9 @@ public record FeedEntry(
               new VersionId(new Id128(in.readLong(), in.readLong())),
               in.readBoolean(),
               in.readLong(),
+              in.readUTF(),
+              in.readLong(),
+              in.readUTF(),
               in.readUTF()));
     } catch (IOException e) {
       throw new MillraceException(

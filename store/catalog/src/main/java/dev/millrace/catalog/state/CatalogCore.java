@@ -128,7 +128,7 @@ public final class CatalogCore {
     if (outcome instanceof Outcome.Executed) {
       records.forEach(replay::replay);
       if (format >= FeatureFormat.INDEXES) {
-        FeedRows.append(overlay, records, timeMillis);
+        FeedRows.append(overlay, command, records, timeMillis);
       }
     }
     return outcome;

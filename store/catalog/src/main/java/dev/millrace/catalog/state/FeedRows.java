@@ -3,8 +3,10 @@ package dev.millrace.catalog.state;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.StoredRecord;
 import java.util.HashSet;
 import java.util.List;
@@ -15,30 +17,36 @@ import java.util.Set;
 final class FeedRows {
   private FeedRows() {}
 
-  static void append(Overlay tables, List<CatalogRecord> facts, long timeMillis) {
+  static void append(
+      Overlay tables, CatalogCommand<?> command, List<CatalogRecord> facts, long timeMillis) {
     Set<ObjectRef> written = new HashSet<>();
     for (CatalogRecord fact : facts) {
-      if (fact instanceof CatalogRecord.VersionAdded(_, ObjectVersion version)
+      if (fact instanceof CatalogRecord.VersionAdded(long bucketId, ObjectVersion version)
           && enabled(tables, version.bucket())) {
         written.add(ObjectRef.current(version.bucket(), version.key()));
-        append(tables, version, true, timeMillis);
-      } else if (fact instanceof CatalogRecord.VersionRemoved(_, ObjectVersion version)
+        append(tables, bucketId, version, true, timeMillis, FeedOrigin.of(command));
+      } else if (fact instanceof CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version)
           && enabled(tables, version.bucket())
           && !written.contains(ObjectRef.current(version.bucket(), version.key()))) {
-        append(tables, version, false, timeMillis);
+        append(tables, bucketId, version, false, timeMillis, FeedOrigin.of(command));
       }
     }
   }
 
   private static void append(
-      Overlay tables, ObjectVersion version, boolean added, long timeMillis) {
+      Overlay tables,
+      long bucketId,
+      ObjectVersion version,
+      boolean added,
+      long timeMillis,
+      FeedOrigin origin) {
     BucketName bucket = version.bucket();
     long position =
         1
             + get(tables, FeedEntry.HEAD, bucket)
                 .map(head -> Keys.number(head.value().toArray()))
                 .orElse(0L);
-    byte[] entry = FeedEntry.of(position, timeMillis, version, added).encode();
+    byte[] entry = FeedEntry.of(position, timeMillis, bucketId, version, added, origin).encode();
     RecordRows.writeOwn(tables, FeedEntry.HEAD, bucket.value(), Optional.of(Keys.number(position)));
     RecordRows.writeOwn(
         tables, FeedEntry.KIND, FeedEntry.recordKey(bucket, position), Optional.of(entry));

@@ -1,6 +1,8 @@
 package dev.millrace.cluster.alert;
 
+import dev.millrace.base.Text;
 import java.io.IOException;
+import java.util.Optional;
 
 /// A way to tell a person.
 public interface AlertChannel {
@@ -23,4 +25,14 @@ public interface AlertChannel {
   ///
   /// @throws IOException when it may not have arrived
   void send(Notice notice) throws IOException;
+
+  /// Sends a notice that says that it is a test. Returns why it may not have arrived.
+  default Optional<String> test() {
+    try {
+      send(new Notice("test", "this is a test of the alerts", true));
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(Text.printable(String.valueOf(e.getMessage())));
+    }
+  }
 }

@@ -195,12 +195,14 @@ final class AlertsTest {
         var proxy = new TunnelProxy(server.getLocalPort())) {
       Thread.ofVirtual().start(() -> hangUp(server));
 
-      assertThatThrownBy(() -> new Webhook(hook, proxyIs(proxy.url())).send(notice))
+      assertThatThrownBy(
+              () -> new Webhook(hook, WebhookFormat.SLACK, proxyIs(proxy.url())).send(notice))
           .isInstanceOf(IOException.class);
       assertThat(proxy.targets()).containsOnly("chat.invalid:443");
     }
-    assertThatThrownBy(
-            () -> new Webhook(hook, proxyIs("http://me:secret@127.0.0.1:1")).send(notice))
+    assertThatThrownBy(() ->
+            new Webhook(hook, WebhookFormat.SLACK, proxyIs("http://me:secret@127.0.0.1:1"))
+                .send(notice))
         .isInstanceOf(IOException.class)
         .hasMessageContainingAll("https_proxy", "no_proxy")
         .hasMessageNotContaining("secret");
@@ -235,12 +237,13 @@ final class AlertsTest {
     try {
       URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
       var notice = new AlertChannel.Notice("key", "a \"b\" \\", false);
-      new Webhook(base.resolve("/hook")).send(notice);
+      new Webhook(base.resolve("/hook"), WebhookFormat.SLACK).send(notice);
 
       assertThat(sent)
           .containsExactly(
               "{\"alert\":\"key\",\"state\":\"resolved\",\"text\":\"Millrace: resolved: a \\\"b\\\" \\\\\"}");
-      assertThatThrownBy(() -> new Webhook(base.resolve("/other")).send(notice))
+      assertThatThrownBy(
+              () -> new Webhook(base.resolve("/other"), WebhookFormat.SLACK).send(notice))
           .isInstanceOf(IOException.class);
     } finally {
       server.stop(0);

@@ -55,8 +55,9 @@ final class GoldenRecordsTest {
           "Suspensions",
           // It writes the kind `changed-key`.
           "ChangeFeed",
-          // Its value is not JSON. FeedEntryTest pins it.
+          // Their values are not JSON. FeedEntryTest pins them.
           "FeedEntry",
+          "FeedOrigin",
           // Their values are not JSON. ErasedListTest pins them.
           "SourceRecords",
           "ErasedList",
@@ -74,6 +75,7 @@ final class GoldenRecordsTest {
           "access-key",
           "bucket-access",
           "credential",
+          "event-target",
           "invitation-link",
           "job-volunteer",
           "job-volunteer-bucket",

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Installs and runs the programs of others. What is installed stays in `target`, until the file
 /// that names its versions changes.
-final class OutsideTools {
-  static final Path STORIES = Path.of("../s3-clients").toAbsolutePath().normalize();
+public final class OutsideTools {
+  public static final Path STORIES = Path.of("../s3-clients").toAbsolutePath().normalize();
 
   private static final Path INSTALLED = Path.of("target/s3-clients").toAbsolutePath();
   private static final int MOST_MINUTES = 15;
@@ -21,7 +21,7 @@ final class OutsideTools {
   private OutsideTools() {}
 
   /// The folder with the programs of `environment.yml`.
-  static Path conda() throws Exception {
+  public static Path conda() throws Exception {
     return install(
             "environment.yml",
             """
@@ -65,7 +65,8 @@ final class OutsideTools {
   }
 
   /// A process that sees no settings, proxies or credentials of the user who runs the tests.
-  static ProcessBuilder isolated(Path folder, Map<String, String> variables, List<String> command) {
+  public static ProcessBuilder isolated(
+      Path folder, Map<String, String> variables, List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(List.of("PATH"));
@@ -83,7 +84,8 @@ final class OutsideTools {
   }
 
   /// Runs a process that must succeed, and returns all that it wrote.
-  static String run(ProcessBuilder builder, Path log) throws IOException, InterruptedException {
+  public static String run(ProcessBuilder builder, Path log)
+      throws IOException, InterruptedException {
     Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       process.getOutputStream().close();

@@ -1,0 +1,57 @@
+package dev.millrace.s3.events;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.client.s3.EventFilter;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Request;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Answers MinIO's ListenBucketNotification: a line of JSON for each event, without an end. A
+/// failure breaks the connection, so the client reports it.
+public final class EventStream {
+  /// It keeps the connection open, and finds out that the client has gone.
+  private static final String PING = "{\"Records\":[]}\n";
+
+  private static final int POLLS_PER_PING = 10;
+
+  private EventStream() {}
+
+  public static void listen(S3Call call) {
+    EventFilter filter =
+        Notifications.filter(
+            call.request().values(S3Request.EVENTS),
+            call.parameter("prefix").orElse(""),
+            call.parameter("suffix").orElse(""));
+    var _ = call.access().listedKeys();
+    try (BucketEvents.Watch watch = call.access().watch(filter)) {
+      call.answerHeader("Cache-Control", "no-cache");
+      call.answerHeader("X-Accel-Buffering", "no");
+      call.stream("text/event-stream", body -> follow(call, watch, body));
+    }
+  }
+
+  private static void follow(S3Call call, BucketEvents.Watch watch, OutputStream body)
+      throws IOException {
+    for (long polls = 0; ; polls++) {
+      if (polls % POLLS_PER_PING == 0) {
+        body.write(PING.getBytes(UTF_8));
+      }
+      body.flush();
+      List<BucketEvents.Message> messages = watch.poll();
+      // The rights are read after the events, so that none that follows a revocation is shown.
+      call.confirmAlone();
+      Predicate<String> listed = call.access().listedKeys();
+      for (BucketEvents.Message message : messages) {
+        if (listed.test(message.key())) {
+          body.write(message.json().toArray());
+          body.write('\n');
+        }
+      }
+    }
+  }
+}

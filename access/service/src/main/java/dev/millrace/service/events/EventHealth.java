@@ -1,0 +1,128 @@
+package dev.millrace.service.events;
+
+import dev.millrace.client.operation.EventOperations.EventTarget;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.feed.Feed;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What `events`, `health` and the alerts say about the delivery of events. Thread-safe.
+public record EventHealth(Catalog catalog) {
+  static final String NO_TARGET = "the target has no address";
+
+  public List<Problem> problems() {
+    return targets().stream()
+        .flatMap(target -> Stream.concat(backlog(target).stream(), loss(target).stream()))
+        .toList();
+  }
+
+  public LedgerReport addTo(LedgerReport report) {
+    return new LedgerReport(
+        report.redundancy(),
+        Stream.concat(report.problems().stream(), problems().stream()).toList());
+  }
+
+  /// The alerts that hold, by their keys.
+  public Map<String, String> alerts() {
+    Map<String, String> alerts = new TreeMap<>();
+    for (EventTarget target : targets()) {
+      backlog(target)
+          .filter(it -> !it.reminder())
+          .ifPresent(it -> alerts.put("events/" + target.name(), it.what()));
+      loss(target).ifPresent(it -> alerts.put("events-lost/" + target.name(), it.what()));
+    }
+    return alerts;
+  }
+
+  /// All targets, also those that only a bucket still names.
+  List<EventTarget> targets() {
+    var records = new Records(catalog);
+    Map<String, List<Subscription>> users =
+        records.stream(Subscription.KIND, "")
+            .map(Row::value)
+            .collect(Collectors.groupingBy(Subscription::target));
+    Map<String, String> servers = new TreeMap<>();
+    users.keySet().forEach(name -> servers.put(name, ""));
+    records.stream(StoredTarget.KIND, "")
+        .forEach(row -> servers.put(row.key(), row.value().server()));
+    return servers.entrySet().stream()
+        .map(it -> describe(it.getKey(), it.getValue(), users.getOrDefault(it.getKey(), List.of())))
+        .toList();
+  }
+
+  private EventTarget describe(String name, String server, List<Subscription> subscriptions) {
+    long waiting = 0;
+    long lost = 0;
+    for (Subscription subscription : subscriptions) {
+      var feed = new Feed(catalog, subscription.bucket());
+      long behind =
+          feed.cursor(subscription.subscriber())
+              .map(cursor -> feed.head() - cursor.value())
+              .orElse(0L);
+      waiting += Math.min(behind, FeedEntry.CAPACITY);
+      lost += subscription.lost() + Math.max(0, behind - FeedEntry.CAPACITY);
+    }
+    return new EventTarget(
+        name,
+        StoredTarget.arn(name),
+        server,
+        subscriptions.stream().map(Subscription::bucket).toList(),
+        waiting,
+        lost,
+        server.isEmpty()
+            ? Optional.of(NO_TARGET)
+            : subscriptions.stream().flatMap(it -> it.failure().stream()).findFirst());
+  }
+
+  private static Optional<Problem> backlog(EventTarget target) {
+    String what =
+        "event target "
+            + target.name()
+            + " has a backlog of "
+            + target.waiting()
+            + " (each bucket keeps "
+            + FeedEntry.CAPACITY
+            + " changes)";
+    if (target.failure().isPresent()) {
+      return Optional.of(
+          new Problem(
+              what + ", and fails: " + target.failure().get(),
+              "check the receiver, or set its address with 'millrace events add "
+                  + target.name()
+                  + " URL'",
+              false));
+    }
+    return target.waiting() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Problem(
+                what,
+                "a running node sends it as fast as the receiver answers: see 'millrace events'",
+                target.waiting() < FeedEntry.CAPACITY / 2));
+  }
+
+  private static Optional<Problem> loss(EventTarget target) {
+    return target.lost() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Problem(
+                "event target "
+                    + target.name()
+                    + " has missed up to "
+                    + target.lost()
+                    + " events, because its backlog was full",
+                "let the receiver list its buckets again, then run 'millrace events acknowledge "
+                    + target.name()
+                    + "'",
+                false));
+  }
+}

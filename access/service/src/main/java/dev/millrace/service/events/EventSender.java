@@ -1,0 +1,203 @@
+package dev.millrace.service.events;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.StorePause;
+import dev.millrace.service.feed.Feed;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.wire.seal.MasterKeys;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Posts the events of each subscription, one after the other. The cursor is committed after each,
+/// so a sender that takes over repeats at most the last one. Thread-safe.
+public final class EventSender {
+  private static final Logger LOG = LoggerFactory.getLogger(EventSender.class);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(4);
+  private static final Duration EXPIRY_PAUSE = Duration.ofMinutes(1);
+  private static final int PAGE_ENTRIES = 100;
+
+  private enum Outcome {
+    ADVANCED,
+    IDLE,
+    FAILED
+  }
+
+  private final Catalog catalog;
+  private final Records records;
+  private final MasterKeys keys;
+  private final Clock clock;
+  private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+
+  public EventSender(Catalog catalog, MasterKeys keys, Clock clock) {
+    this.clock = clock;
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.keys = keys;
+  }
+
+  /// Sends until the result is closed. Each subscription has its own thread, so none holds up
+  /// another.
+  public Registration start() {
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    var timer =
+        new Periodic(
+            "events",
+            PAUSE,
+            () ->
+                subscriptions()
+                    .filter(underWay::add)
+                    .forEach(key -> threads.execute(() -> work(key))));
+    var expiry =
+        new Periodic("feeds", EXPIRY_PAUSE, () -> Feed.expire(catalog, clock.currentMillis()));
+    return () -> {
+      timer.close();
+      expiry.close();
+      threads.shutdownNow();
+      threads.close();
+    };
+  }
+
+  /// Sends what waits in this thread, up to the first failure of each subscription.
+  public void step() {
+    subscriptions().forEach(this::drain);
+  }
+
+  private Stream<String> subscriptions() {
+    return records.stream(Subscription.KIND, "").map(Row::key);
+  }
+
+  private void work(String key) {
+    try {
+      if (drain(key) == Outcome.FAILED) {
+        Waits.pause("events", RETRY_PAUSE);
+      }
+    } catch (MillraceException e) {
+      // The catalog is away, or the subscription has changed. The next step begins afresh.
+      LOG.debug("event=event-step-dropped subscription={} code={}", key, e.code());
+    } finally {
+      underWay.remove(key);
+    }
+  }
+
+  private Outcome drain(String key) {
+    Outcome outcome = Outcome.ADVANCED;
+    while (outcome == Outcome.ADVANCED && !StorePause.isOn(catalog)) {
+      outcome = records.get(Subscription.KIND, key).map(this::sendPage).orElse(Outcome.IDLE);
+    }
+    return outcome;
+  }
+
+  private Outcome sendPage(Row<Subscription> row) {
+    Subscription subscription = row.value();
+    var feed = new Feed(catalog, subscription.bucket());
+    // This is asked first, so that the last events of a deleted bucket are in the batch.
+    boolean deleted = isDeleted(subscription);
+    Row<Long> cursor = cursor(feed, subscription);
+    Feed.Batch batch = feed.read(cursor.value(), PAGE_ENTRIES);
+    if (feed.overflowed(cursor.value(), batch)) {
+      records.change(
+          Subscription.KIND.replace(
+              row, subscription.with(subscription.lost() + batch.missed(), subscription.failure())),
+          Feed.advance(cursor, cursor.value() + batch.missed()));
+      LOG.error(
+          "event=events-lost bucket={} target={} changes={}",
+          subscription.bucket(),
+          subscription.target(),
+          batch.missed());
+    }
+    if (batch.end() > cursor.value()) {
+      return send(subscription, feed, batch);
+    }
+    if (deleted && subscription.lost() == 0) {
+      subscription.remove(catalog);
+    }
+    return Outcome.IDLE;
+  }
+
+  private Outcome send(Subscription subscription, Feed feed, Feed.Batch batch) {
+    Row<Long> cursor = cursor(feed, subscription);
+    for (FeedEntry entry : batch.entries()) {
+      Optional<BucketEvents.Notification> notification = subscription.selecting(entry);
+      if (notification.isPresent() && entry.position() > cursor.value()) {
+        Optional<String> failure =
+            post(
+                subscription.target(),
+                EventJson.forWebhook(subscription.bucket(), entry, notification.get().id()));
+        if (failure.isPresent()) {
+          note(subscription, failure);
+          return Outcome.FAILED;
+        }
+        records.change(Feed.advance(cursor, entry.position()));
+        cursor = cursor(feed, subscription);
+      }
+    }
+    note(subscription, Optional.empty());
+    if (cursor.value() < batch.end()) {
+      records.change(Feed.advance(cursor, batch.end()));
+    }
+    feed.trim();
+    return Outcome.ADVANCED;
+  }
+
+  /// The target is read for each event, so that an address that was replaced gets no further one.
+  private Optional<String> post(String target, Bytes json) {
+    return records
+        .get(StoredTarget.KIND, target)
+        .map(row -> row.value().post(json, keys))
+        .orElse(Optional.of(EventHealth.NO_TARGET));
+  }
+
+  private void note(Subscription subscription, Optional<String> failure) {
+    if (!failure.equals(subscription.failure())) {
+      Row<Subscription> row =
+          records.get(Subscription.KIND, subscription.key()).orElseThrow(EventSender::removed);
+      records.change(Subscription.KIND.replace(row, row.value().with(row.value().lost(), failure)));
+      LOG.info(
+          "event=event-delivery-changed bucket={} target={} failure=\"{}\"",
+          subscription.bucket(),
+          subscription.target(),
+          failure.orElse(""));
+    }
+  }
+
+  private boolean isDeleted(Subscription subscription) {
+    try {
+      return catalog.query(new CatalogQuery.GetBucket(subscription.bucket())).id()
+          != subscription.bucketId();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_BUCKET) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
+  private static Row<Long> cursor(Feed feed, Subscription subscription) {
+    return feed.cursor(subscription.subscriber()).orElseThrow(EventSender::removed);
+  }
+
+  private static MillraceException removed() {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED,
+        "notification: it was removed meanwhile: nothing is left to do");
+  }
+}

@@ -1,0 +1,160 @@
+package dev.millrace.service.events;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.BucketEvents;
+import dev.millrace.client.s3.EventFilter;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.feed.Feed;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.records.Updates;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Keeps the notifications of buckets as [Subscription]s, and opens watches. Thread-safe.
+public final class StoredBucketEvents implements BucketEvents {
+  /// Each costs about five reads of the catalog a second, like each watch.
+  private static final int MOST_SUBSCRIPTIONS = 500;
+
+  private static final int MOST_WATCHES = 128;
+  private static final int MOST_WATCHES_OF_ACCOUNT = 32;
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Audit audit;
+  private final IdSource ids;
+  private final Clock clock;
+  private final Updates updates = new Updates();
+
+  /// The account of each open watch.
+  @GuardedBy("this")
+  private final List<String> watchers = new ArrayList<>();
+
+  public StoredBucketEvents(Catalog catalog, Audit audit, IdSource ids, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.audit = audit;
+    this.ids = ids;
+    this.clock = clock;
+  }
+
+  @Override
+  public List<BucketEvents.Notification> notifications(BucketName bucket) {
+    return records.stream(Subscription.KIND, find(bucket).id() + "/")
+        .flatMap(row -> row.value().notifications().stream())
+        .toList();
+  }
+
+  @Override
+  public void configure(
+      Caller caller, BucketName name, List<BucketEvents.Notification> notifications) {
+    var byTarget =
+        notifications.stream().collect(Collectors.groupingBy(it -> requireTarget(it.arn())));
+    Bucket bucket = find(name);
+    var feed = new Feed(catalog, name);
+    long others =
+        records.stream(Subscription.KIND, "")
+            .filter(row -> row.value().bucketId() != bucket.id())
+            .count();
+    if (!byTarget.isEmpty() && others + byTarget.size() > MOST_SUBSCRIPTIONS) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "notifications: the store can have "
+              + MOST_SUBSCRIPTIONS
+              + " pairs of bucket and target: remove some");
+    }
+    var _ =
+        updates.run(
+            name.value(),
+            () -> {
+              List<RecordChange> changes = new ArrayList<>();
+              for (Row<Subscription> row : records.all(Subscription.KIND, bucket.id() + "/")) {
+                if (!byTarget.containsKey(row.value().target())) {
+                  changes.add(Subscription.KIND.delete(row));
+                  changes.add(feed.cancellation(row.value().subscriber()));
+                }
+              }
+              byTarget.forEach((target, own) -> {
+                var next = new Subscription(name, bucket.id(), target, own, 0, Optional.empty());
+                changes.add(store(next));
+                changes.addAll(feed.subscription(next.subscriber()));
+              });
+              changes.add(
+                  audit.entry(caller, "set-bucket-notifications", name + " " + byTarget.keySet()));
+              records.change(changes);
+              return changes;
+            });
+    feed.stopIfUnused();
+  }
+
+  private RecordChange store(Subscription next) {
+    return records
+        .get(Subscription.KIND, next.key())
+        .map(row ->
+            Subscription.KIND.replace(row, next.with(row.value().lost(), row.value().failure())))
+        .orElseGet(() -> Subscription.KIND.create(next.key(), next));
+  }
+
+  private String requireTarget(String arn) {
+    return records
+        .get(StoredTarget.KIND, StoredTarget.nameIn(arn))
+        .map(Row::key)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.INVALID_ARGUMENT,
+                "ARN '"
+                    + Text.printable(arn)
+                    + "': no such target: an administrator adds "
+                    + StoredTarget.arn("NAME")
+                    + " with 'millrace events add NAME URL'"));
+  }
+
+  @Override
+  public BucketEvents.Watch watch(Caller caller, BucketName bucket, EventFilter filter) {
+    admit(caller);
+    try {
+      audit.record(caller, "watch", bucket + "/" + filter.prefix());
+      return new FeedWatch(
+          catalog,
+          find(bucket),
+          filter,
+          "watch-" + ids.timeOrdered(),
+          clock,
+          () -> release(caller));
+    } catch (RuntimeException e) {
+      release(caller);
+      throw e;
+    }
+  }
+
+  private synchronized void admit(Caller caller) {
+    if (watchers.size() >= MOST_WATCHES
+        || Collections.frequency(watchers, caller.id()) >= MOST_WATCHES_OF_ACCOUNT) {
+      throw new MillraceException(
+          ErrorCode.BUSY, "watch: too many are open at this gateway: close one");
+    }
+    watchers.add(caller.id());
+  }
+
+  private synchronized void release(Caller caller) {
+    watchers.remove(caller.id());
+  }
+
+  private Bucket find(BucketName name) {
+    return catalog.query(new CatalogQuery.GetBucket(name));
+  }
+}

@@ -1,0 +1,58 @@
+package dev.millrace.service.events;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.http.client.WebhookClient;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.SealedSecret;
+import dev.millrace.wire.seal.MasterKeys;
+import java.io.IOException;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A webhook that an administrator has named, under its name. It learns the names of files, so a
+/// restore must not bring back one that was removed.
+///
+/// @param server the part of the URL that is no secret
+record StoredTarget(String server, SealedSecret url, Optional<SealedSecret> authorization) {
+  static final Kind<StoredTarget> KIND =
+      new Kind<>("event-target", StoredTarget.class, Kind.Access.GRANTS);
+  static final String NAME = "\\w[\\w.-]{0,63}";
+
+  private static final Pattern ARN =
+      Pattern.compile("arn:\\w{1,16}:(?:sqs|sns|lambda):[\\w-]{0,32}:(" + NAME + "):webhook");
+
+  static String arn(String name) {
+    return "arn:minio:sqs::" + name + ":webhook";
+  }
+
+  /// Empty for an ARN that can't name a target.
+  static String nameIn(String arn) {
+    Matcher parts = ARN.matcher(arn);
+    return parts.matches() ? parts.group(1) : "";
+  }
+
+  /// Returns why the body may not have arrived.
+  Optional<String> post(Bytes json, MasterKeys keys) {
+    try {
+      Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/json"));
+      authorization.ifPresent(
+          secret -> headers.put("Authorization", new String(secret.open(keys), UTF_8)));
+      WebhookClient.post(
+          URI.create(new String(url.open(keys), UTF_8)),
+          headers,
+          json,
+          name -> Optional.ofNullable(System.getenv(name)));
+      return Optional.empty();
+    } catch (IOException | MillraceException e) {
+      return Optional.of(Text.printable(String.valueOf(e.getMessage())));
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package dev.millrace.client.operation;
+
+import dev.millrace.client.access.Permission;
+import dev.millrace.model.BucketName;
+import java.util.List;
+import java.util.Optional;
+
+/// The webhooks to which buckets may send their events, and the test of alerts.
+public final class EventOperations {
+  /// A webhook. Its text form leaves out the secrets.
+  ///
+  /// @param token for the header `Authorization`. One word is sent as a bearer token
+  public record SetEventTarget(String name, String url, Optional<String> token) {
+    @Override
+    public String toString() {
+      return "SetEventTarget[" + name + "]";
+    }
+  }
+
+  /// A target, and how its deliveries stand.
+  ///
+  /// @param server the scheme, host and port of its URL; empty when a restore has removed the
+  ///   target
+  /// @param waiting the changes of its buckets that are not dealt with, also those that no filter
+  ///   selects
+  /// @param lost the changes that were dropped from a full backlog, since the last acknowledgement
+  /// @param failure of the last attempt
+  public record EventTarget(
+      String name,
+      String arn,
+      String server,
+      List<BucketName> buckets,
+      long waiting,
+      long lost,
+      Optional<String> failure) {}
+
+  public record EventTargets(List<EventTarget> targets) {}
+
+  public record EventTargetName(String name) {}
+
+  /// Names the target to remove.
+  ///
+  /// @param force whether to remove the notifications that use it, with their backlog
+  public record RemoveEventTarget(String name, boolean force) {}
+
+  /// What became of a test notice.
+  ///
+  /// @param node the master that has sent it
+  /// @param channel `webhook`, `mail`, or `none` at a master that has tried neither
+  public record AlertOutcome(String node, String channel, boolean sent, Optional<String> failure) {}
+
+  public record AlertOutcomes(List<AlertOutcome> channels) {}
+
+  public static final Operation<SetEventTarget, EventTarget> SET_TARGET =
+      Operation.of(
+              "set-event-target",
+              "POST /event-targets",
+              Permission.ADMINISTRATOR,
+              SetEventTarget.class,
+              EventTarget.class,
+              "Adds a webhook for the events of buckets, or changes its address")
+          .withPassword();
+  public static final Operation<Operation.None, EventTargets> LIST_TARGETS =
+      Operation.of(
+          "list-event-targets",
+          "GET /event-targets",
+          Permission.ADMINISTRATOR,
+          Operation.None.class,
+          EventTargets.class,
+          "Lists the webhooks for events, with their backlog");
+  public static final Operation<EventTargetName, Operation.None> TEST_TARGET =
+      Operation.of(
+          "test-event-target",
+          "POST /event-targets/{name}/test",
+          Permission.ADMINISTRATOR,
+          EventTargetName.class,
+          Operation.None.class,
+          "Sends a test event");
+  public static final Operation<EventTargetName, Operation.None> ACKNOWLEDGE_LOSS =
+      Operation.of(
+          "acknowledge-lost-events",
+          "POST /event-targets/{name}/acknowledge",
+          Permission.ADMINISTRATOR,
+          EventTargetName.class,
+          Operation.None.class,
+          "Sets the count of lost events to zero");
+  public static final Operation<RemoveEventTarget, Operation.None> REMOVE_TARGET =
+      Operation.of(
+          "remove-event-target",
+          "DELETE /event-targets/{name}",
+          Permission.ADMINISTRATOR,
+          RemoveEventTarget.class,
+          Operation.None.class,
+          "Removes a webhook for events");
+  public static final Operation<Operation.None, AlertOutcomes> TEST_ALERTS =
+      Operation.of(
+          "test-alerts",
+          "POST /alerts/test",
+          Permission.ADMINISTRATOR,
+          Operation.None.class,
+          AlertOutcomes.class,
+          "Sends a test notice through each channel for alerts");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(SET_TARGET, LIST_TARGETS, TEST_TARGET, ACKNOWLEDGE_LOSS, REMOVE_TARGET, TEST_ALERTS);
+
+  private EventOperations() {}
+}

@@ -1,0 +1,37 @@
+package dev.millrace.client.s3;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.client.access.Caller;
+import dev.millrace.model.BucketName;
+import java.util.List;
+
+/// The events of buckets, for the S3 endpoint. It checks no rights. Thread-safe.
+public interface BucketEvents {
+  /// One entry of a bucket's notification configuration. It is stored as JSON.
+  ///
+  /// @param element `Queue`, `Topic` or `CloudFunction`, as the client wrote it
+  /// @param arn names a target that an administrator has added
+  record Notification(String id, String element, String arn, EventFilter filter) {}
+
+  /// A change of a key, as one line of JSON.
+  record Message(String key, Bytes json) {}
+
+  /// The events since it was opened. Not thread-safe.
+  interface Watch extends AutoCloseable {
+    /// The next events. When there are none, it waits for a fraction of a second.
+    ///
+    /// @throws dev.millrace.base.MillraceException LIMIT_HIT when events were dropped unread
+    List<Message> poll();
+
+    @Override
+    void close();
+  }
+
+  List<Notification> notifications(BucketName bucket);
+
+  /// Replaces them. INVALID_ARGUMENT when an ARN names no target.
+  void configure(Caller caller, BucketName bucket, List<Notification> notifications);
+
+  /// Opens a watch. BUSY when too many are open.
+  Watch watch(Caller caller, BucketName bucket, EventFilter filter);
+}

@@ -1,0 +1,60 @@
+package dev.millrace.http.client;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Posts to a webhook, once. Redirects are not followed. Thread-safe.
+public final class WebhookClient {
+  private static final Duration SILENCE = Duration.ofSeconds(10);
+  private static final int LAST_PORT = 65_535;
+
+  private WebhookClient() {}
+
+  /// Absent unless the text is a URL for HTTP or HTTPS, without a user.
+  public static Optional<URI> parse(String text) {
+    try {
+      return Optional.of(URI.create(text))
+          .filter(url ->
+              text.matches("https?://.+")
+                  && url.getHost() != null
+                  && url.getUserInfo() == null
+                  && url.getPort() <= LAST_PORT);
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Returns when the receiver has answered with a status of 2xx.
+  ///
+  /// @param url may contain a secret, so no message has more than its host
+  /// @param variables the environment, which may name a proxy
+  public static void post(
+      URI url,
+      Map<String, String> headers,
+      Bytes body,
+      Function<String, Optional<String>> variables)
+      throws IOException {
+    var request = new OutsideClient.Request("POST", url, headers, Optional.of(body));
+    OutsideClient.Reply reply;
+    try {
+      reply =
+          new OutsideClient(ProxyChoice.forRequests(url, variables), Optional.empty())
+              .send(() -> request, SILENCE, RetryPolicy.NEVER);
+    } catch (MillraceException e) {
+      throw new IOException(e.getMessage(), e);
+    } catch (UnknownHostException e) {
+      throw new IOException("unknown host " + e.getMessage(), e);
+    }
+    reply.body().close();
+    if (!reply.success()) {
+      throw new IOException("it answered with status " + reply.status());
+    }
+  }
+}

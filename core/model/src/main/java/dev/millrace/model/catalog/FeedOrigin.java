@@ -1,0 +1,85 @@
+package dev.millrace.model.catalog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Who makes a change, for its [FeedEntry]. It is bound to the thread that serves a request, and
+/// travels with the command as a general record that the same command deletes.
+///
+/// @param principal the name of an account; empty for a job or a duty of the store
+/// @param address of the client; may be empty
+/// @param creation the type of a new version's entry, where the command does not show it
+public record FeedOrigin(String principal, String address, Optional<FeedEntry.Type> creation) {
+  public static final FeedOrigin NONE = new FeedOrigin("", "", Optional.empty());
+
+  private static final String KIND = "feed-origin";
+  private static final ScopedValue<FeedOrigin> CURRENT = ScopedValue.newInstance();
+
+  public static FeedOrigin current() {
+    return CURRENT.orElse(NONE);
+  }
+
+  public FeedOrigin by(String name, String clientAddress) {
+    return new FeedOrigin(name, clientAddress, creation);
+  }
+
+  public FeedOrigin as(FeedEntry.Type type) {
+    return new FeedOrigin(principal, address, Optional.of(type));
+  }
+
+  /// Makes a change with this as the [#current] origin.
+  public <T> T call(Supplier<T> change) {
+    return ScopedValue.where(CURRENT, this).call(change::get);
+  }
+
+  /// As [#call].
+  public void run(Runnable change) {
+    ScopedValue.where(CURRENT, this).run(change);
+  }
+
+  /// The command with this origin.
+  public <R> CatalogCommand<R> attachTo(CatalogCommand<R> command) {
+    String text = String.join("\n", creation.map(Enum::name).orElse(""), address, principal);
+    List<RecordChange> changes =
+        List.of(
+            RecordChange.put(KIND, "", Bytes.copyOf(text.getBytes(UTF_8))),
+            RecordChange.delete(KIND, ""));
+    return switch (command) {
+      case CatalogCommand.ChangeRecords _, CatalogCommand.Fenced<R> _ -> command;
+      case CatalogCommand.WithRecords<R> with ->
+          new CatalogCommand.WithRecords<>(
+              Stream.concat(changes.stream(), with.changes().stream()).toList(), with.command());
+      default -> new CatalogCommand.WithRecords<>(changes, command);
+    };
+  }
+
+  /// The origin that is attached to a command, or what the command itself shows.
+  public static FeedOrigin of(CatalogCommand<?> command) {
+    return switch (command) {
+      case CatalogCommand.WithRecords<?> with ->
+          with.changes().stream()
+              .filter(change -> change.kind().equals(KIND))
+              .flatMap(change -> change.value().stream())
+              .findFirst()
+              .map(of(with.command())::withAttached)
+              .orElseGet(() -> of(with.command()));
+      case CatalogCommand.IfCurrent<?> condition -> of(condition.command());
+      case CatalogCommand.CopyVersion _ -> NONE.as(FeedEntry.Type.COPIED);
+      case ObjectCommand.Put put when put.source().isPresent() -> NONE.as(FeedEntry.Type.COPIED);
+      default -> NONE;
+    };
+  }
+
+  private FeedOrigin withAttached(Bytes value) {
+    String[] lines = new String(value.toArray(), UTF_8).split("\n", 3);
+    return new FeedOrigin(
+        lines[2],
+        lines[1],
+        lines[0].isEmpty() ? creation : Optional.of(FeedEntry.Type.valueOf(lines[0])));
+  }
+}

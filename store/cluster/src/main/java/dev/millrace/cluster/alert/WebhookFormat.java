@@ -1,0 +1,77 @@
+package dev.millrace.cluster.alert;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import java.util.Locale;
+import java.util.Map;
+
+/// The request that a chat service expects for a notice. The name of a file in a notice never
+/// becomes a mention or a disguised link. Pure.
+public enum WebhookFormat {
+  SLACK,
+  TEAMS,
+  DISCORD,
+  GOOGLE_CHAT,
+  NTFY;
+
+  /// Discord takes 2,000 characters, and escaping can double them. ntfy takes 4,096 bytes.
+  private static final int SHORT_CHARACTERS = 950;
+
+  /// A text run shows its text without Markdown.
+  private static final String CARD =
+      """
+      {"type":"message","attachments":[{"contentType":"application/vnd.microsoft.card.adaptive",\
+      "content":{"type":"AdaptiveCard","version":"1.2",\
+      "body":[{"type":"RichTextBlock","inlines":[{"type":"TextRun","text":TEXT}]}]}}]}\
+      """;
+
+  /// Its value of `alerts.format`.
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  Map<String, String> headers(AlertChannel.Notice notice) {
+    return this == NTFY
+        ? Map.of(
+            "Content-Type",
+            "text/plain; charset=utf-8",
+            "Title",
+            "Millrace",
+            "Priority",
+            notice.begun() ? "high" : "default",
+            "Tags",
+            notice.begun() ? "warning" : "white_check_mark")
+        : Map.of("Content-Type", "application/json");
+  }
+
+  String body(AlertChannel.Notice notice) {
+    String line = notice.line();
+    return switch (this) {
+      case SLACK ->
+          "{\"alert\":%s,\"state\":\"%s\",\"text\":%s}"
+              .formatted(
+                  quote(notice.key()),
+                  notice.begun() ? "firing" : "resolved",
+                  quote(withoutMentions(line)));
+      case TEAMS -> CARD.replace("TEXT", quote(line));
+      case DISCORD ->
+          "{\"content\":%s,\"allowed_mentions\":{\"parse\":[]}}"
+              .formatted(quote(shorten(line).replaceAll("[\\\\*_~`|<\\[]", "\\\\$0")));
+      case GOOGLE_CHAT -> "{\"text\":%s}".formatted(quote(withoutMentions(line)));
+      case NTFY -> shorten(line);
+    };
+  }
+
+  private static String withoutMentions(String line) {
+    return line.replaceAll("<(?=[!@#]|\\w+[:/])", "‹");
+  }
+
+  private static String shorten(String line) {
+    return line.codePointCount(0, line.length()) <= SHORT_CHARACTERS
+        ? line
+        : line.substring(0, line.offsetByCodePoints(0, SHORT_CHARACTERS)) + "…";
+  }
+
+  private static String quote(String text) {
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+  }
+}

@@ -1,0 +1,39 @@
+package dev.millrace.cluster.alert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.testkit.FakeWebhook;
+import java.io.IOException;
+import java.net.URI;
+import org.junit.jupiter.api.Test;
+
+final class WebhookFormatTest {
+  @Test
+  void eachServiceGetsItsBodyAndANameStaysText() throws IOException {
+    try (var receiver = new FakeWebhook()) {
+      for (WebhookFormat format : WebhookFormat.values()) {
+        new Webhook(URI.create(receiver.url()), format)
+            .send(new AlertChannel.Notice("key", "\"ä_<users/all>", false));
+      }
+
+      assertThat(receiver.posts())
+          .map(post -> post.body().replace('"', '\'').replace("Millrace: resolved: ", ""))
+          .containsExactly(
+              "{'alert':'key','state':'resolved','text':'\\'ä_‹users/all>'}",
+              "{'type':'message','attachments':[{'contentType':'application/vnd.microsoft.card.adaptive',"
+                  + "'content':{'type':'AdaptiveCard','version':'1.2','body':[{'type':'RichTextBlock',"
+                  + "'inlines':[{'type':'TextRun','text':'\\'ä_<users/all>'}]}]}}]}",
+              "{'content':'\\'ä\\\\_\\\\<users/all>','allowed_mentions':{'parse':[]}}",
+              "{'text':'\\'ä_‹users/all>'}",
+              "'ä_<users/all>");
+      assertThat(receiver.posts().getLast().headers().getFirst("Title")).isEqualTo("Millrace");
+    }
+  }
+
+  @Test
+  void aLongNoticeIsCutForDiscord() {
+    assertThat(WebhookFormat.DISCORD.body(new AlertChannel.Notice("key", "a".repeat(3000), true)))
+        .hasSizeLessThan(2000)
+        .contains("a…");
+  }
+}
