@@ -366,12 +366,17 @@ final class RulesTest {
   }
 
   private static RuleDetails settle(String name) {
-    while (call(RuleOperations.ADVANCE_RULE, name).state() == RuleState.WORKING) {
-      call(RuleOperations.GET_RULE, name)
+    return settle(lab.node(), name);
+  }
+
+  static RuleDetails settle(Millrace node, String name) {
+    var rule = new RuleName(name);
+    while (node.call(RuleOperations.ADVANCE_RULE, rule).state() == RuleState.WORKING) {
+      node.call(RuleOperations.GET_RULE, rule)
           .jobs()
-          .forEach(job -> Lab.ended(lab.node(), lab.node().jobs().progress(job)));
+          .forEach(job -> Lab.ended(node, node.jobs().progress(job)));
     }
-    return call(RuleOperations.GET_RULE, name);
+    return node.call(RuleOperations.GET_RULE, rule);
   }
 
   private void put(String key, String text) {

@@ -41,6 +41,11 @@ public final class EachNames {
     };
   }
 
+  /// The path of an output without the endings that [#output] may have added.
+  public static String stem(String output) {
+    return output.replaceFirst("\\.(tar\\.zst|zst|gz|zip)$", "");
+  }
+
   /// The output that a file belongs to: the file itself, or for answers of files a folder above it.
   ///
   /// @param path of the file, below the job's output

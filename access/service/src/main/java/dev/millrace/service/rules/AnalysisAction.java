@@ -20,6 +20,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
@@ -55,6 +56,11 @@ record AnalysisAction(RuleParts parts, RuleScope scope, Caller owner, Template t
   @Override
   public boolean hasSets() {
     return true;
+  }
+
+  @Override
+  public String outputOf(TrackedFile file) {
+    return file.output();
   }
 
   @Override
@@ -109,11 +115,19 @@ record AnalysisAction(RuleParts parts, RuleScope scope, Caller owner, Template t
     return parts
         .versions()
         .find(report)
+        .filter(version -> !hasDeletionSince(file, version.createdMillis()))
         .flatMap(version -> version.stored().producer())
         .flatMap(this::job)
         .map(job -> job.reusedFrom().flatMap(this::job).orElse(job).spec())
         .filter(spec -> spec.program().equals(program) && spec.inputs().equals(inputs))
         .isPresent();
+  }
+
+  private boolean hasDeletionSince(TrackedFile file, long millis) {
+    return parts
+        .versions()
+        .list(new KeyScope(scope.output().bucket(), result(file) + "/"), true, Optional.empty())
+        .anyMatch(it -> it.current() && it.deleteMarker() && it.createdMillis() > millis);
   }
 
   private Optional<Job> job(JobId id) {

@@ -21,6 +21,9 @@ sealed interface RuleAction permits AnalysisAction, EachAction {
   /// Whether inputs can have companions.
   boolean hasSets();
 
+  /// The path of a file's output below the rule's folder. It may be a folder.
+  String outputOf(TrackedFile file);
+
   /// Fails when no job would be accepted, whatever its files.
   void check();
 

@@ -20,6 +20,8 @@ import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import dev.millrace.service.records.Updates;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -100,23 +102,26 @@ public final class RuleAdmin {
         Records.retrying(() -> {
           long revision = records.get(ADDITION, "").map(Row::revision).orElse(0L);
           checkAmongOthers(definition);
-          parts
-              .feed(rule)
-              .subscribe(
-                  rule.subscriber(),
-                  ADDITION.put("", new Addition()).expecting(revision),
-                  StoredRule.KIND.create(rule.name(), rule),
-                  RuleProgress.KIND.create(rule.id(), RuleProgress.NEW),
-                  audit.entry(
-                      caller,
-                      "add-rule",
-                      rule.name()
-                          + " from "
-                          + definition.bucket()
-                          + "/"
-                          + definition.path()
-                          + " to "
-                          + rule.scope().output()));
+          List<RecordChange> changes = new ArrayList<>();
+          rule.buckets()
+              .forEach(
+                  bucket -> changes.addAll(parts.feed(bucket).subscription(rule.subscriber())));
+          Collections.addAll(
+              changes,
+              ADDITION.put("", new Addition()).expecting(revision),
+              StoredRule.KIND.create(rule.name(), rule),
+              RuleProgress.KIND.create(rule.id(), RuleProgress.NEW),
+              audit.entry(
+                  caller,
+                  "add-rule",
+                  rule.name()
+                      + " from "
+                      + definition.bucket()
+                      + "/"
+                      + definition.path()
+                      + " to "
+                      + rule.scope().output()));
+          records.change(changes);
           return rule;
         }));
   }
@@ -218,7 +223,7 @@ public final class RuleAdmin {
   /// interrupted can be repeated.
   private void remove(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
-    parts.feed(rule).unsubscribe(rule.subscriber());
+    rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.subscriber()));
     var _ = change(caller, name, "remove-rule", same -> same, false);
     for (RuleProgress.Batch batch : parts.ledger(rule).progress().jobs()) {
       var _ = unlessMissing(() -> parts.engine().jobs().cancel(batch.job()));

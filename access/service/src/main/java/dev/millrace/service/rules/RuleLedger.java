@@ -78,6 +78,14 @@ final class RuleLedger {
     return records.get(FILES, id + "/" + key).map(Row::value);
   }
 
+  /// The files whose keys are `name`, with or without an ending.
+  Stream<TrackedFile> filesNamed(String name) {
+    return Stream.concat(
+            records.get(FILES, id + "/" + name).stream(),
+            records.stream(FILES, id + "/" + name + "."))
+        .map(Row::value);
+  }
+
   /// The files after a key, in the order of a listing.
   Stream<TrackedFile> filesAfter(String key) {
     return Page.<Row<TrackedFile>>stream(last ->

@@ -9,6 +9,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
@@ -54,8 +55,8 @@ public record RuleParts(
     return new Versions(catalog);
   }
 
-  Feed feed(StoredRule rule) {
-    return new Feed(catalog, rule.definition().bucket());
+  Feed feed(BucketName bucket) {
+    return new Feed(catalog, bucket);
   }
 
   RuleLedger ledger(StoredRule rule) {

@@ -61,6 +61,10 @@ record RuleProgress(
     return new RuleProgress(writer, counts, outcomes, next, scanAfter, problem);
   }
 
+  RuleProgress withCohortDue() {
+    return new RuleProgress(writer, counts, outcomes + 1, jobs, scanAfter, problem);
+  }
+
   RuleProgress rescanning() {
     return withScan(Optional.of(""));
   }

@@ -7,6 +7,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.FeedEntry;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,15 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
     return !key.value().endsWith("/")
         && selection.selects(key.value())
         && Stream.of(path(key).split("/", -1)).noneMatch(TEMPORARY.asMatchPredicate());
+  }
+
+  /// Whether a change in a bucket is in the folder of the inputs.
+  boolean changesInput(BucketName changed, FeedEntry entry) {
+    return input().covers(KeyScope.of(changed, entry.key()));
+  }
+
+  boolean deletesOutput(BucketName changed, FeedEntry entry) {
+    return entry.type().deletes() && output.covers(KeyScope.of(changed, entry.key()));
   }
 
   /// Whether a file in a folder could be an input.

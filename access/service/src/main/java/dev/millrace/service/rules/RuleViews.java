@@ -9,6 +9,7 @@ import dev.millrace.client.operation.RuleOperations.RuleDetails;
 import dev.millrace.client.operation.RuleOperations.RuleInput;
 import dev.millrace.client.operation.RuleOperations.RuleState;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Program;
 import dev.millrace.model.catalog.FeedEntry;
@@ -23,9 +24,8 @@ import java.util.Optional;
 record RuleViews(RuleParts parts) {
   RuleStatus status(StoredRule rule) {
     // In this order, a change is either unread or in the progress.
-    Feed feed = parts.feed(rule);
-    Feed.Batch unread =
-        feed.read(feed.cursor(rule.subscriber()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
+    boolean behind = rule.buckets().stream().anyMatch(bucket -> isBehind(rule, bucket));
+    Feed.Batch unread = unread(rule, rule.definition().bucket());
     RuleProgress progress = parts.ledger(rule).progress();
     var cohort = new CohortWriter(parts, rule);
     RuleScope scope = rule.scope();
@@ -46,13 +46,7 @@ record RuleViews(RuleParts parts) {
           Optional.of(
               "store: it was restored from a backup, and is paused: run 'millrace backup resume'");
     }
-    boolean working =
-        progress.busy()
-            || cohort.isDue(progress)
-            || unread.missed() > 0
-            || unread.end() < feed.head()
-            || unread.entries().stream()
-                .anyMatch(entry -> entry.key().value().startsWith(scope.input().path()));
+    boolean working = progress.busy() || cohort.isDue(progress) || behind || arrived > 0;
     return new RuleStatus(
         rule.name(),
         rule.owner().name(),
@@ -65,6 +59,21 @@ record RuleViews(RuleParts parts) {
         progress.count(State.DONE),
         progress.count(State.FAILED),
         problem.or(() -> cohort.written().failure()));
+  }
+
+  private Feed.Batch unread(StoredRule rule, BucketName bucket) {
+    Feed feed = parts.feed(bucket);
+    return feed.read(
+        feed.cursor(rule.subscriber()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
+  }
+
+  private boolean isBehind(StoredRule rule, BucketName bucket) {
+    Feed.Batch unread = unread(rule, bucket);
+    RuleScope scope = rule.scope();
+    return unread.missed() > 0
+        || unread.end() < parts.feed(bucket).head()
+        || unread.entries().stream()
+            .anyMatch(it -> scope.changesInput(bucket, it) || scope.deletesOutput(bucket, it));
   }
 
   private static RuleState state(StoredRule rule, Optional<String> problem, boolean working) {

@@ -6,10 +6,12 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.JobOwner;
 import dev.millrace.service.records.Kind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A rule in the catalog, under its name. It grants nothing: each job needs the owner's rights.
 ///
@@ -25,6 +27,11 @@ record StoredRule(
 
   String subscriber() {
     return "rule-" + id;
+  }
+
+  /// Whose feeds it reads: for arrivals, and for deleted outputs.
+  List<BucketName> buckets() {
+    return Stream.of(definition.bucket(), definition.outputBucket()).distinct().toList();
   }
 
   RuleScope scope() {

@@ -32,7 +32,7 @@ public final class AlertDuty {
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
   /// A change counts when so many steps in a row have seen it. So a restart is not reported.
-  static final int STEPS = 4;
+  public static final int STEPS = 4;
 
   private final Catalog catalog;
   private final AlertChannel channel;
@@ -42,7 +42,8 @@ public final class AlertDuty {
   private boolean failing;
 
   /// @param rules gives the alerts that hold now, from those that were told
-  AlertDuty(Catalog catalog, AlertChannel channel, UnaryOperator<Map<String, String>> rules) {
+  public AlertDuty(
+      Catalog catalog, AlertChannel channel, UnaryOperator<Map<String, String>> rules) {
     this.catalog = catalog;
     this.channel = channel;
     this.rules = rules;
@@ -61,7 +62,8 @@ public final class AlertDuty {
             .toArray(Registration[]::new));
   }
 
-  void step() {
+  /// Looks at the alerts once.
+  public void step() {
     Map<String, String> known = told == null ? load() : told;
     told = known;
     Map<String, String> now = rules.apply(Map.copyOf(known));
