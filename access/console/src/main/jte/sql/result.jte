@@ -21,15 +21,17 @@
   @else
     <div class="row" data-toasts>
       <h2>@if(view.table().isPresent())${view.table().get().whole() ? "" : "The first "}${visit.formats().count(view.table().get().rows().size(), "row")}@else Result@endif</h2>
-      <span class="muted push">Download or save as</span>
-      <button class="button" type="button" name="format" value="csv" hx-post="${view.url()}/export" hx-target="#export" hx-swap="innerHTML">CSV</button>
-      <button class="button" type="button" name="format" value="parquet" hx-post="${view.url()}/export" hx-target="#export" hx-swap="innerHTML">Parquet</button>
+      <div class="row push">
+        <span class="muted">Download or save as</span>
+        <button class="button" type="button" name="format" value="csv" hx-post="${view.url()}/export" hx-target="#export" hx-swap="innerHTML">CSV</button>
+        <button class="button" type="button" name="format" value="parquet" hx-post="${view.url()}/export" hx-target="#export" hx-swap="innerHTML">Parquet</button>
+      </div>
     </div>
     <div id="export"></div>
     @template.sql.table(view = view)
-    @for(var note : summary.progress().notes())
-      <p class="small muted job-text">${note}</p>
-    @endfor
+    <div class="small muted job-text">
+      @for(var note : summary.progress().notes())<p>${note}</p>@endfor
+    </div>
     @for(var chart : view.charts())
       <section class="card card--padded stack">
         <h3 class="job-text">${chart.title()}</h3>

@@ -133,6 +133,8 @@ final class SqlTest {
   @Tag("full")
   void chanceIsNotReused() throws IOException {
     assertThat(rows("", "select uuid()")).isNotEqualTo(rows("", "select uuid()"));
+    sql(0, "-o ~constant.csv", "select 1");
+    assertThat(shell.run(0, "verify ~constant.csv")).contains("equal");
   }
 
   @Test
@@ -189,11 +191,12 @@ final class SqlTest {
       delimiterString = " => ",
       textBlock =
           """
-          id;n/1;12.500 => decimal=comma => 1,12500
-          id,day/1,01.02.2027 => dates=day-first => 1,2027-02-01
-          a,b/1,2/3,4/End of report => short-rows=skip => 1,2|3,4
+              id;n/1;12.500 => decimal=comma => 1,12500
+              id,day/1,01.02.2027 => dates=day-first => 1,2027-02-01
+              a,b/1,2/3,4/End of report => short-rows=skip => 1,2|3,4
+              ward,hr/,bpm/x,70/y,80 => units=skip => x,70|y,80
           a,b/x,2/Total,2 => footer=1 => x,2
-          land,2026,2027/x,1,2 => header=1 => x,1,2
+              land,2026,2027/x,1,2 => header=1 => x,1,2
           """)
   void aDoubtNamesItsAnswer(String file, String answer, String expected) throws IOException {
     shell.write("~doubt.csv", file.replace('/', '\n'));

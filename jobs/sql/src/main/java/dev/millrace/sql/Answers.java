@@ -28,8 +28,8 @@ public record Answers(List<String> typed) {
     DATES("day-first|month-first|year-first|text", "day-first, month-first, year-first or text"),
     HEADER("none|[1-9]\\d{0,2}", "the number of its line, or none"),
     FOOTER("\\d{1,2}", "the number of rows to leave out at the end"),
-    SHORT_ROWS("fill|skip", "fill or skip"),
-    SHEET(".+", "the name of a sheet");
+    UNITS("skip|keep", "skip or keep"),
+    SHORT_ROWS("fill|skip", "fill or skip");
 
     private final String pattern;
     private final String choices;

@@ -5,6 +5,7 @@ import dev.millrace.base.Check;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.WriteOrder;
@@ -139,14 +140,15 @@ final class RequestCodec {
   }
 
   private static JobProgram read(TaskProto.Job message) {
+    Program program = ProgramCodec.read(message.getProgram());
     long inputs = message.getInputs();
     Check.that(
-        inputs > 0 && inputs <= Integer.MAX_VALUE,
+        inputs >= (program.isQuery() ? 0 : 1) && inputs <= Integer.MAX_VALUE,
         "a job of %s inputs",
         Long.toUnsignedString(inputs));
     return new JobProgram(
         new JobId(NounCodec.read(message.getId())),
-        ProgramCodec.read(message.getProgram()),
+        program,
         new Sha256(NounCodec.read(message.getDigest())),
         ProgramCodec.read(message.getOptions()),
         (int) inputs);

@@ -36,7 +36,7 @@ public final class TableFile {
   public static Rows.Opener of(Source file, Dialect stated) throws IOException {
 
     Optional<String> decimal = stated.decimal();
-    if (begins(file.bytes(0, 4), "504b0304")) {
+    if (isZip(file)) {
       return Workbook.of(file, decimal, stated.sheet());
     }
     byte[] head;
@@ -76,6 +76,10 @@ public final class TableFile {
       return new GZIPInputStream(in, 1 << 16);
     }
     return isZstd(file) ? new ZstdInputStreamNoFinalizer(in) : in;
+  }
+
+  public static boolean isZip(Source file) {
+    return begins(file.bytes(0, 4), "504b0304");
   }
 
   public static boolean isGzip(Source file) {

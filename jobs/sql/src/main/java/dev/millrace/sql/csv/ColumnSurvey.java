@@ -9,11 +9,15 @@ import dev.millrace.sql.Answers.Question;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// Finds the type of a column from its cells in one file. Not thread-safe.
 final class ColumnSurvey {
   /// After so many texts, further cells can't change what is said of the column.
   private static final int ENOUGH_TEXTS = 20;
+
+  private static final Pattern WITH_UNIT =
+      Pattern.compile("\\p{Sc} ?-?[\\d.,]+|-?[\\d.,]+(?: ?[%\\p{Sc}]| [\\p{L}°/]{1,6})");
 
   private final CsvFile file;
   private final String name;
@@ -36,6 +40,7 @@ final class ColumnSurvey {
   private boolean filled = true;
   private boolean isoDates = true;
   private boolean shortYears;
+  private boolean withUnit;
 
   ColumnSurvey(CsvFile file, String name) {
     this.file = file;
@@ -54,6 +59,7 @@ final class ColumnSurvey {
         values++;
       } else if (texts++ == 0) {
         firstTextLine = line;
+        withUnit = WITH_UNIT.matcher(cell).matches();
       }
     }
   }
@@ -112,7 +118,7 @@ final class ColumnSurvey {
   ///
   /// @param fileMark the decimal mark on which the file's other columns agree
   ColumnFormat decide(Optional<Character> fileMark, Consumer<String> notes) {
-    if (type == CellType.VARCHAR && values >= texts) {
+    if (type == CellType.VARCHAR && (values >= texts || withUnit)) {
       notes.accept(
           "column "
               + name

@@ -1,11 +1,7 @@
 package dev.millrace.sql.csv;
 
-import static java.util.stream.Collectors.joining;
-
 import dev.millrace.analysis.dialect.Dialect;
-import dev.millrace.analysis.dialect.Doubt;
 import dev.millrace.analysis.dialect.HeaderHints;
-import dev.millrace.analysis.dialect.OpenDoubts;
 import dev.millrace.analysis.dialect.Rows;
 import dev.millrace.analysis.dialect.TableFile;
 import dev.millrace.analysis.dialect.TableStart;
@@ -50,48 +46,56 @@ final class CsvFile {
   CsvFile(Source source, Answers answers, Runnable check) throws IOException {
     this.source = source;
     this.answers = answers;
+    if (TableFile.isZip(source)) {
+      throw new BadRecording(
+          source.name(), "it is a workbook or an archive", "save its table as CSV");
+    }
     Optional<String> stated =
         answer(Question.SEPARATOR).map(word -> word.equals("tab") ? "\t" : word);
     Rows.Opener found = open(stated);
     opener = stated.isPresent() ? found : corrected(found, check);
     TableStart start = TableStart.of(name(), opener, new HeaderHints() {}, check);
     List<Rows.Line> head = head(opener, check);
-    header = CsvHeader.find(this, head, start);
+    CsvHeader names = CsvHeader.find(this, head, start);
+    header =
+        names
+            .unitsRow(head)
+            .filter(this::skipsUnits)
+            .map(units -> new CsvHeader(names.written(), names.names(), units.number()))
+            .orElse(names);
     beginsWithWholeRow = head.getFirst().number() == 1 && !head.getFirst().text().contains("\n");
     if (header.written().isEmpty()) {
       notes.add("it has no header");
-    } else if (head.getFirst().number() < header.lastLine()) {
-      notes.add(
-          "the header is line " + header.lastLine() + ", and the lines above it are left out");
+    } else if (head.getFirst().number() < names.lastLine()) {
+      notes.add("the header is line " + names.lastLine() + ", and the lines above it are left out");
     }
   }
 
+  private boolean skipsUnits(Rows.Line row) {
+    return answer(Question.UNITS)
+        .orElseThrow(() ->
+            doubt(
+                "line " + row.number() + " looks like units or a second header",
+                "units=skip, units=keep (it is data) or header=" + row.number()))
+        .equals("skip");
+  }
+
   private Rows.Opener open(Optional<String> separator) throws IOException {
-    try {
-      return TableFile.of(
-          source,
-          new Dialect(
-              separator, Optional.empty(), answer(Question.ENCODING), answer(Question.SHEET)));
-    } catch (OpenDoubts e) {
-      Doubt sheets = e.doubts().getFirst();
-      throw doubt(
-          sheets.question(),
-          sheets.choices().stream()
-              .map(choice -> Doubt.quoted("sheet=" + choice.value()))
-              .collect(joining(" or ")));
-    }
+    return TableFile.of(
+        source,
+        new Dialect(separator, Optional.empty(), answer(Question.ENCODING), Optional.empty()));
   }
 
   /// A recording has no free text, in which spaces and semicolons can outnumber the separator.
   private Rows.Opener corrected(Rows.Opener found, Runnable check) throws IOException {
-    String separator = found.dialect().separator().orElse("");
+    String separator = found.dialect().separator().orElseThrow();
     List<Rows.Line> rows = head(found, check);
     if (separator.equals(" ")) {
       return isRectangle(rows) && !name().matches("(?is).*\\.[ct]sv(?:\\.gz|\\.zst)?")
           ? found
           : open(Optional.of(","));
     }
-    if (separator.isEmpty() || rows.isEmpty() || isRectangle(rows)) {
+    if (rows.isEmpty() || isRectangle(rows)) {
       return found;
     }
     if (separator.equals(",")) {
@@ -159,13 +163,12 @@ final class CsvFile {
           "put quotes around cells that contain the separator, or add --answer header=LINE or separator=CHARACTER");
     } else if (cells.size() >= width) {
       sink.accept(row.number(), cells);
-    } else if (separator().isEmpty()
-        || answer(Question.SHORT_ROWS)
-            .orElseThrow(() ->
-                doubt(
-                    misfit(row),
-                    "short-rows=skip (leave such rows out) or short-rows=fill (their last cells are NULL)"))
-            .equals("fill")) {
+    } else if (answer(Question.SHORT_ROWS)
+        .orElseThrow(() ->
+            doubt(
+                misfit(row),
+                "short-rows=skip (leave such rows out) or short-rows=fill (their last cells are NULL)"))
+        .equals("fill")) {
       sink.accept(
           row.number(),
           Stream.concat(cells.stream(), Stream.generate(() -> "")).limit(width).toList());
@@ -183,7 +186,6 @@ final class CsvFile {
     }
     boolean unsplit =
         row.cells().size() == 1
-            && !separator().isEmpty()
             && row.cells().getFirst().equals(text)
             && (text.startsWith("\"") || text.contains(separator()));
     if (unsplit || text.length() >= LINE_CHARS) {
@@ -213,9 +215,8 @@ final class CsvFile {
     return header;
   }
 
-  /// Empty for a workbook.
   String separator() {
-    return opener.dialect().separator().orElse("");
+    return opener.dialect().separator().orElseThrow();
   }
 
   Source source() {

@@ -87,17 +87,37 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
             > rows.get(index - 1).number() + rows.get(index - 1).text().lines().count();
   }
 
+  /// The row under the header, if it has units or further names where all later rows have values.
+  Optional<Rows.Line> unitsRow(List<Rows.Line> rows) {
+    return rows.stream()
+        .filter(row -> row.number() > lastLine)
+        .findFirst()
+        .filter(row ->
+            !written.isEmpty()
+                && !row.cells().equals(written)
+                && row.cells().stream().noneMatch(TableStart::isValue))
+        .filter(row ->
+            namesValues(row, rows) || row.cells().stream().allMatch(cell -> cell.matches("[-=]*")));
+  }
+
   /// Whether a row has a word above a column of numbers or dates.
   private static boolean namesValues(Rows.Line header, List<Rows.Line> rows) {
     List<List<String>> data = after(header, rows).toList();
-    return !data.isEmpty()
-        && IntStream.range(0, header.cells().size())
-            .filter(i ->
-                !Cells.isMissing(header.cells().get(i))
-                    && header.cells().get(i).matches("\\p{L}\\D*"))
-            .anyMatch(i ->
-                data.stream()
-                    .allMatch(cells -> i < cells.size() && TableStart.isValue(cells.get(i))));
+    return IntStream.range(0, header.cells().size())
+        .filter(i ->
+            !Cells.isMissing(header.cells().get(i))
+                && header.cells().get(i).matches("[^\\d<>]+|1/\\p{L}+"))
+        .anyMatch(i -> hasOnlyValues(data, i));
+  }
+
+  private static boolean hasOnlyValues(List<List<String>> rows, int column) {
+    List<String> cells =
+        rows.stream()
+            .filter(row -> column < row.size())
+            .map(row -> row.get(column))
+            .filter(cell -> !Cells.isMissing(cell))
+            .toList();
+    return !cells.isEmpty() && cells.stream().allMatch(TableStart::isValue);
   }
 
   private static Stream<List<String>> after(Rows.Line header, List<Rows.Line> rows) {

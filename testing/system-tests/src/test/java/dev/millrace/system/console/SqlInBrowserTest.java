@@ -42,7 +42,7 @@ final class SqlInBrowserTest extends AbstractConsoleTest {
       window.see("Download Parquet");
       window.press("Save to Files");
       window.press("Save");
-      window.see("Ask in SQL");
+      window.see("Parquet table");
       window.see("=<b>East");
       window.checkBothWidths("parquet");
     }

@@ -1,0 +1,50 @@
+package dev.millrace.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.system.process.Cli;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A query on `millrace local 3`, and on a home without a running node.
+@Tag("full")
+final class ClusterSqlTest {
+  private static final String STORY =
+      """
+      set -e
+      (echo n,ward; seq -f '%.0f,north' 200000) > a.csv
+      printf 'ward;n\\nsouth;0,5\\n' > b.csv
+      $MILLRACE mb lab >&2
+      $MILLRACE put a.csv b.csv mr://lab/in/ >&2
+      $MILLRACE sql "select ward, sum(n) n from 'mr://lab/in/*.csv' group by ward" -o mr://lab/sums.parquet
+      $MILLRACE sql --csv "from 'mr://lab/sums.parquet' order by ward"
+      $MILLRACE sql --csv "select 1 as one"
+      """;
+
+  @TempDir Path work;
+
+  @Test
+  void inACluster() throws Exception {
+    Cli cli = Cli.of(work.resolve("home"), work);
+    try (Server local = new Server("sql", cli, List.of("local", "3"));
+        Cluster _ = Cluster.ofLocal(local, cli)) {
+      ask(cli);
+    }
+  }
+
+  @Test
+  void withoutANode() throws Exception {
+    ask(Cli.of(work.resolve("home"), work));
+  }
+
+  private static void ask(Cli cli) throws Exception {
+    Cli.Result result = cli.shell(STORY);
+    assertThat(result.out())
+        .as(result.err())
+        .isEqualTo("ward,n\nnorth,20000100000.0\nsouth,0.5\none\n1\n");
+    assertThat(result.err()).contains("n DOUBLE, ward VARCHAR");
+  }
+}
