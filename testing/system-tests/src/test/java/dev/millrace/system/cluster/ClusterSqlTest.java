@@ -32,6 +32,8 @@ final class ClusterSqlTest {
     try (Server local = new Server("sql", cli, List.of("local", "3"));
         Cluster _ = Cluster.ofLocal(local, cli)) {
       ask(cli);
+      local.signal("TERM"); // a killed worker would leave its mount
+      Await.until("the end of the cluster", local::runs, runs -> !runs);
     }
   }
 
