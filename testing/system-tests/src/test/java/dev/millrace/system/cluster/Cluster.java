@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// A running cluster as its owner sees it: through the command line, and through the API.
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
   /// The election time-out of all clusters in these tests.
   static final int ELECTION_MILLIS = Integer.getInteger("millrace.cluster.election", 1000);
 
@@ -77,12 +77,12 @@ final class Cluster implements AutoCloseable {
     return cli;
   }
 
-  Millrace client() {
+  public Millrace client() {
     return client;
   }
 
   /// A new client that begins with another gateway for each number.
-  Millrace client(int number) {
+  public Millrace client(int number) {
     return RemoteMillrace.ofCluster(() -> {
       List<Gateway> all = new ArrayList<>(gateways.get());
       Collections.rotate(all, -number);
@@ -91,7 +91,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /// Runs a command that must succeed, and returns all that it wrote.
-  String ok(String... words) throws Exception {
+  public String ok(String... words) throws Exception {
     return ends(cli, 0, words);
   }
 
@@ -115,12 +115,12 @@ final class Cluster implements AutoCloseable {
     LoopDisk.run("rm", "-rf", copy.toString());
   }
 
-  ClusterStatus await(String what, Predicate<ClusterStatus> wanted) throws Exception {
+  public ClusterStatus await(String what, Predicate<ClusterStatus> wanted) throws Exception {
     return Await.until(what, () -> client.admin().cluster().status().orElseThrow(), wanted);
   }
 
   /// Waits for a state in which nothing is wrong, and no master is still joining.
-  ClusterStatus awaitHealth() throws Exception {
+  public ClusterStatus awaitHealth() throws Exception {
     return await(
         "healthy",
         status ->

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A PC with its own address and its own disk, and the node that runs on it.
-final class Machine implements AutoCloseable {
+public final class Machine implements AutoCloseable {
   private final String name;
   private final int number;
   private final Network network;
@@ -32,11 +32,11 @@ final class Machine implements AutoCloseable {
     this.wrapper = new ArrayList<>(network.enter(number));
   }
 
-  int number() {
+  public int number() {
     return number;
   }
 
-  LoopDisk disk() {
+  public LoopDisk disk() {
     return disk;
   }
 
@@ -44,16 +44,16 @@ final class Machine implements AutoCloseable {
     return disk.folder().resolve("home");
   }
 
-  NodeId id() throws IOException {
+  public NodeId id() throws IOException {
     return Homes.id(home());
   }
 
-  URI api() {
+  public URI api() {
     return URI.create("http://" + network.host(number) + ":9001");
   }
 
   /// The command line of a person who sits at this machine.
-  Cli cli() {
+  public Cli cli() {
     Cli cli = new Cli(home(), work, wrapper);
     return launcher == null ? cli : cli.launchedBy(launcher);
   }
@@ -64,18 +64,18 @@ final class Machine implements AutoCloseable {
   }
 
   /// Loads a library into all later processes.
-  void preload(Path library) {
+  public void preload(Path library) {
     wrapper.addAll(List.of("env", "LD_PRELOAD=" + library));
   }
 
   /// Replaces the further options of the JVM in all later processes.
-  void useJavaOptions(String options) {
+  public void useJavaOptions(String options) {
     wrapper.addAll(
         List.of("env", "MILLRACE_JAVA_OPTS=-Xmx192m -XX:TieredStopAtLevel=1 " + options));
   }
 
   /// Runs `millrace up`, unless it runs. Does not wait.
-  void start(String... options) throws IOException {
+  public void start(String... options) throws IOException {
     if (node == null || !node.runs()) {
       List<String> words =
           new ArrayList<>(
@@ -85,11 +85,11 @@ final class Machine implements AutoCloseable {
     }
   }
 
-  Server node() {
+  public Server node() {
     return Objects.requireNonNull(node);
   }
 
-  void kill() {
+  public void kill() {
     if (node != null) {
       node.close();
     }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Machines on one network, and their owner at another one that runs no node.
-final class Machines implements AutoCloseable {
+public final class Machines implements AutoCloseable {
   private static final int MASTERS = 3;
 
   private final Path work;
@@ -31,24 +31,24 @@ final class Machines implements AutoCloseable {
   private final List<Machine> all = new ArrayList<>();
   private @Nullable Cluster cluster;
 
-  Machines(String story, int count, Path work) throws IOException {
+  public Machines(String story, int count, Path work) throws IOException {
     this.work = work;
     for (int number = 1; number <= count; number++) {
       all.add(new Machine(story, number, network, work));
     }
   }
 
-  List<Machine> all() {
+  public List<Machine> all() {
     return all;
   }
 
-  Network network() {
+  public Network network() {
     return network;
   }
 
   /// Makes the first machine's home a cluster, and joins the others. Only the first three get the
   /// role `master`.
-  Cluster found(String roles) throws Exception {
+  public Cluster found(String roles) throws Exception {
     Machine first = all.getFirst();
     first.start("--cluster");
     first.node().awaitOutput("listens on");
@@ -116,17 +116,22 @@ final class Machines implements AutoCloseable {
 
   /// Cuts the power of all at once. What was not synced is lost, and no node runs afterwards.
   void cutPower() throws IOException {
-    for (Machine machine : all) {
+    cutPower(all);
+  }
+
+  /// The same for some machines.
+  public static void cutPower(List<Machine> machines) throws IOException {
+    for (Machine machine : machines) {
       machine.disk().cutPower();
     }
-    all.forEach(Machine::kill);
-    for (Machine machine : all) {
+    machines.forEach(Machine::kill);
+    for (Machine machine : machines) {
       machine.disk().unmount();
       machine.disk().mount();
     }
   }
 
-  Machine leader() throws Exception {
+  public Machine leader() throws Exception {
     String host = Objects.requireNonNull(cluster).leader().member().addresses().host();
     return all.stream()
         .filter(machine -> host.equals(machine.api().getHost()))
@@ -138,7 +143,7 @@ final class Machines implements AutoCloseable {
     return others(leader()).getLast();
   }
 
-  List<Machine> others(Machine one) {
+  public List<Machine> others(Machine one) {
     return all.stream().filter(machine -> !machine.equals(one)).toList();
   }
 

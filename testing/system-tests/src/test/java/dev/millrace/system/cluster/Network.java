@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /// Network namespaces on one bridge, one for each machine. The test reaches all of them, also those
 /// that are cut off from each other. Needs root.
-final class Network implements AutoCloseable {
+public final class Network implements AutoCloseable {
   private static final int SUBNETS = 250;
 
   private final String bridge;
@@ -76,7 +76,12 @@ final class Network implements AutoCloseable {
     }
   }
 
-  void heal() throws IOException {
+  /// Silently drops what one machine sends to another.
+  public void dropOneWay(int from, int to) throws IOException {
+    dropIncoming(to, "ip saddr " + host(from));
+  }
+
+  public void heal() throws IOException {
     for (int machine : machines) {
       nft(machine, "add table ip fault; delete table ip fault");
     }

@@ -40,8 +40,7 @@ public final class Server implements AutoCloseable {
         words.addAll(List.of("--set", setting));
       }
     }
-    Path logs = Path.of("target", "cluster-logs", Long.toString(ProcessHandle.current().pid()));
-    log = Files.createDirectories(logs).resolve(name + ".log").toAbsolutePath();
+    log = logs().resolve(name + ".log");
     localHomes = cli.home().resolve("local");
     logOffset = Files.exists(log) ? Math.toIntExact(Files.size(log)) : 0;
     ProcessBuilder builder = cli.builder(cli.words(words.toArray(String[]::new)));
@@ -55,7 +54,13 @@ public final class Server implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
-  boolean runs() {
+  /// The folder with the logs of this test run.
+  public static Path logs() throws IOException {
+    Path logs = Path.of("target", "cluster-logs", Long.toString(ProcessHandle.current().pid()));
+    return Files.createDirectories(logs).toAbsolutePath();
+  }
+
+  public boolean runs() {
     return process.isAlive();
   }
 
@@ -77,7 +82,7 @@ public final class Server implements AutoCloseable {
     assertThat(output()).contains(text);
   }
 
-  void signal(String name) throws IOException {
+  public void signal(String name) throws IOException {
     signal(process.pid(), name);
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -159,6 +160,11 @@ public final class LoopDisk implements AutoCloseable {
   /// Cuts the power: data that is not yet on the disk is lost.
   public void cutPower() throws IOException {
     run("xfs_io", "-x", "-c", "shutdown", folder.toString());
+  }
+
+  /// Gives the image a second name, which stays after [#close].
+  public void keepImage(Path name) throws IOException {
+    Files.createLink(name, Objects.requireNonNull(image));
   }
 
   public void mount() throws IOException {

@@ -1,0 +1,27 @@
+package dev.millrace.system.campaign;
+
+/// The kinds of faults.
+enum Fault {
+  ADD_MASTER,
+  REMOVE_MASTER,
+  KILL,
+  PAUSE,
+  POWER_CUT,
+  /// One or two machines are cut off from all others.
+  PARTITION,
+  /// A machine loses its links to two others, one of them only in one direction.
+  PARTIAL_PARTITION,
+  SLOW_DISK,
+  FULL_DISK,
+  CLOCK_JUMP,
+  POWER_CUT_OF_ALL;
+
+  /// The name of its count in the journal.
+  String struck() {
+    return "struck: " + this;
+  }
+
+  boolean changesMasters() {
+    return this == ADD_MASTER || this == REMOVE_MASTER;
+  }
+}
