@@ -85,8 +85,12 @@ public final class Detached {
       end--;
     }
     shownBytes += end;
-    terminal.err().write(bytes, 0, end);
-    terminal.err().flush();
+    try {
+      terminal.err().write(bytes, 0, end);
+      terminal.err().flush();
+    } catch (IOException _) {
+      // A reader such as `head` has seen enough. The node must go on.
+    }
     return new String(bytes, 0, end, UTF_8).lines();
   }
 }

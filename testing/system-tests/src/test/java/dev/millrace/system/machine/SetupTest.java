@@ -82,6 +82,10 @@ final class SetupTest {
     assertThat(succeed("$MILLRACE down")).startsWith("stopped");
     assertThat(temp.resolve("home/node")).doesNotExist();
     assertThat(temp.resolve("home/logs/millrace.log")).content().contains("event=stopping");
+
+    assertThat(succeed("$MILLRACE up --detach --port 0 2>&1 | true; $MILLRACE status"))
+        .contains("it answers");
+    assertThat(succeed("$MILLRACE down")).startsWith("stopped");
   }
 
   @Test
