@@ -119,6 +119,9 @@ final class RulesTest {
         .hasMessageContaining("--wrong");
     add("a", "in/*.log", "in/out/", COMPRESS);
     Lab.assertFails(ErrorCode.RECORD_EXISTS, () -> add("a", "x/", "y/", COMPRESS));
+    assertThatThrownBy(() -> add("b", "other/", "in/out/", COMPRESS))
+        .hasMessageContaining("replace each other's outputs");
+    add("b", "in/*.txt", "in/out/", COMPRESS);
   }
 
   @Test
@@ -250,6 +253,7 @@ final class RulesTest {
     lab.node().call(AccountOperations.GRANT, rights);
     enableAnna(false);
     assertBlocked("disabled");
+    assertThat(call(RuleOperations.GET_RULE, "pack").rule().waiting()).isOne();
     assertThat(alerts()).singleElement().asString().contains("anna");
     enableAnna(true);
     limitFiles(1);

@@ -166,6 +166,11 @@ public final class RuleAdmin {
               + String.join(" -> ", circle.get())
               + ": choose an output outside of the inputs");
     }
+    if (others.stream().anyMatch(other -> RuleScope.collide(rule, other))) {
+      throw invalid(
+          rule,
+          "another rule writes to this folder, and they could replace each other's outputs: choose another output folder");
+    }
   }
 
   private static MillraceException invalid(RuleDefinition rule, String why) {

@@ -7,22 +7,16 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.TemporaryNames;
 import dev.millrace.model.catalog.FeedEntry;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Which files a rule reads, and where it writes. Pure.
 record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
-  /// The names under which editors, browsers and copying tools write a file that is not finished.
-  private static final Pattern TEMPORARY =
-      Pattern.compile(
-          "(?is)(?:\\.|~\\$).*|#.*#|.*(?:~|\\.(?:tmp|temp|part|partial|filepart|crdownload|download|swp|_COPYING_))"
-              + "|_temporary|Thumbs\\.db|desktop\\.ini");
-
   static RuleScope of(RuleDefinition rule) {
     return new RuleScope(
         rule.bucket(),
@@ -49,7 +43,7 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
   boolean selects(ObjectKey key) {
     return !key.value().endsWith("/")
         && selection.selects(key.value())
-        && Stream.of(path(key).split("/", -1)).noneMatch(TEMPORARY.asMatchPredicate());
+        && !TemporaryNames.occurIn(path(key));
   }
 
   /// Whether a change in a bucket is in the folder of the inputs.
@@ -67,6 +61,20 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
         || (bucket.equals(folder.bucket())
             && folder.path().startsWith(selection.prefix())
             && !selection.withinFolder());
+  }
+
+  /// Whether two rules are likely to write files of the same names. Programs may share an output
+  /// folder when they take different files of one input folder.
+  static boolean collide(RuleDefinition one, RuleDefinition other) {
+    boolean dividedInputs =
+        one.job().isPresent()
+            && of(one).input().equals(of(other).input())
+            && !(one.path().equals(other.path())
+                && one.include().equals(other.include())
+                && one.exclude().equals(other.exclude()));
+    return of(one).output().equals(of(other).output())
+        && one.job().isPresent() == other.job().isPresent()
+        && !dividedInputs;
   }
 
   /// The names of rules by which the outputs of `added` come back to it, with its own at both ends.

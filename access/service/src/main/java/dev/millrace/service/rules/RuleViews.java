@@ -11,6 +11,7 @@ import dev.millrace.client.operation.RuleOperations.RuleState;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.net.StorePause;
@@ -19,6 +20,7 @@ import dev.millrace.service.records.Row;
 import dev.millrace.service.rules.TrackedFile.State;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Describes rules for people. Thread-safe.
 record RuleViews(RuleParts parts) {
@@ -30,17 +32,16 @@ record RuleViews(RuleParts parts) {
     var cohort = new CohortWriter(parts, rule);
     RuleScope scope = rule.scope();
     Optional<String> problem = progress.problem();
-    long arrived = 0;
+    Predicate<ObjectKey> taken = scope::selects;
     try {
-      RuleAction action = parts.action(rule, parts.owner(rule));
-      arrived =
-          unread.entries().stream().map(FeedEntry::key).filter(action::takes).distinct().count();
+      taken = parts.action(rule, parts.owner(rule))::takes;
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
       problem = Optional.of(String.valueOf(e.getMessage()));
     }
+    long arrived = unread.entries().stream().map(FeedEntry::key).filter(taken).distinct().count();
     if (StorePause.isOn(parts.catalog())) {
       problem =
           Optional.of(
