@@ -163,6 +163,26 @@ final class SqlTest {
     assertThat(sql(1, "", "from '~cut.jsonl.zst'")).contains("ends too early");
   }
 
+  @Test
+  @Tag("full")
+  void whatIsLeftOutOrStaysTextIsNamed() throws IOException {
+    shell.write("~lab/a.csv", "id;crp\na;5,5\nb;<0,5\nc;12\n");
+    shell.write("~lab/b.csv.part", "id;crp\nd;7");
+    assertThat(sql(0, "--csv", "select count(*) from '~lab/'"))
+        .contains("\n3\n", "b.csv.part: left out", "replace(\"crp\", ',', '.')");
+    assertThat(rows("", "select crp from '~lab/b.csv.part'")).isEqualTo("7");
+  }
+
+  @Test
+  @Tag("full")
+  void jsonGetsNoDateInTheFirstCentury() throws IOException {
+    shell.write(
+        "~days.jsonl", "{\"id\":7,\"d\":\"25-03-26\",\"e\":\"2026-03-25\"}\n{\"id\":\"A7\"}\n");
+    assertThat(sql(1, "", "from '~days.jsonl'")).contains("years of two digits");
+    assertThat(sql(0, "--csv", "select max(e) + 1 from '~days.jsonl'"))
+        .contains("2026-03-26", "column id stays JSON");
+  }
+
   /// A `/` in a file ends a line.
   @ParameterizedTest
   @Tag("full")
@@ -191,12 +211,17 @@ final class SqlTest {
       delimiterString = " => ",
       textBlock =
           """
-              id;n/1;12.500 => decimal=comma => 1,12500
-              id,day/1,01.02.2027 => dates=day-first => 1,2027-02-01
-              a,b/1,2/3,4/End of report => short-rows=skip => 1,2|3,4
-              ward,hr/,bpm/x,70/y,80 => units=skip => x,70|y,80
+          id;n/1;12.500 => decimal=comma => 1,12500
+          id,day/1,01.02.2027 => dates=day-first => 1,2027-02-01
+          a,b/1,2/3,4/End of report => short-rows=skip => 1,2|3,4
+          ward,hr/,bpm/x,70/y,80 => units=skip => x,70|y,80
           a,b/x,2/Total,2 => footer=1 => x,2
-              land,2026,2027/x,1,2 => header=1 => x,1,2
+          id,hr/a,70/b,80/,150 => footer=1 => a,70|b,80
+          id,ml/a,70/b,80/Average,75 => footer=1 => a,70|b,80
+          p1,NA,NA/p2,70,98/p3,80,97 => header=none => p1,,|p2,70,98|p3,80,97
+          id,hr,/p1,70,/p2,,refused/p3,80,x/p4,81,y => header=1 => p1,70,|p2,,refused|p3,80,x|p4,81,y
+          id,ward,/p1,A,/p2,B,moved/p3,C, => header=1 => p1,A,|p2,B,moved|p3,C,
+          land,2026,2027/x,1,2 => header=1 => x,1,2
           """)
   void aDoubtNamesItsAnswer(String file, String answer, String expected) throws IOException {
     shell.write("~doubt.csv", file.replace('/', '\n'));

@@ -3,6 +3,7 @@ package dev.millrace.sql;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection;
+import dev.millrace.model.TemporaryNames;
 import java.util.List;
 
 /// A name in a query: a file, a folder or a pattern.
@@ -25,6 +26,12 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   /// What the labels of its files have before their keys.
   String labelHead() {
     return SCHEME + bucket + "/";
+  }
+
+  /// Whether an input that it selects has a temporary name below the folder that it names.
+  public boolean findsTemporary(String label) {
+    return !keys.single()
+        && TemporaryNames.occurIn(keys.path(label.substring(labelHead().length())));
   }
 
   /// Whether it means the input with this label.

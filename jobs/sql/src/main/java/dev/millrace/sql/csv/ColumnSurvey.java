@@ -6,6 +6,7 @@ import dev.millrace.analysis.dialect.OpenDoubts;
 import dev.millrace.analysis.dialect.Sightings;
 import dev.millrace.analysis.dialect.TimeFormat;
 import dev.millrace.sql.Answers.Question;
+import dev.millrace.sql.SqlQuotes;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -127,10 +128,19 @@ final class ColumnSurvey {
     } else if (type != CellType.VARCHAR && values > 0 && !marker.isEmpty()) {
       notes.accept("'" + marker + "' is read as NULL, except in columns of text");
     }
+    if (type == CellType.VARCHAR
+        && (commas.count() > 0 || (unclear.count() > 0 && unclear.first().contains(",")))) {
+      notes.accept(commaNote(name));
+    }
     if (type.numeric()) {
       return numbers(fileMark, notes);
     }
     return type.dated() ? dates(notes) : format(type, '.', TimeFormat.YEAR_FIRST);
+  }
+
+  static String commaNote(String column) {
+    return "column %s has numbers with commas among its texts, which try_cast turns into NULL: for decimal commas, cast replace(%s, ',', '.')"
+        .formatted(column, SqlQuotes.identifier(column));
   }
 
   private ColumnFormat numbers(Optional<Character> fileMark, Consumer<String> notes) {

@@ -47,7 +47,15 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     }
     Rows.Line first = firstRow(rows, start);
     List<String> cells = first.cells();
-    if (cells.stream().noneMatch(TableStart::isValue) || namesValues(first, rows)) {
+    Optional<Rows.Line> rival = earlierHeader(first, rows);
+    if (rival.isPresent()) {
+      long line = rival.get().number();
+      throw file.doubt(
+          "line " + line + " may be the header or a title",
+          "header=" + line + " or header=" + first.number());
+    }
+    if (namesValues(first, rows)
+        || (cells.stream().noneMatch(TableStart::isValue) && !lacksValues(first, rows))) {
       return at(file, first, rows);
     }
     if (first.number() == 1
@@ -79,6 +87,31 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
       }
     }
     return rows.get(title);
+  }
+
+  /// A row of the title that may be the header of a table whose last columns have no names. A
+  /// remark in such a column makes a row of data the first one of full width.
+  private static Optional<Rows.Line> earlierHeader(Rows.Line header, List<Rows.Line> rows) {
+    int index = rows.indexOf(header);
+    if (index == 0 || followsGap(rows, index)) {
+      return Optional.empty();
+    }
+    int leastWidth = Math.max(2, namesValues(header, rows) ? filledWidth(header.cells()) - 1 : 0);
+    return rows.stream()
+        .limit(index)
+        .filter(row ->
+            row.cells().size() == header.cells().size()
+                && filledWidth(row.cells()) >= leastWidth
+                && row.cells().stream().noneMatch(TableStart::isValue)
+                && !REMARK.matcher(row.cells().getFirst()).matches())
+        .findFirst();
+  }
+
+  /// Whether a row has a gap above a column of values. The first column may be an unnamed index.
+  private static boolean lacksValues(Rows.Line row, List<Rows.Line> rows) {
+    List<List<String>> data = after(row, rows).toList();
+    return IntStream.range(1, row.cells().size())
+        .anyMatch(i -> Cells.isMissing(row.cells().get(i)) && hasOnlyValues(data, i));
   }
 
   private static boolean followsGap(List<Rows.Line> rows, int index) {

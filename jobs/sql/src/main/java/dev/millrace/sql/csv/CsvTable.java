@@ -204,6 +204,9 @@ public final class CsvTable {
                 + ": column "
                 + column.name()
                 + " is text, because its type differs between the files");
+        if (files.stream().anyMatch(survey -> survey.hasDecimalCommasIn(column))) {
+          notes.add(table + ": " + ColumnSurvey.commaNote(column.name()));
+        }
       }
     }
     String partial =

@@ -13,7 +13,20 @@ record FileSurvey(CsvFile file, List<ColumnFormat> columns, boolean whole) {
   /// How a spreadsheet's row of sums begins.
   static final List<String> TOTALS =
       List.of(
-          "Total", "TOTAL", "total", "Total:", "Totals", "Grand Total", "Sum", "Summe", "Gesamt");
+          "Total",
+          "TOTAL",
+          "total",
+          "Total:",
+          "Totals",
+          "Grand Total",
+          "Sum",
+          "Summe",
+          "Gesamt",
+          "Average",
+          "Mean",
+          "Mittelwert",
+          "Durchschnitt",
+          "Gesamtergebnis");
 
   static FileSurvey of(CsvFile file, long mostRows, Runnable check) throws IOException {
     var rows =
@@ -42,10 +55,17 @@ record FileSurvey(CsvFile file, List<ColumnFormat> columns, boolean whole) {
         .toArray();
   }
 
+  boolean hasDecimalCommasIn(TableColumn column) {
+    int at = positions(List.of(column))[0];
+    return at >= 0 && columns.get(at).type() == CellType.DOUBLE && columns.get(at).mark() == ',';
+  }
+
   private static final class Collector implements CsvFile.RowSink {
     final List<ColumnSurvey> columns;
     long lastLine;
     private List<String> last = List.of();
+    private long labelled;
+    private long unlabelled;
 
     Collector(List<ColumnSurvey> columns) {
       this.columns = columns;
@@ -56,13 +76,24 @@ record FileSurvey(CsvFile file, List<ColumnFormat> columns, boolean whole) {
       for (int i = 0; i < columns.size(); i++) {
         columns.get(i).add(line, cells.get(i));
       }
+      if (cells.getFirst().isEmpty()) {
+        unlabelled++;
+      } else {
+        labelled++;
+      }
       lastLine = line;
       last = cells;
     }
 
     boolean endsWithFooter() {
       boolean lone = columns.size() > 1 && TableStart.filledWidth(last) == 1;
-      return last.stream().filter(cell -> !cell.isEmpty()).limit(1).anyMatch(TOTALS::contains)
+      boolean bareSums =
+          labelled > 1
+              && unlabelled == 1
+              && last.getFirst().isEmpty()
+              && last.stream().allMatch(cell -> cell.isEmpty() || TableStart.isValue(cell));
+      return bareSums
+          || last.stream().filter(cell -> !cell.isEmpty()).limit(1).anyMatch(TOTALS::contains)
           || (lone
               && (columns.getFirst().hasOnlyTextIn(lastLine)
                   || (last.getFirst().contains(" ") && !TableStart.isValue(last.getFirst()))));

@@ -45,7 +45,7 @@ final class EngineErrors {
       return "extensions can't be loaded here";
     }
     return message.startsWith("Binder Error") && message.contains("VARCHAR")
-        ? "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers"
+        ? "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers; decimal commas need replace(COLUMN, ',', '.') first"
         : "correct the query or its files";
   }
 }

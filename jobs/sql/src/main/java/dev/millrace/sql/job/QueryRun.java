@@ -96,17 +96,10 @@ final class QueryRun {
 
   private String select(StoredName name, boolean sampling) throws IOException {
     Map<QueryInputs.Format, List<Source>> byFormat = new TreeMap<>();
-    for (Source file : inputs.of(name)) {
-      if (file.sizeBytes() > 0 && !MARKER.matcher(file.name()).matches()) {
-        byFormat
-            .computeIfAbsent(QueryInputs.Format.of(file.name()), _ -> new ArrayList<>())
-            .add(file);
-      } else if (!MARKER.matcher(file.name()).matches()) {
-        notes.add(file.name() + ": it is empty");
-      }
-    }
-    if (byFormat.isEmpty()) {
-      throw new BadRecording(name.text(), "it is empty", "export it again");
+    for (Source file : filesOf(name)) {
+      byFormat
+          .computeIfAbsent(QueryInputs.Format.of(file.name()), _ -> new ArrayList<>())
+          .add(file);
     }
     var union = new StringJoiner(") UNION ALL BY NAME (", "(", ")");
     for (var group : byFormat.entrySet()) {
@@ -123,6 +116,37 @@ final class QueryRun {
           });
     }
     return union.toString();
+  }
+
+  /// The files with the rows of a table, at least one.
+  private List<Source> filesOf(StoredName name) {
+    List<Source> files = new ArrayList<>();
+    List<String> temporary = new ArrayList<>();
+    for (Source file : inputs.of(name)) {
+      if (MARKER.matcher(file.name()).matches()) {
+        continue;
+      }
+      if (name.findsTemporary(file.name())) {
+        temporary.add(file.name());
+      } else if (file.sizeBytes() == 0) {
+        notes.add(file.name() + ": it is empty");
+      } else {
+        files.add(file);
+      }
+    }
+    if (files.isEmpty()) {
+      throw temporary.isEmpty()
+          ? new BadRecording(name.text(), "it is empty", "export it again")
+          : new BadRecording(
+              temporary.getFirst(), "its name is hidden or temporary", "name it in full");
+    }
+    if (!temporary.isEmpty()) {
+      notes.add(
+          temporary.getFirst()
+              + (temporary.size() > 1 ? " and " + (temporary.size() - 1) + " more" : "")
+              + ": left out, because the name is hidden or temporary");
+    }
+    return files;
   }
 
   private String selectCsv(StoredName name, List<Source> files, boolean sampling)
@@ -153,7 +177,9 @@ final class QueryRun {
         text.mentionsFilename()
             && engine.describe(call).stream()
                 .noneMatch(column -> column.name().equalsIgnoreCase("filename"));
-    return "SELECT *" + (addsFilename ? ", filename" : "") + " FROM " + call;
+    String cells =
+        reader.equals("read_json") ? JsonColumns.checked(engine.describe(call), notes::add) : "*";
+    return "SELECT " + cells + (addsFilename ? ", filename" : "") + " FROM " + call;
   }
 
   private static String listed(List<Column> columns) {
