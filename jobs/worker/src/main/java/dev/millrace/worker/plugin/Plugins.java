@@ -26,6 +26,9 @@ public final class Plugins implements AutoCloseable {
 
   private static final String MILLRACE = "one that comes with Millrace";
 
+  /// Names that were free in release 0.2. A plug-in that has one of them keeps it.
+  private static final Set<String> REPLACEABLE = Set.of("archive", "sql");
+
   /// Jars that are loaded; more are left out.
   static final int JARS = 64;
 
@@ -50,6 +53,7 @@ public final class Plugins implements AutoCloseable {
       plugins.byName.put(instruction.info().name(), instruction);
       plugins.owners.put(instruction.info().name(), MILLRACE);
     }
+    plugins.owners.keySet().removeAll(REPLACEABLE);
     List<Path> files = plugins.list(folder);
     for (int i = 0; i < files.size(); i++) {
       plugins.add(files.get(i), i < JARS, patience);
@@ -111,7 +115,12 @@ public final class Plugins implements AutoCloseable {
     }
     for (GuardedInstruction instruction : instructions) {
       String name = instruction.info().name();
-      byName.put(name, instruction);
+      if (byName.put(name, instruction) != null) {
+        LOG.warn(
+            "event=instruction-replaced plugin={} instruction={} remedy=\"rename it to use Millrace's own\"",
+            jar.name(),
+            name);
+      }
       owners.put(name, "one of plug-in " + jar.name());
       versions.put(name, HexFormat.of().toHexDigits(jar.version()));
     }

@@ -342,6 +342,16 @@ final class PluginsTest {
   }
 
   @Test
+  void aPluginKeepsANameThatWasFreeInAnEarlierRelease() throws IOException {
+    jar("archive").write(folder.resolve("own.jar"));
+    try (Plugins plugins =
+        Plugins.load(folder, new Instructions(List.of(new BuiltIn("archive"))))) {
+      assertThat(plugins.instructions().leftOut()).isEmpty();
+      assertThat(plugins.instructions().find("archive")).isInstanceOf(GuardedInstruction.class);
+    }
+  }
+
+  @Test
   void namesThatAreTakenAreRefused() throws IOException {
     assertLeftOut(
         jar("count"), "its instruction 'count' has the name of one that comes with Millrace");
