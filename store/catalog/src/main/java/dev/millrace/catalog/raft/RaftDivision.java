@@ -34,6 +34,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -275,15 +276,7 @@ final class RaftDivision implements AutoCloseable {
   /// @throws MillraceException DISK_FULL, IO_ERROR, INTERRUPTED
   void checkpoint() {
     try {
-      RaftClientReply reply =
-          server.snapshotManagement(
-              SnapshotManagementRequest.newCreate(
-                  client,
-                  peer,
-                  group,
-                  otherCalls.incrementAndGet(),
-                  TimeUnit.SECONDS.toMillis(CHECKPOINT_SECONDS)));
-      outcome(reply).get();
+      outcome(askForCheckpoint()).get();
       Optional<Exception> failure = machine.checkpointFailure();
       if (failure.isPresent()) {
         throw RaftCatalog.asMillrace(Path.of("checkpoints"), failure.get());
@@ -294,6 +287,25 @@ final class RaftDivision implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new MillraceException(
           ErrorCode.INTERRUPTED, "catalog: interrupted in a checkpoint: try again", e);
+    }
+  }
+
+  /// Ratis' timer follows the wall clock, so one time-out may only mean that the clock has jumped.
+  private RaftClientReply askForCheckpoint() throws IOException {
+    for (boolean first = true; ; first = false) {
+      try {
+        return server.snapshotManagement(
+            SnapshotManagementRequest.newCreate(
+                client,
+                peer,
+                group,
+                otherCalls.incrementAndGet(),
+                TimeUnit.SECONDS.toMillis(CHECKPOINT_SECONDS)));
+      } catch (TimeoutIOException e) {
+        if (!first) {
+          throw e;
+        }
+      }
     }
   }
 
