@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `import s3` from real servers. boto3 fills the source, and shows both sides.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -46,9 +48,10 @@ final class ImportTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"up --port 0", "local 3"})
   @Tag("full")
-  void allOfMinioArrivesOnceAlthoughTheImportIsKilled() throws Exception {
+  void allOfMinioArrivesOnceAlthoughTheImportIsKilled(String start) throws Exception {
     Cli cli = Cli.of(work.resolve("home"), work);
     var minio = new MinioServer(work);
     String url = minio.url();
@@ -63,7 +66,7 @@ final class ImportTest {
             "AWS_REGION",
             "us-east-1");
     try (minio;
-        Server node = new Server("import-minio", cli, UP)) {
+        Server node = new Server("import-minio", cli, List.of(start.split(" ")))) {
       Map<String, String> own = keyOf(node, cli);
       history(source, "fill", Integer.toString(MANY));
       assertThat(counts(cli.run(source, "import", "s3", url + "/kept/in/", "-n", "--json")))
@@ -194,7 +197,7 @@ final class ImportTest {
 
   /// The variables for the endpoint of a node, with the key of an administrator.
   private static Map<String, String> keyOf(Server node, Cli cli) throws Exception {
-    node.awaitOutput("S3 is at");
+    node.awaitOutput(" at http://");
     Cli.Result key =
         cli.shell("$MILLRACE users add anna --role administrator >&2 && $MILLRACE users key anna");
     assertThat(key.status()).as(key.err()).isZero();
