@@ -139,13 +139,14 @@ class Store:
 
 class Millrace(Store):
     name = "Millrace"
+    launcher = LAUNCHER
 
     def command(self, *words: str) -> str:
-        return insist(LAUNCHER, *words, env=self.cluster.env(1, MILLRACE_JAVA_OPTS=""))
+        return insist(self.launcher, *words, env=self.cluster.env(1, MILLRACE_JAVA_OPTS=""))
 
     def start(self) -> None:
         alone = len(self.numbers) == 1
-        self.spawn(1, LAUNCHER, *(("up", "--port", 0) if alone else ("local", len(self.numbers))))
+        self.spawn(1, self.launcher, *(("up", "--port", 0) if alone else ("local", len(self.numbers))))
         log = self.cluster.folder / "1.log"
         insist("grep", "-q", "http://", log)
         self.command("users", "add", "bench")
@@ -153,12 +154,26 @@ class Millrace(Store):
         self.endpoint, self.access_key, self.secret_key = key["endpoint"], key["accessKey"], key["secretKey"]
         self.make_bucket()
 
+    def follower(self) -> str:
+        """The S3 endpoint of a node that does not lead."""
+        leader = next(node["pid"] for node in json.loads(self.command("nodes", "--json")) if node["leader"])
+        lines = [file.read_text().split() for file in sorted(self.cluster.home(1).glob("local/*/node"))]
+        if int(lines[0][0]) != leader:
+            raise Failed("the first node does not lead")
+        return lines[1][2]
+
     def erasure_bucket(self) -> str:
         if "erasure" not in self.command("ls"):
             self.command("mb", "erasure", "--policy", "erasure(2,1)")
             self.command("users", "grant", "bench", "erasure", "read,write")
             time.sleep(1)  # A gateway keeps the rights of an account for a second.
         return "erasure"
+
+
+class Earlier(Millrace):
+    """Another build of Millrace, whose `launcher` the caller sets."""
+
+    name = "Earlier"
 
 
 class Minio(Store):
