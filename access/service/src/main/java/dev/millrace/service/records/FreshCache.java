@@ -4,6 +4,7 @@ import dev.millrace.base.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -11,10 +12,20 @@ import java.util.function.Function;
 /// here within that time. Failures are not kept. Thread-safe.
 public final class FreshCache<K, V> {
   private static final Duration FRESH = Duration.ofSeconds(1);
+
+  /// From this age on, one caller reads a value again while the others still use it.
+  private static final Duration RENEWED = Duration.ofMillis(750);
+
   private static final int MOST_ENTRIES = 10_000;
 
   /// A value as it was read at some time after `sinceNanos`.
-  private record Entry<V>(V value, long sinceNanos, long generation) {}
+  private record Entry<V>(V value, long sinceNanos, long generation, AtomicBoolean renewing) {
+    /// Whether the caller may use the value.
+    boolean serves(long nowNanos) {
+      long age = nowNanos - sinceNanos;
+      return age < RENEWED.toNanos() || (age < FRESH.toNanos() && renewing.getAndSet(true));
+    }
+  }
 
   private final Clock clock;
   private final Map<K, Entry<V>> entries = new ConcurrentHashMap<>();
@@ -27,9 +38,7 @@ public final class FreshCache<K, V> {
   /// The value that is kept, or else the one that `read` gives.
   public V get(K key, Function<K, V> read) {
     Entry<V> entry = entries.get(key);
-    return entry != null
-            && entry.generation == generation.get()
-            && clock.nanoTime() - entry.sinceNanos < FRESH.toNanos()
+    return entry != null && entry.generation == generation.get() && entry.serves(clock.nanoTime())
         ? entry.value
         : reload(key, read);
   }
@@ -42,7 +51,7 @@ public final class FreshCache<K, V> {
     if (entries.size() >= MOST_ENTRIES) {
       entries.clear();
     }
-    entries.put(key, new Entry<>(value, now, present));
+    entries.put(key, new Entry<>(value, now, present, new AtomicBoolean()));
     return value;
   }
 
