@@ -5,7 +5,9 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Linger;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.catalog.raft.PendingEntry.PendingCommand;
 import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Puts commands together into log entries: while one entry is being written, all commands that
 /// arrive wait, and together they make the next entry. It is sent as soon as the one before it is
 /// durable, while that one is executed. If it were sent earlier, the first caller to return with
-/// another command would get an entry, and a sync of the disk, for that command alone. Thread-safe.
+/// another command would get an entry, and a sync of the disk, for that command alone. For the same
+/// reason it may [Linger]. Thread-safe.
 final class CommandBatcher {
   private static final int ENTRY_COMMANDS = 2048;
 
@@ -66,6 +69,16 @@ final class CommandBatcher {
 
   @GuardedBy("lock")
   private long lastCallId;
+
+  @GuardedBy("lock")
+  private long sentNanos;
+
+  @GuardedBy("lock")
+  private Linger linger = Linger.NONE;
+
+  /// Ends the linger of the next entry.
+  @GuardedBy("lock")
+  private @Nullable Thread timer;
 
   private volatile int format = EntryCodec.FORMAT;
 
@@ -158,6 +171,7 @@ final class CommandBatcher {
   private void synced(PendingEntry entry) {
     if (syncing == entry) {
       syncing = null;
+      linger = Linger.after(entry.count() + waiting.size(), sentNanos, Clock.system().nanoTime());
     }
   }
 
@@ -169,7 +183,10 @@ final class CommandBatcher {
 
   private @Nullable PendingEntry take() {
     synchronized (lock) {
-      if (waiting.isEmpty() || syncing != null || entriesInFlight >= ENTRIES_IN_FLIGHT) {
+      if (waiting.isEmpty()
+          || syncing != null
+          || entriesInFlight >= ENTRIES_IN_FLIGHT
+          || lingers()) {
         return null;
       }
       List<PendingCommand> commands = new ArrayList<>(Math.min(waiting.size(), ENTRY_COMMANDS));
@@ -189,8 +206,31 @@ final class CommandBatcher {
       // entries.
       PendingEntry entry = new PendingEntry(++lastCallId, clock.currentMillis(), format, commands);
       syncing = entry;
+      sentNanos = Clock.system().nanoTime();
+      timer = null;
       return entry;
     }
+  }
+
+  @GuardedBy("lock")
+  private boolean lingers() {
+    boolean held = linger.holds(waiting.size(), Clock.system().nanoTime());
+    if (held && timer == null) {
+      Duration time = Duration.ofNanos(linger.atMostNanos());
+      timer = Thread.ofVirtual().name("catalog-linger").start(() -> endLinger(time));
+    }
+    return held;
+  }
+
+  private void endLinger(Duration after) {
+    Waits.pause("catalog", after);
+    synchronized (lock) {
+      if (!Thread.currentThread().equals(timer)) {
+        return;
+      }
+      linger = Linger.NONE;
+    }
+    send();
   }
 
   /// Fails all that wait: none of them was executed.

@@ -33,6 +33,10 @@ final class PendingEntry {
     this.commands = List.copyOf(commands);
   }
 
+  int count() {
+    return commands.size();
+  }
+
   long callId() {
     return callId;
   }

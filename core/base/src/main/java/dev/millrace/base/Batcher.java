@@ -1,0 +1,140 @@
+package dev.millrace.base;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Puts the items of many callers together. While a batch is on its way to a destination, the items
+/// for this destination wait, and together they make the next batch, which may [Linger].
+/// Thread-safe.
+///
+/// @param <D> a destination
+/// @param <T> an item
+/// @param <R> the outcome of a batch
+public final class Batcher<D, T, R> {
+  /// The bounds of a batch.
+  ///
+  /// @param longestWait for an earlier batch, which may hang until its deadline
+  public record Bounds(int items, int bytes, Duration longestWait) {}
+
+  /// The outcome of an item's batch, and the item's position in it.
+  public record Added<R>(Future<R> outcome, int index) {}
+
+  private final Bounds bounds;
+  private final BiFunction<D, List<T>, R> sender;
+
+  /// Only destinations with a batch that has not ended.
+  @GuardedBy("this")
+  private final Map<D, Lane> lanes = new HashMap<>();
+
+  @GuardedBy("this")
+  private Linger linger = Linger.NONE;
+
+  private final class Lane {
+    /// Batches that have not ended, with the open one.
+    int batches;
+
+    /// The items of these batches.
+    int items;
+
+    /// The batch that still takes items.
+    @Nullable Batch open;
+  }
+
+  /// Its fields change under the batcher's lock, and only while it is open.
+  private final class Batch {
+    final List<T> items = new ArrayList<>();
+    final CountDownLatch turn = new CountDownLatch(1);
+    final CountDownLatch filled = new CountDownLatch(1);
+    final FutureTask<R> outcome;
+    int sizeBytes;
+    int awaitedItems = Integer.MAX_VALUE;
+
+    Batch(D destination, Lane lane) {
+      outcome = new FutureTask<>(() -> send(destination, lane, this));
+    }
+  }
+
+  /// @param sender is called on a thread of its own for each batch
+  public Batcher(Bounds bounds, BiFunction<D, List<T>, R> sender) {
+    this.bounds = bounds;
+    this.sender = sender;
+  }
+
+  /// Adds an item to a batch, without waiting.
+  public synchronized Added<R> add(D destination, T item, int sizeBytes) {
+    Lane lane = lanes.computeIfAbsent(destination, _ -> new Lane());
+    Batch batch = lane.open;
+    if (batch != null
+        && (batch.items.size() == bounds.items() || batch.sizeBytes + sizeBytes > bounds.bytes())) {
+      batch.filled.countDown();
+      batch.turn.countDown();
+      batch = null;
+    }
+    if (batch == null) {
+      batch = new Batch(destination, lane);
+      lane.open = batch;
+      if (++lane.batches == 1) {
+        batch.turn.countDown();
+      }
+      Thread.ofVirtual().name("millrace-batch").start(batch.outcome);
+    }
+    lane.items++;
+    batch.items.add(item);
+    batch.sizeBytes += sizeBytes;
+    if (batch.items.size() >= batch.awaitedItems) {
+      batch.filled.countDown();
+    }
+    return new Added<>(batch.outcome, batch.items.size() - 1);
+  }
+
+  private R send(D destination, Lane lane, Batch batch) {
+    await(batch.turn, bounds.longestWait().toNanos());
+    await(batch.filled, beginLinger(batch));
+    close(lane, batch);
+    long sentNanos = Clock.system().nanoTime();
+    try {
+      return sender.apply(destination, batch.items);
+    } finally {
+      ended(destination, lane, batch, sentNanos);
+    }
+  }
+
+  private static void await(CountDownLatch latch, long atMostNanos) {
+    Waits.uninterrupted(() -> {
+      var _ = latch.await(atMostNanos, TimeUnit.NANOSECONDS);
+    });
+  }
+
+  /// Returns how many nanoseconds the batch may wait for more items.
+  private synchronized long beginLinger(Batch batch) {
+    batch.awaitedItems = linger.items();
+    return linger.holds(batch.items.size(), Clock.system().nanoTime()) ? linger.atMostNanos() : 0;
+  }
+
+  private synchronized void close(Lane lane, Batch batch) {
+    if (batch.equals(lane.open)) {
+      lane.open = null;
+    }
+  }
+
+  private synchronized void ended(D destination, Lane lane, Batch batch, long sentNanos) {
+    linger = Linger.after(lane.items, sentNanos, Clock.system().nanoTime());
+    lane.items -= batch.items.size();
+    if (lane.open != null) {
+      lane.open.turn.countDown();
+    }
+    if (--lane.batches == 0) {
+      lanes.remove(destination);
+    }
+  }
+}
