@@ -27,6 +27,13 @@ public interface CatalogMaster extends AutoCloseable {
   /// Answers a query as [Catalog#query] does.
   <R> R query(CatalogQuery<R> query);
 
+  /// Answers a query from this master's own copy, with the same guarantee as [#query].
+  ///
+  /// @return empty unless it follows a leader, reaches it at once, and does not lag
+  default <R> Optional<R> queryAsFollower(CatalogQuery<R> query) {
+    return Optional.empty();
+  }
+
   /// The node of the master that led, as far as this one knows; absent while it knows of none.
   Optional<NodeId> leader();
 

@@ -3,6 +3,7 @@ package dev.millrace.net.peer;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Recent;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpHandler;
@@ -15,6 +16,7 @@ import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.peer.Service;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -53,6 +55,7 @@ public final class DataPort implements AutoCloseable {
             ErrorCode.UNAVAILABLE, "node: it does not serve this now: try again in a moment");
       };
 
+  private final Recent<X509Certificate, Identity> identities = new Recent<>(LIMITS.connections());
   private final ClusterView view;
   private final Procedures procedures;
   private final HttpServer server;
@@ -120,13 +123,19 @@ public final class DataPort implements AutoCloseable {
   private NodeId member(Exchange exchange) {
     return exchange
         .peerCertificate()
-        .map(Identity::of)
+        .map(certificate -> identities.get(certificate).orElseGet(() -> parse(certificate)))
         .filter(identity -> identity.isIn(view.map()))
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.UNAUTHENTICATED,
                 "request: not from a member of this cluster: join it with 'millrace up --join'"))
         .node();
+  }
+
+  private Identity parse(X509Certificate certificate) {
+    Identity identity = Identity.of(certificate);
+    identities.put(certificate, identity);
+    return identity;
   }
 
   @Override

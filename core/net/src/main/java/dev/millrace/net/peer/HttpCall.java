@@ -11,6 +11,7 @@ import dev.millrace.http.client.TimeLimit;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.message.Failure;
+import dev.millrace.wire.peer.BatchCalls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -23,6 +24,10 @@ final class HttpCall {
   private final Call head;
   private final byte[] request;
   private final long endNanos;
+
+  /// A batch is not sent twice: a refusal inside its second answer would hide what the first did.
+  private final boolean repeatable;
+
   private boolean sent;
 
   HttpCall(Member member, String path, byte[] request, Duration within) {
@@ -33,6 +38,7 @@ final class HttpCall {
             DataPort.CALLS + path,
             Map.of("Content-Length", Integer.toString(request.length)));
     this.request = request;
+    this.repeatable = !BatchCalls.isBatch(path);
     this.endNanos = Clock.system().nanoTime() + within.toNanos();
   }
 
@@ -44,7 +50,7 @@ final class HttpCall {
         try {
           return exchange(links, idle);
         } catch (IOException e) {
-          if (idle.heard() || !left().isPositive()) {
+          if (!repeatable || idle.heard() || !left().isPositive()) {
             throw e;
           }
           // The member may have closed the connection while it was idle.

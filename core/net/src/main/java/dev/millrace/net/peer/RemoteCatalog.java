@@ -8,6 +8,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
@@ -26,7 +27,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog of a cluster, for any node that may use it. Each call goes to the leading master,
-/// and to the next one when the leader changes. Thread-safe.
+/// and to the next one when the leader changes. A node whose master follows answers its own
+/// queries. Thread-safe.
 public final class RemoteCatalog implements Catalog {
   /// Requests and answers have the form of [CallCodec].
   private static final Codec<byte[]> RAW = new Codec<>(bytes -> bytes, bytes -> bytes);
@@ -44,6 +46,7 @@ public final class RemoteCatalog implements Catalog {
   private final ClusterView view;
   private final Peers peers;
   private final Procedure<byte[], byte[]> procedure;
+  private final CallBatches puts;
   private final Masters masters;
   private final CommandSender sender;
   private final AtomicLong commandsServed = new AtomicLong();
@@ -58,6 +61,7 @@ public final class RemoteCatalog implements Catalog {
     this.procedure = procedure;
     this.view = view;
     this.peers = peers;
+    this.puts = new CallBatches(peers, procedure);
     this.masters = new Masters();
     this.sender = new CommandSender(masters, Clock.system(), ids);
   }
@@ -73,6 +77,7 @@ public final class RemoteCatalog implements Catalog {
     return Registration.of(
         () -> own = null,
         procedures.serve(CALL, (_, call) -> answer(master, call, _ -> {})),
+        puts.serve(procedures, call -> answer(master, call, _ -> {})),
         procedures.serve(BALANCER_CALL, (_, call) -> answer(master, call, BalancerRights::check)));
   }
 
@@ -125,7 +130,9 @@ public final class RemoteCatalog implements Catalog {
   @SuppressWarnings("unchecked") // each case gives what its query's type says
   public <R> R query(CatalogQuery<R> query) {
     try {
-      return masters.query(query);
+      return Optional.ofNullable(own)
+          .flatMap(master -> master.queryAsFollower(query))
+          .orElseGet(() -> masters.query(query));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
@@ -160,7 +167,8 @@ public final class RemoteCatalog implements Catalog {
             CatalogMaster here = here(master);
             return here != null
                 ? executeHere(here, id, command, within)
-                : CallCodec.readAnswer(command, send(master, CallCodec.call(id, command), within));
+                : CallCodec.readAnswer(
+                    command, send(master, CallCodec.call(id, command), within, isPut(command)));
           });
     }
 
@@ -173,7 +181,7 @@ public final class RemoteCatalog implements Catalog {
               CatalogMaster here = here(master);
               return here != null
                   ? here.query(query)
-                  : CallCodec.readAnswer(query, send(master, CallCodec.call(query), within));
+                  : CallCodec.readAnswer(query, send(master, CallCodec.call(query), within, false));
             });
       } catch (MillraceException e) {
         // A query changes nothing, so nothing is in doubt.
@@ -185,9 +193,16 @@ public final class RemoteCatalog implements Catalog {
       return master.equals(view.self()) ? own : null;
     }
 
-    private byte[] send(NodeId master, byte[] call, Duration within) {
+    private static boolean isPut(CatalogCommand<?> command) {
+      return command instanceof CatalogCommand.CommitVersion
+          || command instanceof ObjectCommand.Put;
+    }
+
+    private byte[] send(NodeId master, byte[] call, Duration within, boolean batched) {
       try {
-        return peers.call(master, procedure, call, within);
+        return batched
+            ? puts.call(master, call, within)
+            : peers.call(master, procedure, call, within);
       } catch (MillraceException e) {
         // No format is in force that a master does not know. So no other master has executed it.
         if (e.code() == ErrorCode.HOME_VERSION) {

@@ -45,13 +45,18 @@ public final class MasterCalls {
   private static final Codec<Seat> SEAT =
       Codec.of(MasterMessages.Seat.parser(), MasterCalls::writeSeat, MasterCalls::readSeat);
 
+  private static final Codec<State> MASTER_STATE =
+      Codec.of(MasterMessages.State.parser(), MasterCalls::writeState, MasterCalls::readState);
+
+  private static final Codec<Long> INDEX =
+      Codec.of(
+          MasterMessages.ReadIndex.parser(),
+          index -> MasterMessages.ReadIndex.newBuilder().setIndex(index).build(),
+          MasterMessages.ReadIndex::getIndex);
+
   /// Asks any master how it is.
   public static final Procedure<Done, State> STATE =
-      new Procedure<>(
-          Service.MASTERS,
-          "master-state",
-          Codec.NOTHING,
-          Codec.of(MasterMessages.State.parser(), MasterCalls::writeState, MasterCalls::readState));
+      new Procedure<>(Service.MASTERS, "master-state", Codec.NOTHING, MASTER_STATE);
 
   /// Asks the master with this seat which entries it knows to be committed, oldest first.
   public static final Procedure<Seat, List<Run>> COMMITTED =
@@ -64,14 +69,11 @@ public final class MasterCalls {
 
   /// Asks the leader for the index of an entry that includes all that was acknowledged so far.
   public static final Procedure<Seat, Long> READ_INDEX =
-      new Procedure<>(
-          Service.MASTERS,
-          "read-index",
-          SEAT,
-          Codec.of(
-              MasterMessages.ReadIndex.parser(),
-              index -> MasterMessages.ReadIndex.newBuilder().setIndex(index).build(),
-              MasterMessages.ReadIndex::getIndex));
+      new Procedure<>(Service.MASTERS, "read-index", SEAT, INDEX);
+
+  /// As [#READ_INDEX], with the caller's state. A caller in the leader's term confirms that term.
+  public static final Procedure<State, Long> READ_INDEX_IN_TERM =
+      new Procedure<>(Service.MASTERS, "read-index-in-term", MASTER_STATE, INDEX);
 
   /// Asks the leader for a name that was never used, for the caller at this Raft address. It is
   /// given only while a majority stands without the caller.

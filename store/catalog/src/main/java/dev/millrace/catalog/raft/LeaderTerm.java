@@ -16,10 +16,12 @@ import dev.millrace.net.Term;
 import dev.millrace.wire.peer.MasterCalls.Seat;
 import dev.millrace.wire.peer.MasterCalls.State;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -36,6 +38,7 @@ final class LeaderTerm implements Term, CatalogMaster {
   private static final Duration HEDGE = Duration.ofMillis(50);
 
   private final Polls<MasterId> polls = new Polls<>(HEDGE);
+  private final Rounds<Long> readIndexes = new Rounds<>(this::confirmedIndex);
   private final Replica replica;
   private final long number;
   private final Colleagues colleagues;
@@ -125,11 +128,36 @@ final class LeaderTerm implements Term, CatalogMaster {
 
   @Override
   public <R> R query(CatalogQuery<R> query) {
-    return replica.queryAt(readIndex(), query);
+    return replica.queryAt(readIndex(), query, replica.patience());
   }
 
-  /// An entry that includes all that was acknowledged before this call.
+  /// An entry that includes all that was acknowledged before this call. One poll serves all callers
+  /// that wait.
   long readIndex() {
+    try {
+      return readIndexes.next().get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      throw Colleagues.interrupted(e);
+    }
+  }
+
+  /// An entry that includes all that was acknowledged before a follower had this state. No one else
+  /// is asked when the two are a majority.
+  long readIndex(State follower) {
+    MasterId voter = follower.seat().orElseThrow(Colleagues::notLeader).master();
+    if (!follows(voter, follower)) {
+      throw Colleagues.notLeader();
+    }
+    long index = replica.commitIndex();
+    boolean confirmed =
+        replica.electorate().isMajority(Set.copyOf(List.of(replica.self().id(), voter)));
+    requireLasting();
+    return confirmed ? index : readIndex();
+  }
+
+  private long confirmedIndex() {
     long index = replica.commitIndex();
     confirm();
     return index;

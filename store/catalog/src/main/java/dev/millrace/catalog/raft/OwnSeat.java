@@ -93,6 +93,11 @@ final class OwnSeat implements AutoCloseable {
             divergedCopies.problems());
   }
 
+  /// Whether nothing is known against this copy.
+  boolean isFit() {
+    return unfit == null && !isDiverged();
+  }
+
   private boolean isDiverged() {
     Divergence known = divergence;
     return known != null && !known.masters().isEmpty();

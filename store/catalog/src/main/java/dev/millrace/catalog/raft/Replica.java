@@ -151,9 +151,9 @@ final class Replica implements AutoCloseable {
   }
 
   /// Answers a query as soon as the tables hold an entry.
-  <R> R queryAt(long index, CatalogQuery<R> query) {
+  <R> R queryAt(long index, CatalogQuery<R> query, Duration atMost) {
     try {
-      if (!division.machine().awaitApplied(index, patience())) {
+      if (!division.machine().awaitApplied(index, atMost)) {
         throw Colleagues.unavailable("this one is still catching up");
       }
     } catch (InterruptedException e) {

@@ -46,16 +46,13 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   private record Leading(LeaderTerm term, Seats seats, Ticker steward) {}
 
-  /// An entry that a copy must hold before it answers.
-  private record ReadPoint(Replica replica, long index) {}
-
   private final CatalogConfig config;
   private final Colleagues colleagues;
   private final OwnSeat seat;
   private final Ticker seatKeeper;
   private final Ticker termKeeper = new Ticker("master-terms", this::followTerms);
   private final Ticker dutyKeeper = new Ticker("master-duties", this::keepDuties);
-  private final Rounds<ReadPoint> readPoints = new Rounds<>(this::askReadPoint);
+  private final FollowerReads followerReads;
   private final Registration served;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -97,12 +94,15 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     this.config = config;
     this.colleagues = colleagues;
     seat = new OwnSeat(config, replication, colleagues, termKeeper::wake);
+    followerReads = new FollowerReads(seat, colleagues);
     seatKeeper = new Ticker("master-seat", seat::step);
     served =
         Registration.of(
             procedures.serve(MasterCalls.STATE, (_, _) -> seat.state()),
             procedures.serve(MasterCalls.COMMITTED, (_, asked) -> committed(asked)),
             procedures.serve(MasterCalls.READ_INDEX, (_, asker) -> readIndex(asker)),
+            procedures.serve(
+                MasterCalls.READ_INDEX_IN_TERM, (_, asker) -> leading().term().readIndex(asker)),
             procedures.serve(
                 MasterCalls.NEW_INCARNATION,
                 (node, raft) -> leading().seats().newIncarnation(node, raft)),
@@ -201,12 +201,11 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
       if (now != null) {
         return now.term().query(query);
       }
-      Duration twoRounds = replica().patience().multipliedBy(2);
+      Duration patience = replica().patience();
       if (leader().isEmpty()) {
         throw Colleagues.notLeader();
       }
-      ReadPoint point = Colleagues.await("asking the leader", readPoints.next(), twoRounds);
-      return point.replica().queryAt(point.index(), query);
+      return followerReads.query(query, patience);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.CORRUPT_CATALOG || colleagues.others().isEmpty()) {
         throw e;
@@ -217,10 +216,9 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     }
   }
 
-  private ReadPoint askReadPoint() {
-    Replica replica = replica();
-    NodeId leader = replica.leader().orElseThrow(Colleagues::notLeader);
-    return new ReadPoint(replica, colleagues.ask(leader, MasterCalls.READ_INDEX, replica.seat()));
+  @Override
+  public <R> Optional<R> queryAsFollower(CatalogQuery<R> query) {
+    return leading == null ? followerReads.queryQuickly(query) : Optional.empty();
   }
 
   private List<MasterCalls.Run> committed(MasterCalls.Seat asked) {

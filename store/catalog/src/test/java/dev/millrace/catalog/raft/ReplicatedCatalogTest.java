@@ -23,6 +23,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Term;
 import dev.millrace.net.Voters;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.peer.MasterCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -114,11 +115,48 @@ final class ReplicatedCatalogTest {
     masters.cluster.heal(old.id); // now the others answer its questions, with a higher term
     assertFails(ErrorCode.UNAVAILABLE, "no majority", old::buckets);
 
+    Replica moved = others.getFirst().replica();
+    var later = new MasterCalls.State(Optional.of(moved.seat()), moved.term(), true, "", List.of());
+    assertFails(ErrorCode.NOT_LEADER, "does not lead", () -> ((LeaderTerm) term).readIndex(later));
+
     old.heal();
     assertThat(TestMasters.eventually(old::buckets)).contains("newer");
     await(() -> assertThat(old.endedTerms).containsExactly(term));
     assertFails(
         ErrorCode.NOT_LEADER, "does not lead", () -> term.catalog().execute(bucket("late")));
+  }
+
+  @Test
+  void aFollowerAnswersForItsNodeOnlyWithAllThatWasAcknowledged() {
+    masters.electionTimeout = LONG;
+    Node leader = masters.found(3);
+    Node follower = masters.followers().getFirst();
+    var newer = new CatalogQuery.GetBucket(new BucketName("newer"));
+    var all = new CatalogQuery.ListBuckets();
+    assertThat(leader.catalog().queryAsFollower(all)).isEmpty();
+    await(() -> assertThat(follower.catalog().queryAsFollower(all)).isPresent());
+
+    follower.cut();
+    masters.cluster.heal(follower.id); // It reaches the leader, but gets no entries.
+    masters.client.execute(bucket("newer"));
+    assertThat(follower.catalog().queryAsFollower(newer)).isEmpty();
+
+    follower.heal();
+    await(() -> assertThat(follower.catalog().queryAsFollower(newer)).isPresent());
+  }
+
+  @Test
+  void aLeaderAndOneFollowerAreNoMajorityOfFour() {
+    masters.electionTimeout = LONG;
+    var term = (LeaderTerm) masters.found(4).terms.getLast();
+    List<Node> followers = masters.followers();
+    var state =
+        new MasterCalls.State(
+            Optional.of(followers.getFirst().replica().seat()), term.number(), true, "", List.of());
+    assertThat(term.readIndex(state)).isPositive();
+
+    followers.subList(1, 3).forEach(node -> masters.cluster.cut(node.id));
+    assertFails(ErrorCode.UNAVAILABLE, "no majority", () -> term.readIndex(state));
   }
 
   /// Ratis asks the followers only at the first read after a commit.
@@ -134,7 +172,7 @@ final class ReplicatedCatalogTest {
   private static List<String> bucketsByRatis(Node leader) {
     return leader
         .replica()
-        .queryAt(readIndexByRatis(leader), new CatalogQuery.ListBuckets())
+        .queryAt(readIndexByRatis(leader), new CatalogQuery.ListBuckets(), LONG)
         .entries()
         .stream()
         .map(bucket -> bucket.name().toString())

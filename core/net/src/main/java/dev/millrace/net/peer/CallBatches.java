@@ -1,0 +1,109 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.Batcher;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.Registration;
+import dev.millrace.wire.peer.BatchCalls;
+import dev.millrace.wire.peer.BatchCalls.Reply;
+import dev.millrace.wire.peer.Procedure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
+
+/// Sends small calls of one procedure to a node in batches. Each call has its own outcome. The
+/// calls should have small answers and take about equally long. Thread-safe.
+final class CallBatches {
+  private static final int CALL_BYTES = (int) (16 * ByteUnits.KIB);
+  private static final Batcher.Bounds BOUNDS =
+      new Batcher.Bounds(
+          BatchCalls.MOST_CALLS, BatchCalls.MOST_CALLS * CALL_BYTES, Duration.ofMillis(100));
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Call(byte[] request, Duration within) {}
+
+  private final Peers peers;
+  private final Procedure<byte[], byte[]> single;
+  private final Procedure<List<byte[]>, List<Reply>> batched;
+  private final Batcher<NodeId, Call, List<Reply>> batcher = new Batcher<>(BOUNDS, this::send);
+
+  CallBatches(Peers peers, Procedure<byte[], byte[]> single) {
+    this.peers = peers;
+    this.single = single;
+    this.batched = BatchCalls.of(single);
+  }
+
+  /// Answers the batches of other nodes.
+  Registration serve(Procedures procedures, UnaryOperator<byte[]> handler) {
+    return procedures.serve(batched, (_, requests) -> inParallel(requests, handler));
+  }
+
+  /// As [Peers#call]. It may take a tenth of a second longer, while an earlier batch hangs.
+  byte[] call(NodeId node, byte[] request, Duration within) {
+    if (request.length > CALL_BYTES) {
+      return peers.call(node, single, request, within);
+    }
+    var added = batcher.add(node, new Call(request, within), request.length);
+    try {
+      return added.outcome().get().get(added.index()).orThrow();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED,
+          "node " + node.brief() + ": interrupted while waiting for it: try again",
+          e);
+    }
+  }
+
+  private List<Reply> send(NodeId node, List<Call> calls) {
+    List<byte[]> requests = calls.stream().map(Call::request).toList();
+    Duration within = Collections.min(calls.stream().map(Call::within).toList());
+    UnaryOperator<byte[]> alone = request -> peers.call(node, single, request, within);
+    if (requests.size() == 1) {
+      return List.of(reply(requests.getFirst(), alone));
+    }
+    try {
+      List<Reply> replies = peers.call(node, batched, requests, within);
+      Check.that(replies.size() == calls.size(), "%d replies in a batch", replies.size());
+      return replies;
+    } catch (MillraceException e) {
+      boolean refused = e.code() == ErrorCode.NOT_LEADER || e.code() == ErrorCode.UNAVAILABLE;
+      if (!refused || e.getCause() instanceof IOException) {
+        throw e;
+      }
+      return inParallel(requests, alone); // A node of release 0.2 serves no batches.
+    }
+  }
+
+  static List<Reply> inParallel(List<byte[]> requests, UnaryOperator<byte[]> handler) {
+    List<CompletableFuture<Reply>> replies =
+        requests.stream()
+            .map(request ->
+                CompletableFuture.supplyAsync(
+                    () -> reply(request, handler), Thread::startVirtualThread))
+            .toList();
+    return replies.stream().map(CompletableFuture::join).toList();
+  }
+
+  /// A bug in one call must not pass for a refusal of the others, which may have been executed.
+  private static Reply reply(byte[] request, UnaryOperator<byte[]> handler) {
+    try {
+      return new Reply.Answered(handler.apply(request));
+    } catch (MillraceException e) {
+      return new Reply.Failed(e);
+    } catch (RuntimeException | Error e) {
+      return new Reply.Failed(
+          new MillraceException(
+              ErrorCode.BUG, "call: failed inside Millrace: " + e + ": report it", e));
+    }
+  }
+}

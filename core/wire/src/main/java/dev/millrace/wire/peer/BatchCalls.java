@@ -1,0 +1,83 @@
+package dev.millrace.wire.peer;
+
+import com.google.protobuf.ByteString;
+import dev.millrace.base.Check;
+import dev.millrace.base.MillraceException;
+import dev.millrace.wire.message.Failure;
+import dev.millrace.wire.proto.BatchMessages;
+import java.util.List;
+
+/// Several calls of one procedure in one request.
+public final class BatchCalls {
+  public static final int MOST_CALLS = 64;
+
+  private static final String SUFFIX = "-batch";
+
+  /// The outcome of one call.
+  public sealed interface Reply {
+    /// A call that has succeeded.
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Answered(byte[] answer) implements Reply {}
+
+    /// A call that has failed as it would have alone.
+    record Failed(MillraceException failure) implements Reply {}
+
+    default byte[] orThrow() {
+      return switch (this) {
+        case Answered(byte[] answer) -> answer;
+        case Failed(MillraceException failure) -> throw failure;
+      };
+    }
+  }
+
+  private BatchCalls() {}
+
+  /// The procedure that carries batches of another one. It has the same callers.
+  public static Procedure<List<byte[]>, List<Reply>> of(Procedure<byte[], byte[]> single) {
+    return new Procedure<>(
+        single.service(),
+        single.name() + SUFFIX,
+        Codec.of(
+            BatchMessages.Requests.parser(), BatchCalls::writeRequests, BatchCalls::readRequests),
+        Codec.of(
+            BatchMessages.Replies.parser(),
+            BatchCalls::writeReplies,
+            message -> message.getRepliesList().stream().map(BatchCalls::readReply).toList()));
+  }
+
+  /// Whether a procedure with this path carries batches.
+  public static boolean isBatch(String path) {
+    return path.endsWith(SUFFIX);
+  }
+
+  private static BatchMessages.Requests writeRequests(List<byte[]> requests) {
+    var message = BatchMessages.Requests.newBuilder();
+    requests.forEach(request -> message.addRequests(ByteString.copyFrom(request)));
+    return message.build();
+  }
+
+  private static List<byte[]> readRequests(BatchMessages.Requests message) {
+    Check.that(message.getRequestsCount() <= MOST_CALLS, "%d calls", message.getRequestsCount());
+    return message.getRequestsList().stream().map(ByteString::toByteArray).toList();
+  }
+
+  private static BatchMessages.Replies writeReplies(List<Reply> replies) {
+    var message = BatchMessages.Replies.newBuilder();
+    for (Reply reply : replies) {
+      var one = BatchMessages.Reply.newBuilder();
+      message.addReplies(
+          switch (reply) {
+            case Reply.Answered(byte[] answer) -> one.setAnswer(ByteString.copyFrom(answer));
+            case Reply.Failed(MillraceException failure) ->
+                one.setFailure(ByteString.copyFrom(Failure.message(failure).body().toArray()));
+          });
+    }
+    return message.build();
+  }
+
+  private static Reply readReply(BatchMessages.Reply reply) {
+    return reply.hasAnswer()
+        ? new Reply.Answered(reply.getAnswer().toByteArray())
+        : new Reply.Failed(Failure.read(reply.getFailure().toByteArray()));
+  }
+}

@@ -1,0 +1,79 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.wire.peer.MasterCalls;
+import dev.millrace.wire.peer.MasterCalls.State;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Answers queries from the copy of a master that does not lead. It asks the leader which entry the
+/// copy must hold, once for all queries that wait. Thread-safe.
+final class FollowerReads {
+  /// How long a quick query waits for the leader, and then for its entry.
+  private static final Duration QUICK = Duration.ofMillis(200);
+
+  /// For so long after a quick query has failed, none is tried.
+  private static final Duration REST = Duration.ofSeconds(2);
+
+  /// An entry that a copy must hold before it answers.
+  private record ReadPoint(Replica replica, long index) {}
+
+  private final OwnSeat seat;
+  private final Colleagues colleagues;
+  private final Rounds<ReadPoint> points = new Rounds<>(this::askPoint);
+  private final Rounds<ReadPoint> quickPoints = new Rounds<>(this::askPointWithState);
+  private volatile long restUntilNanos = Clock.system().nanoTime();
+
+  FollowerReads(OwnSeat seat, Colleagues colleagues) {
+    this.seat = seat;
+    this.colleagues = colleagues;
+  }
+
+  /// @param patience for one call between masters
+  <R> R query(CatalogQuery<R> query, Duration patience) {
+    ReadPoint point =
+        Colleagues.await("asking the leader", points.next(), patience.multipliedBy(2));
+    return point.replica().queryAt(point.index(), query, patience);
+  }
+
+  /// As [dev.millrace.net.CatalogMaster#queryAsFollower].
+  <R> Optional<R> queryQuickly(CatalogQuery<R> query) {
+    if (Clock.system().nanoTime() - restUntilNanos < 0) {
+      return Optional.empty();
+    }
+    try {
+      ReadPoint point = Colleagues.await("asking the leader", quickPoints.next(), QUICK);
+      return Optional.of(point.replica().queryAt(point.index(), query, QUICK));
+    } catch (MillraceException e) {
+      if (e.code().kind() == ErrorCode.Kind.USER || e.code() == ErrorCode.INTERRUPTED) {
+        throw e;
+      }
+      if (e.code() == ErrorCode.CORRUPT_CATALOG) {
+        seat.retire(String.valueOf(e.getMessage()));
+      }
+      restUntilNanos = Clock.system().nanoTime() + REST.toNanos();
+      return Optional.empty();
+    }
+  }
+
+  private ReadPoint askPoint() {
+    Replica replica = seat.replica().orElseThrow(Colleagues::notLeader);
+    NodeId leader = replica.leader().orElseThrow(Colleagues::notLeader);
+    return new ReadPoint(replica, colleagues.ask(leader, MasterCalls.READ_INDEX, replica.seat()));
+  }
+
+  /// The state is read after the queries have arrived, so it is as good as an answer to a poll.
+  private ReadPoint askPointWithState() {
+    Replica replica = seat.replica().orElseThrow(Colleagues::notLeader);
+    NodeId leader = replica.leader().orElseThrow(Colleagues::notLeader);
+    State state = seat.state();
+    if (!seat.isFit() || !state.seat().equals(Optional.of(replica.seat()))) {
+      throw Colleagues.unavailable("the copy of this one is being replaced");
+    }
+    return new ReadPoint(replica, colleagues.ask(leader, MasterCalls.READ_INDEX_IN_TERM, state));
+  }
+}
