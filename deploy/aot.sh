@@ -69,7 +69,8 @@ train_cluster() {
     training_sample 400 > "$training/sample"
     (
       export MILLRACE_DIRECT=always
-      run_training ClusterTraining "$training/first" "$jvm_options" "$training/cache" && [ -s "$training/cache" ]
+      run_training ClusterTraining "$training/first" "$jvm_options $cluster_options" "$training/cache" &&
+        [ -s "$training/cache" ]
     ) >> "$built/training.log" 2>&1 < /dev/null || { rm -f "$training/cache" && : > "$training/cache"; }
     mv -f "$training/cache" "$cluster_aot"
     rm -rf "$training"

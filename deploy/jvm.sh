@@ -50,6 +50,13 @@ else
   cluster_options="$cluster_options -XX:NewSize=32m"
 fi
 
+# On a few cores, the compilers take a third of the first minutes of a cluster's node. With less inlining
+# they need half of that. The Vector API is fast only when its callers are inlined.
+if [ "$processors" -le 4 ]; then
+  cluster_options="$cluster_options -XX:MaxInlineLevel=3 -XX:C1MaxInlineLevel=3 -XX:FreqInlineSize=50
+    -XX:InlineSmallCode=500 -XX:CompileCommand=inline,dev.millrace.erasure.VectorCoding::product"
+fi
+
 # Netty only carries the messages between masters. By default it opens two event loops for each
 # processor, each with its own file handles and buffers.
 if [ "$processors" -gt 2 ]; then

@@ -5,23 +5,24 @@ import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.home.RunningNode;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.cluster.Role;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Runs a cluster of two masters and typical commands in one process, to train the JVM's cache for
-/// the nodes and clients of clusters. The call is `ClusterTraining SAMPLE`. The first node has the
-/// home from the environment, and both listen on free ports of the loopback address. This is a part
-/// of the launcher's build.
+/// Runs a cluster of three masters, typical commands and S3 requests in one process, to train the
+/// JVM's cache for the nodes and clients of clusters. The call is `ClusterTraining SAMPLE`. The
+/// first node has the home from the environment, and all listen on free ports of the loopback
+/// address. This is a part of the launcher's build.
 public final class ClusterTraining {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int MOST_PAUSES = 600;
@@ -41,18 +42,29 @@ public final class ClusterTraining {
 
   private static int run(String sample) {
     Path first = Path.of(Objects.requireNonNull(System.getenv("MILLRACE_HOME")));
-    URI api = start(first, "--cluster");
+    RunningNode founder = start(first, "--cluster");
     try (Millrace client =
-        new RemoteMillrace(api, BearerToken.read(RunningNode.tokenFile(first)))) {
+        new RemoteMillrace(founder.address(), BearerToken.read(RunningNode.tokenFile(first)))) {
       ClusterAdmin cluster = client.admin().cluster();
-      String token =
-          cluster.createToken(
-              Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY), 1, Duration.ofMinutes(1));
-      var _ = start(first.resolveSibling("second"), "--join=" + token);
-      var _ = await(() -> cluster.status().filter(status -> status.masters().size() == 2));
+      RunningNode second = addMaster(cluster, first, 2);
+      var _ = addMaster(cluster, first, 3);
       int status = Training.run(sample);
+      var key = new AccessKeyOperations.CreateKey(Optional.of(Training.USER), "");
+      new S3Training(client.call(AccessKeyOperations.CREATE, key))
+          .run(List.of(founder.s3().orElseThrow(), second.s3().orElseThrow()));
       return status == ExitStatus.DONE ? getLink(client, first.resolveSibling("linked")) : status;
     }
+  }
+
+  /// Returns when it has its seat. Until then its Raft port is free, and the next node would take
+  /// it.
+  private static RunningNode addMaster(ClusterAdmin cluster, Path first, int number) {
+    String token =
+        cluster.createToken(
+            Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY), 1, Duration.ofMinutes(1));
+    RunningNode node = start(first.resolveSibling("master-" + number), "--join=" + token);
+    var _ = await(() -> cluster.status().filter(status -> status.masters().size() == number));
+    return node;
   }
 
   /// Shares the file that [Training] has stored, and downloads it as a visitor.
@@ -69,8 +81,8 @@ public final class ClusterTraining {
     return Main.run(new String[] {"get", url, "-o", target.toString()});
   }
 
-  /// Starts a node that runs until the process ends, and returns the address of its API.
-  private static URI start(Path home, String how) {
+  /// Starts a node that runs until the process ends.
+  private static RunningNode start(Path home, String how) {
     String[] command = {
       "up",
       how,
@@ -78,12 +90,13 @@ public final class ClusterTraining {
       "--label=machine=" + home.getFileName(),
       "--listen=127.0.0.1",
       "--port=0",
+      "--set=s3.port=0",
       "--set=cluster.control-port=0",
       "--set=cluster.data-port=0",
       "--set=cluster.raft-port=0"
     };
     Thread.ofPlatform().daemon().start(() -> Main.run(command));
-    return await(() -> RunningNode.find(home)).address();
+    return await(() -> RunningNode.find(home));
   }
 
   private static <T> T await(Supplier<Optional<T>> answer) {

@@ -8,6 +8,8 @@ import java.util.List;
 /// The call is `Training SAMPLE`. It uses the home from the environment, or the node that runs on
 /// it. Answers are written to the folder of the sample. This is a part of the launcher's build.
 public final class Training {
+  static final String USER = "trainee";
+
   private Training() {}
 
   /// Ends the process with the status of the first command that fails, or 0.
@@ -32,8 +34,8 @@ public final class Training {
             List.of("ls"),
             List.of("jobs"),
             List.of("nodes"),
-            List.of("users", "add", "trainee"),
-            List.of("users", "keys", "trainee"),
+            List.of("users", "add", USER),
+            List.of("users", "keys", USER),
             List.of("cp", "training/sample", "training/copy"),
             List.of("versions", "training/copy"),
             List.of("rm", "training/copy"));

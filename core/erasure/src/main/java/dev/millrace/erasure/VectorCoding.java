@@ -103,6 +103,7 @@ final class VectorCoding implements Coding {
     }
   }
 
+  /// `deploy/jvm.sh` names this method, so that it is always inlined.
   private ByteVector product(ByteVector low, ByteVector high, int table) {
     ByteVector ofLow = low.selectFrom(ByteVector.fromArray(SPECIES, tables, table));
     ByteVector ofHigh = high.selectFrom(ByteVector.fromArray(SPECIES, tables, table + LANES));

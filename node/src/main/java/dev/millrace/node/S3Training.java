@@ -1,0 +1,91 @@
+package dev.millrace.node;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.Clock;
+import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.http.client.Answer;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Link;
+import dev.millrace.http.client.Links;
+import dev.millrace.s3.auth.RequestSigner;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/// Small puts and gets through S3 on many connections, as a part of [ClusterTraining].
+final class S3Training {
+  private static final int CONNECTIONS = 24;
+  private static final Duration TIME = Duration.ofSeconds(15);
+  private static final String BUCKET = "/objects";
+  private static final byte[] NO_BODY = {};
+  private static final List<byte[]> BODIES =
+      List.of(new byte[(int) (4 * ByteUnits.KIB)], new byte[(int) (64 * ByteUnits.KIB)]);
+
+  private final RequestSigner signer;
+  private final long endNanos = Clock.system().nanoTime() + TIME.toNanos();
+
+  S3Training(IssuedAccessKey key) {
+    signer = new RequestSigner(key.accessKey(), key.secretKey(), Optional.empty(), "us-east-1");
+  }
+
+  /// Fails only when nothing at all was stored: a busy machine may fail some requests.
+  void run(List<URI> endpoints) {
+    List<CompletableFuture<Integer>> connections =
+        IntStream.range(0, CONNECTIONS)
+            .mapToObj(number ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        load(endpoints.get(number % endpoints.size()), BUCKET + "/" + number + "/"),
+                    Thread::startVirtualThread))
+            .toList();
+    Check.that(
+        connections.stream().mapToInt(CompletableFuture::join).sum() > 0, "no object was stored");
+  }
+
+  /// Returns the number of objects that it has stored and read.
+  private int load(URI endpoint, String prefix) {
+    try (var links = new Links(endpoint.getHost(), endpoint.getPort(), Optional.empty())) {
+      var _ = request(links, "PUT", BUCKET, NO_BODY);
+      int stored = 0;
+      do {
+        if (request(links, "PUT", prefix + stored, BODIES.get(stored % BODIES.size()))
+            && request(links, "GET", prefix + stored, NO_BODY)) {
+          stored++;
+        }
+      } while (Clock.system().nanoTime() - endNanos < 0);
+      return stored;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Returns whether it has succeeded.
+  private boolean request(Links links, String method, String path, byte[] body) throws IOException {
+    Map<String, String> headers =
+        new HashMap<>(
+            signer.sign(
+                method, "localhost", path, "", Bytes.copyOf(body), Clock.system().currentMillis()));
+    headers.put("Content-Length", Integer.toString(body.length));
+    Link idle = links.takeIdle(true);
+    Link link = idle == null ? links.connect() : idle;
+    link.send(new Call(method, path, headers), "Host: localhost\r\n", body, body.length);
+    Answer answer = link.receive(method);
+    answer.body().transferTo(OutputStream.nullOutputStream());
+    if (answer.failed()) {
+      links.discard(link);
+    } else {
+      links.giveBack(link);
+    }
+    return !answer.failed();
+  }
+}
