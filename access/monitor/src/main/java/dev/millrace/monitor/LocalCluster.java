@@ -16,6 +16,9 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.member.Enrollment;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -30,7 +33,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Brings a cluster on this machine up. It starts the homes that are members, or founds the
-/// cluster. Then the other homes join. When all are open, monitors adopt them. Not thread-safe.
+/// cluster. The other homes start at the same time, and then join. When all are open, monitors
+/// adopt them. Not thread-safe.
 final class LocalCluster {
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -101,19 +105,28 @@ final class LocalCluster {
   }
 
   private void joinOthers() {
-    List<Path> others =
-        processes.homes().stream().filter(home -> !nodes.containsKey(home)).toList();
+    Map<Path, Process> others = new LinkedHashMap<>();
+    for (Path home : processes.homes()) {
+      if (!nodes.containsKey(home)) {
+        others.put(home, processes.startJoiner(home));
+      }
+    }
     long masters =
         await(cluster -> cluster.status().orElseThrow()).members().stream()
             .filter(member -> member.has(Role.MASTER))
             .count();
-    for (Path home : others) {
+    for (Map.Entry<Path, Process> other : others.entrySet()) {
       Set<Role> roles = EnumSet.of(Role.STORAGE, Role.GATEWAY, Role.BALANCER, Role.WORKER);
       if (masters++ < request.masters()) {
         roles.add(Role.MASTER);
       }
       String token = await(cluster -> cluster.createToken(roles, 1, TOKEN_LIFE));
-      nodes.put(home, processes.startNode(home, "--join", token));
+      nodes.put(other.getKey(), other.getValue().toHandle());
+      try (Writer input = other.getValue().outputWriter(StandardCharsets.UTF_8)) {
+        input.write(token + "\n");
+      } catch (IOException _) {
+        throw ended(other.getKey());
+      }
     }
   }
 

@@ -78,6 +78,16 @@ final class LocalProcesses implements AutoCloseable {
             .toList());
   }
 
+  /// Starts a node that waits for a token on its standard input.
+  Process startJoiner(Path home) {
+    List<String> options = List.of("--label", "machine=" + machine(home), "--join-stdin");
+    return new Output(home)
+        .start(
+            launcher.command("up", home, options),
+            launcher.variables(),
+            ProcessBuilder.Redirect.PIPE);
+  }
+
   /// Starts a monitor by its script, as a sibling does later.
   ProcessHandle startMonitor(String machine) {
     Path home = folder.resolve(machine);

@@ -33,11 +33,16 @@ record Output(Path folder) {
   /// @param variables added to the environment of this process
   /// @throws MillraceException IO_ERROR, ACCESS_DENIED, READ_ONLY, DISK_FULL
   Process start(List<String> command, Map<String, String> variables) {
+    return start(command, variables, ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+  }
+
+  Process start(
+      List<String> command, Map<String, String> variables, ProcessBuilder.Redirect input) {
     HomeFiles.makePrivateFolder(folder);
     HomeFiles.makePrivateFolder(folder.resolve("logs"));
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectInput(input)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(file().toFile()))
             .redirectErrorStream(true);
     builder.environment().put(LogSetup.TO_STANDARD_ERROR, "1");

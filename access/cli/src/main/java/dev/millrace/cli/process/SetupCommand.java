@@ -58,7 +58,7 @@ public final class SetupCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    NodeAccess.Enlistment asked = UpCommand.enlistment(arguments);
+    NodeAccess.Enlistment asked = UpCommand.enlistment(arguments, arguments.value("--join"));
     NodeService service = service(arguments, session);
     boolean member = Files.exists(service.home().resolve("gateways"));
     List<String> up = firstStart(arguments, asked, member);

@@ -4,6 +4,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
@@ -30,6 +31,7 @@ public final class UpCommand implements Command {
         .values("KEY=VALUE", "Override a setting of millrace.toml", "--set")
         .flag("Make this home the first node of a cluster, with its files", "--cluster")
         .value("TOKEN", "Join a cluster; 'millrace token' makes the token", "--join")
+        .flag("As --join, with the token on standard input", "--join-stdin")
         .value("ADDRESS", "Address of this machine at which other nodes reach it", "--listen")
         .value("ROLES", "Take only these of the token's roles, separated by commas", "--roles")
         .values(
@@ -47,7 +49,9 @@ public final class UpCommand implements Command {
         .value("--port")
         .ifPresent(text -> settings.put("api.port", Integer.toString(port(text))));
     arguments.value("--listen").ifPresent(address -> settings.put("cluster.listen", address));
-    var request = new NodeAccess.UpRequest(session.home(), settings, enlistment(arguments));
+    var request =
+        new NodeAccess.UpRequest(
+            session.home(), settings, enlistment(arguments, token(arguments, session)));
     if (arguments.flag("--detach")) {
       List<String> options =
           typed(arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
@@ -73,9 +77,19 @@ public final class UpCommand implements Command {
     return words;
   }
 
-  static NodeAccess.Enlistment enlistment(Arguments arguments) {
+  private static Optional<String> token(Arguments arguments, Session session) {
+    if (!arguments.flag("--join-stdin")) {
+      return arguments.value("--join");
+    }
+    if (arguments.flag("--detach") || arguments.value("--join").isPresent()) {
+      throw new UsageException(
+          "--join-stdin excludes --join and --detach: use --join TOKEN instead");
+    }
+    return Optional.of(Passwords.firstLine(session.terminal().in()));
+  }
+
+  static NodeAccess.Enlistment enlistment(Arguments arguments, Optional<String> token) {
     boolean found = arguments.flag("--cluster");
-    Optional<String> token = arguments.value("--join");
     if (found && token.isPresent()) {
       throw new UsageException(
           "--cluster and --join exclude each other: use --cluster on the first machine only");
