@@ -107,11 +107,13 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         .findFirst();
   }
 
-  /// Whether a row has a gap above a column of values. The first column may be an unnamed index.
+  /// Whether a row that is not repeated has a gap above a column of values. The first column may be
+  /// an unnamed index.
   private static boolean lacksValues(Rows.Line row, List<Rows.Line> rows) {
     List<List<String>> data = after(row, rows).toList();
-    return IntStream.range(1, row.cells().size())
-        .anyMatch(i -> Cells.isMissing(row.cells().get(i)) && hasOnlyValues(data, i));
+    return !data.contains(row.cells())
+        && IntStream.range(1, row.cells().size())
+            .anyMatch(i -> Cells.isMissing(row.cells().get(i)) && hasOnlyValues(data, i));
   }
 
   private static boolean followsGap(List<Rows.Line> rows, int index) {
