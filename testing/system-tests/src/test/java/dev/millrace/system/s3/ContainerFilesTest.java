@@ -50,7 +50,7 @@ final class ContainerFilesTest {
               """
               curl -fsS --noproxy '*' %1$s/minio/health/ready &&
                 curl -fsS --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 -u admin:%2$s \\
-                  -X PUT -H 'Content-Type: text/plain' -d hello %1$s/uploads/greeting
+                  -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -X PUT -d hello %1$s/uploads/greeting
               """
                   .formatted("http://127.0.0.2:" + s3.getPort(), PASSWORD));
 
