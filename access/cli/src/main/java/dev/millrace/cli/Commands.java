@@ -105,9 +105,7 @@ final class Commands {
                   new Summary("erase", "BUCKET/KEY", "Destroy a file with its copies and results"),
                   new Summary("sync", "SOURCE TARGET", "Copy the differences between two folders"),
                   new Summary(
-                      "import",
-                      "s3 URL",
-                      "Copy buckets from another S3 server, with their versions"),
+                      "import", "s3 URL", "Copy buckets from an S3 server, or users from MinIO"),
                   new Summary(
                       "mount", "BUCKET[/PREFIX] DIR", "Show a bucket as a folder, until stopped"),
                   new Summary(
@@ -155,7 +153,7 @@ final class Commands {
               "Accounts",
               List.of(
                   new Summary("login", "URL", "Send all commands to a server, as one of its users"),
-                  new Summary("logout", "", "End that login"),
+                  new Summary("logout", "", "End the login to a server"),
                   new Summary(
                       "users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
                   new Summary(

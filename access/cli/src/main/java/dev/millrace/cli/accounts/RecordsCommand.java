@@ -24,7 +24,8 @@ public final class RecordsCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .flag("Write CSV (RFC 4180) instead of a JSON array", "--csv")
-        .words("export KIND", 2, 2, "KIND is users, groups, credentials, links or audit")
+        .words(
+            "export KIND", 2, 2, "KIND is users, groups, credentials, access-keys, links or audit")
         .example("millrace records export audit --csv > audit.csv");
   }
 

@@ -31,7 +31,7 @@ public final class CatalogRepairCommand implements Command {
         .flag("restore: at a master of a cluster, from all nodes, which must run", "--cluster")
         .flag(
             "rebuild: even if the catalog is complete, or there is a copy of it"
-                + "; restore --cluster: even if nodes do not answer",
+                + "; restore --cluster: even if nodes or disks are missing",
             "--force")
         .words(
             "restore|rebuild|undo [NAME]",

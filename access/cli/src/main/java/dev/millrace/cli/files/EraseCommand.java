@@ -39,10 +39,7 @@ public final class EraseCommand implements Command {
         .flag("Do not ask before destroying", "-y", "--yes")
         .flag("Also destroy results that came from other files too", "--mixed")
         .flag("Destroy all that is listed apart, also possible copies", "--all")
-        .values(
-            "BUCKET/KEY",
-            "Neither destroy nor follow this file or PREFIX/; can be repeated",
-            "--except")
+        .values("BUCKET/KEY", "Neither destroy nor follow this file or PREFIX/", "--except")
         .words("BUCKET/KEY|PREFIX/", 1, 1, "The file, or with a final slash the folder")
         .example("millrace erase --dry-run ward/bed-1/")
         .example("millrace erase --yes ward/bed-1/");
