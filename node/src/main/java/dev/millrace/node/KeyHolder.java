@@ -13,6 +13,7 @@ import dev.millrace.home.RunningNode;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.net.CachedBuckets;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Term;
@@ -64,7 +65,7 @@ final class KeyHolder {
     this.content =
         closing.add(
             new SealedContentStore(
-                catalog,
+                new CachedBuckets(catalog, basis.clock()),
                 storage.nodes(),
                 leases,
                 keys,

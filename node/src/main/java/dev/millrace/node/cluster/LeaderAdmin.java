@@ -27,6 +27,7 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.model.cluster.TokenInfo;
+import dev.millrace.net.CachedBuckets;
 import dev.millrace.net.Term;
 import dev.millrace.net.Voters;
 import java.time.Duration;
@@ -211,7 +212,10 @@ public final class LeaderAdmin implements ClusterAdmin {
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
     copies.admit(policy);
-    return term.catalog().execute(new CatalogCommand.SetBucketPolicy(bucket, policy, fullWrites));
+    Bucket changed =
+        term.catalog().execute(new CatalogCommand.SetBucketPolicy(bucket, policy, fullWrites));
+    CachedBuckets.awaitExpiry();
+    return changed;
   }
 
   @Override

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -197,6 +198,23 @@ final class ClusterFilesTest {
       }
       assertThat(cluster.volumes.asked).hasValue(4);
     }
+  }
+
+  @Test
+  void smallWritersThatComeTogetherShareOneLease() throws Exception {
+    var leases =
+        new RemoteLeases(cluster.gateway.view(), cluster.gateway.peers(), new SettableClock(0));
+    var second = new FutureTask<>(() -> leases.openShared(TWO, Set.of()));
+    cluster.volumes.beforeOpen =
+        () -> {
+          cluster.volumes.beforeOpen = () -> {};
+          Thread waiting = Thread.ofPlatform().start(second);
+          while (waiting.isAlive() && waiting.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+          }
+        };
+    assertThat(leases.openShared(TWO, Set.of())).isSameAs(second.get());
+    assertThat(cluster.volumes.asked).hasValue(1);
   }
 
   @Test

@@ -10,17 +10,14 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobVersions;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.Stored;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Catalog;
-import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.peer.RemoteCatalog;
 import dev.millrace.wire.peer.Service;
 import java.security.SecureRandom;
@@ -55,7 +52,8 @@ final class BalancerRightsTest {
             new Precondition.None());
 
     try (var _ =
-            new RemoteCatalog(master, master, ids).serve(new OnlyMaster(), master.procedures());
+            new RemoteCatalog(master, master, ids)
+                .serve(new OnlyMaster(tables), master.procedures());
         Catalog catalog = RemoteCatalog.ofBalancer(node, node, ids)) {
       assertFails(
           ErrorCode.NO_SUCH_JOB, () -> catalog.execute(new CatalogCommand.Fenced<>(2, retry)));
@@ -96,25 +94,5 @@ final class BalancerRightsTest {
   private static void assertFails(ErrorCode code, Runnable call) {
     assertThatThrownBy(call::run)
         .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
-  }
-
-  private final class OnlyMaster implements CatalogMaster {
-    @Override
-    public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
-      return tables.execute(command);
-    }
-
-    @Override
-    public <R> R query(CatalogQuery<R> query) {
-      return tables.query(query);
-    }
-
-    @Override
-    public Optional<NodeId> leader() {
-      return Optional.empty();
-    }
-
-    @Override
-    public void close() {}
   }
 }

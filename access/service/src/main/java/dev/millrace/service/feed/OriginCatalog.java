@@ -8,7 +8,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.net.Catalog;
-import dev.millrace.service.records.FreshCache;
+import dev.millrace.net.FreshCache;
 
 /// Attaches the current [FeedOrigin] to commands, while any bucket has a feed. It learns of the
 /// first feed at once when that is made through it, and otherwise within a second. Thread-safe.

@@ -10,6 +10,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.net.CachedBuckets;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.ClusterView;
@@ -123,7 +124,12 @@ public final class RemoteCatalog implements Catalog {
 
   @Override
   public <R> R execute(CatalogCommand<R> command) {
-    return sender.execute(command);
+    R result = sender.execute(command);
+    if (command instanceof CatalogCommand.DeleteBucket
+        || command instanceof CatalogCommand.SetBucketPolicy) {
+      CachedBuckets.awaitExpiry();
+    }
+    return result;
   }
 
   @Override

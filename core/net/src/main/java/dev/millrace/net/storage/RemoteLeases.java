@@ -25,7 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -45,6 +47,7 @@ public final class RemoteLeases implements VolumeLeases {
   /// Small chunks go to the next volume after this time.
   private static final Duration SHARED_FOR = Duration.ofMillis(250);
 
+  private static final long RENEWAL_MILLIS = 1000;
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration REPORT_PATIENCE = Duration.ofSeconds(2);
 
@@ -56,6 +59,7 @@ public final class RemoteLeases implements VolumeLeases {
   private final Peers peers;
   private final Clock clock;
   private final Map<Slot, Kept> kept = new ConcurrentHashMap<>();
+  private final Map<Slot, CompletableFuture<Done>> renewals = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
 
   public RemoteLeases(ClusterView view, Peers peers) {
@@ -71,26 +75,48 @@ public final class RemoteLeases implements VolumeLeases {
 
   @Override
   public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
-    return open(policy, avoid, turn.getAndIncrement());
+    Slot slot = slot(policy, turn.getAndIncrement());
+    return kept(slot, avoid).orElseGet(() -> renew(slot, avoid));
   }
 
+  /// Callers that each asked the leader would get different volumes, and could share nothing.
   @Override
   public VolumeLease openShared(StoragePolicy policy, Set<NodeId> avoid) {
-    return open(policy, avoid, clock.nanoTime() / SHARED_FOR.toNanos());
+    Slot slot = slot(policy, clock.nanoTime() / SHARED_FOR.toNanos());
+    return kept(slot, avoid).orElseGet(() -> renewShared(slot, avoid));
   }
 
-  private VolumeLease open(StoragePolicy policy, Set<NodeId> avoid, long number) {
-    Slot slot = new Slot(policy, Math.floorMod(number, KEPT_PER_POLICY));
+  private static Slot slot(StoragePolicy policy, long number) {
+    return new Slot(policy, Math.floorMod(number, KEPT_PER_POLICY));
+  }
+
+  private Optional<VolumeLease> kept(Slot slot, Set<NodeId> avoid) {
+    return Optional.ofNullable(kept.get(slot))
+        .filter(known -> known.mapEpoch() == view.map().epoch())
+        .filter(known -> clock.nanoTime() - known.askedNanos() < clock.stretch(KEPT_FOR).toNanos())
+        .map(Kept::lease)
+        .filter(lease -> Collections.disjoint(avoid, lease.volume().members()));
+  }
+
+  /// Waits for a renewal that is under way, unless that hangs.
+  private VolumeLease renewShared(Slot slot, Set<NodeId> avoid) {
+    var own = new CompletableFuture<Done>();
+    CompletableFuture<Done> earlier = renewals.putIfAbsent(slot, own);
+    try {
+      if (earlier != null) {
+        earlier.completeOnTimeout(Done.DONE, RENEWAL_MILLIS, TimeUnit.MILLISECONDS).join();
+      }
+      return kept(slot, avoid).orElseGet(() -> renew(slot, avoid));
+    } finally {
+      renewals.remove(slot, own);
+      own.complete(Done.DONE);
+    }
+  }
+
+  private VolumeLease renew(Slot slot, Set<NodeId> avoid) {
     long now = clock.nanoTime();
     long mapEpoch = view.map().epoch();
-    Kept known = kept.get(slot);
-    if (known != null
-        && known.mapEpoch() == mapEpoch
-        && now - known.askedNanos() < clock.stretch(KEPT_FOR).toNanos()
-        && Collections.disjoint(avoid, known.lease().volume().members())) {
-      return known.lease();
-    }
-    VolumeLease lease = ask(new TransferCalls.LeaseRequest(policy, avoid));
+    VolumeLease lease = ask(new TransferCalls.LeaseRequest(slot.policy(), avoid));
     kept.put(slot, new Kept(lease, mapEpoch, now));
     return lease;
   }

@@ -26,7 +26,10 @@ final class ThreeNodesTest {
         Cluster cluster = Cluster.ofLocal(local, cli)) {
       cluster.ok("mb", "lab");
       NodeId third = Homes.id(cli.home().resolve("local/3"));
-      local.killChild(Cluster.node(cluster.awaitHealth(), third).pid());
+      long pid = Cluster.node(cluster.awaitHealth(), third).pid();
+      // The JVM drops a cache that does not fit its options, and says nothing.
+      assertThat(Files.readString(Path.of("/proc/" + pid + "/maps"))).contains("-cluster.aot");
+      local.killChild(pid);
       cluster.awaitState(third, Liveness.LOST);
       assertThat(cluster.ok("put", file, "lab/two"))
           .contains("stored with 2 of 3 copies", third.brief());

@@ -107,6 +107,7 @@ final class SharedHomeTest {
   @Test
   void aCommandThatComesWhileANodeStopsWaitsForItsEnd() throws Exception {
     try (UpNode node = UpNode.start(cli)) {
+      var _ = node.firstRunLink(); // Until then it is busy with its certificate.
       node.process().toHandle().destroy();
       while (Files.exists(cli.home().resolve("node"))) {
         Thread.onSpinWait();

@@ -1,4 +1,4 @@
-package dev.millrace.service.records;
+package dev.millrace.net;
 
 import dev.millrace.base.Clock;
 import java.time.Duration;
@@ -8,37 +8,42 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// Keeps what was read from the catalog for a second, so that a change at any gateway takes effect
-/// here within that time. Failures are not kept. Thread-safe.
+/// Keeps what was read from the catalog for a short time, so that a change at any gateway takes
+/// effect here within that time. In its last quarter, one caller reads a value again while the
+/// others still use it. Failures are not kept. Thread-safe.
 public final class FreshCache<K, V> {
-  private static final Duration FRESH = Duration.ofSeconds(1);
-
-  /// From this age on, one caller reads a value again while the others still use it.
-  private static final Duration RENEWED = Duration.ofMillis(750);
-
   private static final int MOST_ENTRIES = 10_000;
 
   /// A value as it was read at some time after `sinceNanos`.
   private record Entry<V>(V value, long sinceNanos, long generation, AtomicBoolean renewing) {
     /// Whether the caller may use the value.
-    boolean serves(long nowNanos) {
+    boolean serves(long nowNanos, long lifeNanos) {
       long age = nowNanos - sinceNanos;
-      return age < RENEWED.toNanos() || (age < FRESH.toNanos() && renewing.getAndSet(true));
+      return age < lifeNanos / 4 * 3 || (age < lifeNanos && renewing.getAndSet(true));
     }
   }
 
   private final Clock clock;
+  private final long lifeNanos;
   private final Map<K, Entry<V>> entries = new ConcurrentHashMap<>();
   private final AtomicLong generation = new AtomicLong();
 
+  /// Keeps values for a second.
   public FreshCache(Clock clock) {
+    this(clock, Duration.ofSeconds(1));
+  }
+
+  FreshCache(Clock clock, Duration life) {
+    this.lifeNanos = life.toNanos();
     this.clock = clock;
   }
 
   /// The value that is kept, or else the one that `read` gives.
   public V get(K key, Function<K, V> read) {
     Entry<V> entry = entries.get(key);
-    return entry != null && entry.generation == generation.get() && entry.serves(clock.nanoTime())
+    return entry != null
+            && entry.generation == generation.get()
+            && entry.serves(clock.nanoTime(), lifeNanos)
         ? entry.value
         : reload(key, read);
   }

@@ -1,8 +1,8 @@
-package dev.millrace.service.records;
+package dev.millrace.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.testkit.SettableClock;
+import dev.millrace.net.FreshCache;
 import org.junit.jupiter.api.Test;
 
 final class FreshCacheTest {
