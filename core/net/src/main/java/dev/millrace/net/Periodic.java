@@ -46,7 +46,9 @@ public final class Periodic implements Registration {
     try {
       action.run();
     } catch (RuntimeException e) {
-      LOG.warn("event=upkeep-failed task={} reason=\"{}\"", name, e.toString());
+      if (!Thread.currentThread().isInterrupted()) {
+        LOG.warn("event=upkeep-failed task={} reason=\"{}\"", name, e.toString());
+      }
     }
   }
 
