@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// A writer and a reader at each gateway, which compete for a few keys. They are separate, so that
-/// a gateway is still read while its writes hang.
+/// Writers and a reader at each gateway, which compete for a few keys. They are separate, so that a
+/// gateway is still read while its writes hang.
 final class KeyWorkload implements Workload {
   private static final String COPIES = "copies";
   private static final String STRIPES = "stripes";
@@ -35,8 +35,11 @@ final class KeyWorkload implements Workload {
   private static final List<String> BUCKETS = List.of(COPIES, STRIPES, UNVERSIONED);
   private static final String CONDITION_FAILED = "refused: by a condition";
   private static final String TWO_PARTS = "done: upload of two parts";
-  private static final int KEYS_PER_BUCKET = 2;
+  private static final int KEYS_PER_BUCKET = 4;
   private static final int PART_BYTES = 5 << 20;
+
+  /// More than one, so that puts share batches.
+  private static final int WRITERS_PER_GATEWAY = 3;
 
   /// The share of the uploads with two parts is one in so many, because they are large.
   private static final int UPLOADS_PER_LARGE = 100;
@@ -75,7 +78,9 @@ final class KeyWorkload implements Workload {
             .cluster()
             .setPolicy(new BucketName(STRIPES), new StoragePolicy.Erasure(2, 2), false);
     for (S3Gateway gateway : testbed.gateways()) {
-      clients.repeat("write", 300, random -> write(gateway, pick(random), random));
+      for (int i = 0; i < WRITERS_PER_GATEWAY; i++) {
+        clients.repeat("write", 300, random -> write(gateway, pick(random), random));
+      }
       clients.repeat("read", 300, random -> read(gateway, pick(random)));
     }
   }

@@ -168,8 +168,20 @@ public final class LoopDisk implements AutoCloseable {
   }
 
   public void mount() throws IOException {
+    detach();
     run("mount", "-o", kind.options, String.valueOf(image), folder.toString());
     kept();
+  }
+
+  /// A mount namespace that began while the disk was mounted has its own mount of it. A new mount
+  /// would then get that file system, without power. Removing the mount point ends such mounts.
+  private void detach() throws IOException {
+    run(
+        "sh",
+        "-c",
+        "while losetup -j \"$0\" | grep -q .; do rmdir \"$1\" && mkdir \"$1\"; sleep 0.1; done",
+        String.valueOf(image),
+        folder.toString());
   }
 
   public void remount(String options) throws IOException {
