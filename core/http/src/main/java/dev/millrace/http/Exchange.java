@@ -107,6 +107,11 @@ public interface Exchange {
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT when the request is no handshake
   void upgrade(int limitBytes, TextSocket.Listener listener);
 
+  /// Answers by giving the connection to a handler of calls, which outlives the request.
+  ///
+  /// @param limitBytes of one call
+  void upgradeToCalls(int limitBytes, CallHandler handler);
+
   /// Whether the head of the answer was sent, so that the answer can't be replaced any more.
   boolean committed();
 

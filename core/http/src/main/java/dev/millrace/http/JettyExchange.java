@@ -15,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
@@ -23,6 +22,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Blocker;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class JettyExchange implements Exchange {
   private final HttpLimits limits;
   private final BufferShelf buffers;
   private final Proxies proxies;
-  private final BooleanSupplier stopping;
+  private final RequestRunner runner;
   private final boolean lingers;
   private final Map<String, String> newCookies = new HashMap<>();
   private @Nullable Sender sender;
@@ -50,10 +50,10 @@ final class JettyExchange implements Exchange {
       HttpLimits limits,
       BufferShelf buffers,
       Proxies proxies,
-      BooleanSupplier stopping,
+      RequestRunner runner,
       boolean lingers) {
     this.lingers = lingers;
-    this.stopping = stopping;
+    this.runner = runner;
     this.proxies = proxies;
     this.request = request;
     this.response = response;
@@ -63,7 +63,7 @@ final class JettyExchange implements Exchange {
 
   @Override
   public boolean stopping() {
-    return stopping.getAsBoolean();
+    return runner.stopping();
   }
 
   @Override
@@ -261,7 +261,7 @@ final class JettyExchange implements Exchange {
     }
   }
 
-  private static MillraceException tooLarge(int limitBytes) {
+  static MillraceException tooLarge(int limitBytes) {
     return new MillraceException(
         ErrorCode.TOO_LARGE,
         "request body: more than the " + limitBytes + " bytes allowed here: send less");
@@ -330,6 +330,16 @@ final class JettyExchange implements Exchange {
   public void upgrade(int limitBytes, TextSocket.Listener listener) {
     JettySocket.accept(request, response, limitBytes, listener);
     answered = true;
+  }
+
+  @Override
+  public void upgradeToCalls(int limitBytes, CallHandler handler) {
+    begin(
+        HttpStatus.SWITCHING_PROTOCOLS_101,
+        Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL));
+    request.setAttribute(
+        HttpStream.UPGRADE_CONNECTION_ATTRIBUTE,
+        new CallConnection(endPoint(), runner, limitBytes, handler));
   }
 
   private void begin(int status, Map<String, String> headers) {

@@ -50,16 +50,13 @@ final class RequestRunner extends Handler.Abstract {
     request.addIdleTimeoutListener(_ -> false);
     long start = Clock.system().nanoTime();
     JettyExchange exchange =
-        new JettyExchange(
-            request, response, limits, buffers, proxies, () -> stopping, handler.lingers());
+        new JettyExchange(request, response, limits, buffers, proxies, this, handler.lingers());
     Throwable broken = null;
-    if (permits.tryAcquire()) {
-      running.begin();
+    if (begin()) {
       try {
         broken = run(exchange);
       } finally {
-        running.end();
-        permits.release();
+        end();
       }
     } else {
       broken = answer(exchange, busy());
@@ -85,21 +82,43 @@ final class RequestRunner extends Handler.Abstract {
     return true;
   }
 
+  /// Counts the current thread as a running request until [#end], unless there are too many.
+  boolean begin() {
+    boolean allowed = permits.tryAcquire();
+    if (allowed) {
+      running.begin();
+    }
+    return allowed;
+  }
+
+  void end() {
+    running.end();
+    permits.release();
+  }
+
+  boolean stopping() {
+    return stopping;
+  }
+
+  void refuseWhileStopping() {
+    if (stopping) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE, "node: it is stopping: try again when it runs again");
+    }
+  }
+
   /// Virtual threads have no time slices. A connection whose next request has always arrived would
   /// keep its carrier, while other connections wait for seconds. The yield keeps the slowest
   /// requests short, and may cost some throughput of large gets.
   @SuppressWarnings("ThreadPriorityCheck") // only fairness depends on it
-  private static void letOthersRun() {
+  static void letOthersRun() {
     Thread.yield();
   }
 
   /// @return the reason why the connection must be broken, or null after success
   private @Nullable Throwable run(JettyExchange exchange) {
     try {
-      if (stopping) {
-        throw new MillraceException(
-            ErrorCode.UNAVAILABLE, "node: it is stopping: try again when it runs again");
-      }
+      refuseWhileStopping();
       exchange.refuseUnknownCodings(handler.takesContentEncoding());
       handler.handle(exchange);
       return exchange.answered() ? null : answer(exchange, unanswered(exchange));
@@ -109,14 +128,22 @@ final class RequestRunner extends Handler.Abstract {
       if (exchange.bodyFailure().isPresent()) {
         return answer(exchange, exchange.bodyFailure().get());
       }
-      LOG.error("event=request-bug method={} path={}", exchange.method(), logged(exchange), e);
-      return answer(
-          exchange,
-          new MillraceException(
-              ErrorCode.BUG,
-              "request: failed inside Millrace: " + e + ": the node's log has the details",
-              e));
+      return answer(exchange, bug(exchange.method(), logged(exchange), e));
     }
+  }
+
+  /// Logs a bug, and returns what the caller is told.
+  static MillraceException bug(String method, String path, Throwable e) {
+    LOG.error("event=request-bug method={} path={}", method, path, e);
+    return new MillraceException(
+        ErrorCode.BUG,
+        "request: failed inside Millrace: " + e + ": the node's log has the details",
+        e);
+  }
+
+  dev.millrace.http.Response answerTo(MillraceException failure) {
+    return errors.of(
+        ErrorStatus.of(failure.code()), failure.code(), String.valueOf(failure.getMessage()));
   }
 
   private @Nullable Throwable answer(JettyExchange exchange, MillraceException failure) {
@@ -143,7 +170,7 @@ final class RequestRunner extends Handler.Abstract {
     return exchange.path().startsWith("/s/") ? "/s/-" : Text.printable(exchange.path());
   }
 
-  private static MillraceException busy() {
+  static MillraceException busy() {
     return new MillraceException(
         ErrorCode.BUSY, "node: it already runs as many requests as it accepts: try again soon");
   }

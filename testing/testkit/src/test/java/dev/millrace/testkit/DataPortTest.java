@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.http.HttpConfig;
+import dev.millrace.http.HttpLimits;
+import dev.millrace.http.HttpServer;
 import dev.millrace.http.Response;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Link;
@@ -15,6 +18,7 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.peer.LeaderSearch;
 import dev.millrace.testkit.LoopbackCluster.Node;
+import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.ControlCall;
 import dev.millrace.wire.peer.Procedure;
@@ -33,6 +37,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -72,11 +78,14 @@ final class DataPortTest {
     int number = 10;
     for (Role role : Role.values()) {
       SSLContext tls = cluster.start(number++, role).links().context(server.id());
-      try (Links links = new Links("127.0.0.1", server.port().port(), tls)) {
+      try (Links links = new Links("127.0.0.1", server.port().port(), tls);
+          Link calls = links.connect()) {
+        calls.offerCalls("/calls/", "Host: x\r\n");
         for (Service service : Service.values()) {
           boolean allowed = service.port() == Service.Port.DATA && service.admits(Set.of(role));
           assertThat(post(links, "/calls/" + echo(service).path()))
               .as("%s calls %s", role, service)
+              .isEqualTo(call(calls, echo(service).path(), 100_000))
               .isEqualTo(allowed ? 200 : 403);
         }
         assertThat(post(links, "/api/v1/nodes"))
@@ -116,7 +125,86 @@ final class DataPortTest {
         assertThat(post(plain, "/calls/" + echo(service).path())).isEqualTo(401);
       }
       assertThat(post(plain, "/api/v1/nodes")).isEqualTo(401);
+      Link link = plain.connect();
+      link.offerCalls("/calls/", "Host: x\r\n");
+      assertThat(link.upgraded()).isFalse();
     }
+  }
+
+  @Test
+  void aConnectionOutlivesACallThatIsTooLargeOrMeetsABug() throws IOException {
+    var broken = new Procedure<>(Service.MEMBERS, "broken", Codec.BYTES, Codec.BYTES);
+    server
+        .procedures()
+        .serve(
+            broken,
+            (_, _) -> {
+              throw new IllegalStateException("planted");
+            });
+    try (Links links =
+        new Links("127.0.0.1", server.port().port(), storage.links().context(server.id()))) {
+      Link link = links.connect();
+      link.offerCalls("/calls/", "Host: x\r\n");
+      assertThat(call(link, ECHO.path(), CallCodec.CALL_BYTES + 1)).isEqualTo(413);
+      assertThat(call(link, broken.path(), 0)).isEqualTo(500);
+      byte[] large = new byte[1_000_003];
+      new SplittableRandom(1).nextBytes(large);
+      assertThat(link.call(ECHO.path(), large).body().readAllBytes()).isEqualTo(large);
+    }
+  }
+
+  @Test
+  void aPortThatClosesInterruptsItsCalls() throws Exception {
+    var endless = new Procedure<>(Service.MEMBERS, "endless", Codec.BYTES, Codec.BYTES);
+    var ended = new CountDownLatch(1);
+    server
+        .procedures()
+        .serve(
+            endless,
+            (_, request) -> {
+              Thread.startVirtualThread(server.port()::close);
+              try {
+                new CountDownLatch(1).await();
+              } catch (InterruptedException _) {
+                ended.countDown();
+              }
+              throw new MillraceException(ErrorCode.INTERRUPTED, "stopped");
+            });
+    assertThat(failure(() -> storage.peers().call(server.id(), endless, WORD, LONG)).code())
+        .isEqualTo(ErrorCode.TIMEOUT);
+    ended.await();
+  }
+
+  @Test
+  void aNodeThatRefusesTheUpgradeIsCalledByHttp() {
+    int port = server.port().port();
+    server.port().close();
+    var config =
+        new HttpConfig(
+            "127.0.0.1",
+            port,
+            false,
+            Optional.empty(),
+            Optional.of(server.links().serverContext()),
+            HttpLimits.standard());
+    try (var _ =
+        HttpServer.start(
+            config,
+            exchange ->
+                exchange.respond(
+                    exchange.method().equals("POST")
+                        ? new Response(200, Map.of(), exchange.body(10))
+                        : new Response(501, Map.of(), new byte[80])),
+            (status, _, _) -> new Response(status, Map.of(), new byte[0]),
+            (_, _, _, _) -> {})) {
+      assertThat(storage.peers().call(server.id(), ECHO, WORD, LONG)).isEqualTo(WORD);
+    }
+  }
+
+  private static int call(Link link, String name, int bytes) throws IOException {
+    var answer = link.call(name, new byte[bytes]);
+    var _ = answer.body().readAllBytes();
+    return answer.status();
   }
 
   private static int post(Links links, String path) throws IOException {

@@ -3,6 +3,7 @@ package dev.millrace.http.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.http.CallHandler;
 import dev.millrace.http.client.Answer.AnswerBody;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,6 +32,7 @@ public final class Link implements AutoCloseable {
   private int inputEnd;
   private boolean heard;
   private boolean ended;
+  private boolean upgraded;
 
   /// @param local whether the transport is a socket of this machine
   Link(Transport transport, boolean local) {
@@ -124,6 +126,38 @@ public final class Link implements AutoCloseable {
           line.substring(0, colon).toLowerCase(Locale.ROOT), line.substring(colon + 1).strip());
     }
     return new Answer(code, headers, body(method, code, headers));
+  }
+
+  /// Offers the protocol of a [CallHandler]. If the node refuses, the link goes on with HTTP.
+  public void offerCalls(String target, String common) throws IOException {
+    var offer = Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL);
+    send(new Call("GET", target, offer), common, new byte[0], 0);
+    Answer answer = receive("GET");
+    upgraded = answer.status() == 101;
+    var _ = answer.body().readNBytes(INPUT_BYTES);
+    if (!answer.keepsConnection()) {
+      throw new EOFException("the node closed the connection");
+    }
+  }
+
+  /// Whether the node has accepted [#offerCalls]. Only [#call] may be used then.
+  public boolean upgraded() {
+    return upgraded;
+  }
+
+  /// Sends a call, and reads the line of its answer.
+  public Answer call(String name, byte[] request) throws IOException {
+    heard = false;
+    byte[] head = (name + " " + request.length + "\n").getBytes(ISO_8859_1);
+    transport.write(ByteBuffer.wrap(head), ByteBuffer.wrap(request));
+    String line = readLine();
+    try {
+      long length = Integer.toUnsignedLong(Integer.parseUnsignedInt(line.substring(4)));
+      return new Answer(
+          Integer.parseInt(line, 0, 3, 10), Map.of(), AnswerBody.ofLength(this, length));
+    } catch (NumberFormatException | IndexOutOfBoundsException e) {
+      throw new IOException("its answer to a call is malformed", e);
+    }
   }
 
   private AnswerBody body(String method, int code, Map<String, String> headers) throws IOException {

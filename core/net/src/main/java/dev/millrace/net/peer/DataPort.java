@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Recent;
+import dev.millrace.http.CallHandler;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpHandler;
@@ -27,6 +28,7 @@ import javax.net.ssl.SSLContext;
 /// |---|---|---|
 /// | `/chunks/…` | the holder of a token | the storage role |
 /// | `/calls/SERVICE/NAME` | a member that the [Service] admits | [Procedures] |
+/// | `/calls/`, upgraded | the same, for each call | [Procedures] |
 /// | `/api/…` | a member that [Service#API] admits, and this node itself | the node's API |
 ///
 /// A member is known by its certificate. It is looked up in the map at each request, so a removed
@@ -101,7 +103,11 @@ public final class DataPort implements AutoCloseable {
       chunks.handle(exchange);
       return;
     }
-    NodeId caller = member(exchange);
+    Optional<Identity> peer =
+        exchange
+            .peerCertificate()
+            .map(certificate -> identities.get(certificate).orElseGet(() -> parse(certificate)));
+    NodeId caller = member(peer);
     if (path.startsWith("/api/")) {
       if (!caller.equals(view.self())) {
         procedures.admit(caller, Service.Port.DATA, "api/");
@@ -114,17 +120,31 @@ public final class DataPort implements AutoCloseable {
       exchange.respond(
           Response.of(
               200, BYTES, procedures.answer(caller, Service.Port.DATA, procedure, request)));
+    } else if (path.equals(CALLS)
+        && exchange.header("Upgrade").equals(Optional.of(CallHandler.PROTOCOL))) {
+      exchange.upgradeToCalls(CallCodec.CALL_BYTES, callsOf(peer));
     } else {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED, "request: not a call of the data port: see docs/protocol.md");
     }
   }
 
-  private NodeId member(Exchange exchange) {
-    return exchange
-        .peerCertificate()
-        .map(certificate -> identities.get(certificate).orElseGet(() -> parse(certificate)))
-        .filter(identity -> identity.isIn(view.map()))
+  private CallHandler callsOf(Optional<Identity> peer) {
+    return new CallHandler() {
+      @Override
+      public void admit(String name) {
+        procedures.admit(member(peer), Service.Port.DATA, name);
+      }
+
+      @Override
+      public byte[] answer(String name, byte[] request) {
+        return procedures.answer(member(peer), Service.Port.DATA, name, request);
+      }
+    };
+  }
+
+  private NodeId member(Optional<Identity> peer) {
+    return peer.filter(identity -> identity.isIn(view.map()))
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.UNAUTHENTICATED,

@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
-/// One call to the data port of a member: `POST /calls/SERVICE/NAME`. Not thread-safe.
+/// One call to the data port of a member. Not thread-safe.
 ///
 /// When the member is not reached or does not answer, the cause of the failure is an `IOException`.
 final class HttpCall {
+  private static final String HOST = "Host: millrace\r\n";
+
   private final Member member;
-  private final Call head;
+  private final String path;
   private final byte[] request;
   private final long endNanos;
 
@@ -32,11 +34,7 @@ final class HttpCall {
 
   HttpCall(Member member, String path, byte[] request, Duration within) {
     this.member = member;
-    this.head =
-        new Call(
-            "POST",
-            DataPort.CALLS + path,
-            Map.of("Content-Length", Integer.toString(request.length)));
+    this.path = path;
     this.request = request;
     this.repeatable = !BatchCalls.isBatch(path);
     this.endNanos = Clock.system().nanoTime() + within.toNanos();
@@ -56,7 +54,7 @@ final class HttpCall {
           // The member may have closed the connection while it was idle.
         }
       }
-      return exchange(links, links.connect(left()));
+      return exchange(links, connect(links));
     } catch (IOException e) {
       throw unanswered(e);
     } catch (MillraceException e) {
@@ -66,6 +64,24 @@ final class HttpCall {
       }
       throw e;
     }
+  }
+
+  private Link connect(Links links) throws IOException {
+    Link link = links.connect(left());
+    try (var _ = link.limit(left())) {
+      link.offerCalls(DataPort.CALLS, HOST);
+      return link;
+    } catch (IOException | RuntimeException e) {
+      links.discard(link);
+      throw e;
+    }
+  }
+
+  /// A node of release 0.2 takes calls only as requests of HTTP.
+  private Answer post(Link link) throws IOException {
+    var length = Map.of("Content-Length", Integer.toString(request.length));
+    link.send(new Call("POST", DataPort.CALLS + path, length), HOST, request, request.length);
+    return link.receive("POST");
   }
 
   private Duration left() {
@@ -78,8 +94,7 @@ final class HttpCall {
     TimeLimit limit = link.limit(left());
     try {
       sent = true;
-      link.send(head, "Host: millrace\r\n", request, request.length);
-      Answer answer = link.receive(head.method());
+      Answer answer = link.upgraded() ? link.call(path, request) : post(link);
       byte[] body = answer.body().readNBytes(CallCodec.ANSWER_BYTES);
       if (answer.body().read() >= 0) {
         throw new IOException("its answer is too long");

@@ -1,0 +1,142 @@
+package dev.millrace.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.util.Blocker;
+import org.eclipse.jetty.util.BufferUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The server's end of a connection for a [CallHandler]. One virtual thread reads its calls and
+/// answers them. Each call counts as a request of the server.
+final class CallConnection extends AbstractConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(CallConnection.class);
+  private static final int INPUT_BYTES = 4096;
+  private static final int WORD_CHARS = 256;
+
+  private final RequestRunner runner;
+  private final int limitBytes;
+  private final CallHandler handler;
+  private final ByteBuffer input = BufferUtil.allocate(INPUT_BYTES);
+
+  /// What has not been read of the present call.
+  private int unreadBytes;
+
+  CallConnection(EndPoint end, RequestRunner runner, int limitBytes, CallHandler handler) {
+    super(end, runner.getServer().getThreadPool());
+    this.runner = runner;
+    this.limitBytes = limitBytes;
+    this.handler = handler;
+  }
+
+  @Override
+  public void onOpen() {
+    super.onOpen();
+    Thread.ofVirtual().name("http-calls").start(this::serve);
+  }
+
+  @Override
+  public void onFillable() {} // Its thread waits with a callback of its own.
+
+  private void serve() {
+    try {
+      while (true) {
+        String name = readUntil(' ');
+        unreadBytes = Integer.parseInt(readUntil('\n'));
+        if (runner.begin()) {
+          try {
+            send(answer(name));
+          } finally {
+            runner.end();
+          }
+        } else {
+          send(runner.answerTo(RequestRunner.busy()));
+        }
+        RequestRunner.letOthersRun();
+      }
+    } catch (IOException | NumberFormatException e) {
+      LOG.debug("event=calls-ended", e);
+    } finally {
+      getEndPoint().close();
+    }
+  }
+
+  private Response answer(String name) throws IOException {
+    try {
+      runner.refuseWhileStopping();
+      handler.admit(name);
+      if (unreadBytes < 0 || unreadBytes > limitBytes) {
+        throw JettyExchange.tooLarge(limitBytes);
+      }
+      return new Response(200, Map.of(), handler.answer(name, readRequest()));
+    } catch (MillraceException e) {
+      return runner.answerTo(e);
+    } catch (RuntimeException | Error e) {
+      return runner.answerTo(RequestRunner.bug("CALL", Text.printable(name), e));
+    }
+  }
+
+  private String readUntil(char end) throws IOException {
+    StringBuilder word = new StringBuilder();
+    for (byte next = filled().get(); next != end; next = filled().get()) {
+      if (word.append((char) next).length() > WORD_CHARS) {
+        throw new IOException("the line of a call is too long");
+      }
+    }
+    return word.toString();
+  }
+
+  private byte[] readRequest() throws IOException {
+    ByteBuffer request = ByteBuffer.allocate(unreadBytes);
+    while (unreadBytes > 0) {
+      request.put(readPart());
+    }
+    return request.array();
+  }
+
+  private ByteBuffer readPart() throws IOException {
+    int count = Math.min(unreadBytes, filled().remaining());
+    ByteBuffer part = input.slice(input.position(), count);
+    input.position(input.position() + count);
+    unreadBytes -= count;
+    return part;
+  }
+
+  /// The input, with at least one byte. The wait ends with the server's idle timeout.
+  private ByteBuffer filled() throws IOException {
+    while (!input.hasRemaining()) {
+      BufferUtil.clear(input);
+      int count = getEndPoint().fill(input);
+      if (count < 0) {
+        throw new EOFException();
+      }
+      if (count == 0) {
+        try (Blocker.Callback readable = Blocker.callback()) {
+          getEndPoint().fillInterested(readable);
+          readable.block();
+        }
+      }
+    }
+    return input;
+  }
+
+  /// A caller reads only when it has sent all, so the rest of a refused call is dropped first.
+  private void send(Response answer) throws IOException {
+    while (unreadBytes > 0) {
+      var _ = readPart();
+    }
+    byte[] line = (answer.status() + " " + answer.body().length + "\n").getBytes(ISO_8859_1);
+    try (Blocker.Callback sent = Blocker.callback()) {
+      getEndPoint().write(sent, ByteBuffer.wrap(line), ByteBuffer.wrap(answer.body()));
+      sent.block();
+    }
+  }
+}
