@@ -2,18 +2,23 @@ package dev.millrace.system.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.system.manual.PageCommands;
 import dev.millrace.system.process.Cli;
+import dev.millrace.system.s3.MinioServer;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The archive of `./package`, used by an ordinary user who can't write to its folder and has no
 /// Java.
 @Tag("full")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class PackageTest {
   /// `user` runs the package with a `PATH` on which every Java tool and git fail.
   private static final String UNPACK =
@@ -56,10 +61,23 @@ final class PackageTest {
       grep -q data root/var/lib/millrace/home
       """;
 
+  /// In the folder `reader`, `millrace` is `user` with the variables of the tutorials.
+  private static final String FOR_READER =
+      """
+      set -e
+      mkdir reader
+      ln -s '../un packed/docs' reader/docs
+      cat > reader/millrace << END
+      #!/bin/sh
+      VARIABLE=\\$(env | grep -E '^(MILLRACE_HOME|AWS_ACCESS_KEY_ID|AWS_SECRET_ACCESS_KEY)=') exec "$PWD/user" "\\$@"
+      END
+      chmod +x reader/millrace
+      """;
+
   @TempDir Path temp;
 
   @Test
-  void itRunsAJobAndACluster() throws Exception {
+  void itRunsAJobTheTutorialsAndACluster() throws Exception {
     Cli cli = Cli.of(temp.resolve("unused"), temp);
     String commit = cli.shell("git -C \"${MILLRACE%/*}\" rev-parse --short=8 HEAD").out().strip();
     succeed(cli, UNPACK);
@@ -81,6 +99,8 @@ final class PackageTest {
         .matches("millrace \\d+\\.\\d+\\.\\d+ \\(Java .*\\)\n")
         .contains(commit);
 
+    followTutorials(cli);
+
     Path said = temp.resolve("said");
     Process local =
         cli.builder(List.of("./user", "local", "3")).redirectError(said.toFile()).start();
@@ -101,6 +121,21 @@ final class PackageTest {
     assertThat(cli.shell("VARIABLE=JAVA_TOOL_OPTIONS=-Xbad ./user version").err())
         .contains("Preparing");
     assertThat(succeed(cli, "./user version").err()).isEmpty();
+  }
+
+  private void followTutorials(Cli cli) throws Exception {
+    succeed(cli, FOR_READER);
+    List<String> pages = succeed(cli, "cd reader && ls docs/start-*.md").out().lines().toList();
+    assertThat(pages).hasSizeGreaterThanOrEqualTo(3);
+    try (var minio = new MinioServer(temp)) {
+      for (String page : pages) {
+        Path folder = Files.createTempDirectory(temp, "page");
+        try (var reader = new PageCommands(folder, temp.resolve("reader"))) {
+          succeed(cli, "chown -hR --reference=own " + folder.getFileName());
+          reader.follow(page, minio.tutorialVariables());
+        }
+      }
+    }
   }
 
   private static Cli.Result succeed(Cli cli, String script) throws Exception {

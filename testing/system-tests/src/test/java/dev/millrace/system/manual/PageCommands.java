@@ -20,10 +20,17 @@ public final class PageCommands implements AutoCloseable {
   private final Cli cli;
 
   public PageCommands(Path folder) throws IOException {
-    cli = Cli.of(Files.createDirectory(folder.resolve("home")), folder);
+    this(folder, ROOT);
+  }
+
+  /// @param installation the folder with the launcher and the `docs` that the commands use
+  public PageCommands(Path folder, Path installation) throws IOException {
+    cli =
+        Cli.of(Files.createDirectory(folder.resolve("home")), folder)
+            .launchedBy(installation.resolve("millrace"));
     Files.writeString(cli.home().resolve("millrace.toml"), "[api]\nport = 0\n[s3]\nport = 0\n");
     for (String name : List.of("millrace", "docs")) {
-      Files.createSymbolicLink(folder.resolve(name), ROOT.resolve(name));
+      Files.createSymbolicLink(folder.resolve(name), installation.resolve(name));
     }
   }
 

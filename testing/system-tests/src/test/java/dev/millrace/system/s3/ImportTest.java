@@ -104,28 +104,9 @@ final class ImportTest {
   @Test
   @Tag("full")
   void theTutorialMovesABucketIn() throws Exception {
-    var minio = new MinioServer(work);
-    Map<String, String> variables =
-        Map.of(
-            "MINIO",
-            minio.url(),
-            "AWS_ACCESS_KEY_ID",
-            MinioServer.USER,
-            "AWS_SECRET_ACCESS_KEY",
-            MinioServer.PASSWORD,
-            "AWS_EC2_METADATA_DISABLED",
-            "true",
-            "AWS_CONFIG_FILE",
-            "/dev/null",
-            "AWS_SHARED_CREDENTIALS_FILE",
-            "/dev/null",
-            "no_proxy",
-            "127.0.0.1",
-            "PATH",
-            OutsideTools.conda() + ":" + System.getenv("PATH"));
-    try (minio;
+    try (var minio = new MinioServer(work);
         PageCommands reader = new PageCommands(work)) {
-      reader.follow("docs/start-minio.md", variables);
+      reader.follow("docs/start-minio.md", minio.tutorialVariables());
       assertThat(work.resolve("copy/bed-3.csv"))
           .hasSameBinaryContentAs(work.resolve("docs/examples/samples/recordings/bed-3.csv"));
     }

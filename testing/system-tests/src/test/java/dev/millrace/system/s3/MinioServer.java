@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /// A real MinIO on a free port of this machine.
-final class MinioServer implements AutoCloseable {
+public final class MinioServer implements AutoCloseable {
   static final String USER = "importer";
   static final String PASSWORD = "only-for-this-test";
 
@@ -16,7 +16,7 @@ final class MinioServer implements AutoCloseable {
   private final Process process;
 
   /// Starts it with its data and its log in `folder`, and waits until it answers.
-  MinioServer(Path folder) throws Exception {
+  public MinioServer(Path folder) throws Exception {
     Path log = folder.resolve("minio.log");
     Map<String, String> variables =
         Map.of(
@@ -46,6 +46,27 @@ final class MinioServer implements AutoCloseable {
 
   String url() {
     return "http://" + address;
+  }
+
+  /// The environment that `docs/start-minio.md` asks for, with the AWS CLI on the `PATH`.
+  public Map<String, String> tutorialVariables() throws Exception {
+    return Map.of(
+        "MINIO",
+        url(),
+        "AWS_ACCESS_KEY_ID",
+        USER,
+        "AWS_SECRET_ACCESS_KEY",
+        PASSWORD,
+        "AWS_EC2_METADATA_DISABLED",
+        "true",
+        "AWS_CONFIG_FILE",
+        "/dev/null",
+        "AWS_SHARED_CREDENTIALS_FILE",
+        "/dev/null",
+        "no_proxy",
+        "127.0.0.1",
+        "PATH",
+        OutsideTools.conda() + ":" + System.getenv("PATH"));
   }
 
   @Override
