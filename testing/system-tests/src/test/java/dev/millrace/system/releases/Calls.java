@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.millrace.home.RunningNode;
 import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.FakeWebhook;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,18 +36,21 @@ final class Calls implements AutoCloseable {
   private record Answer(boolean succeeded, List<String> entries, String body) {}
 
   private final Cli cli;
+  private final FakeWebhook webhook = new FakeWebhook();
   private final Map<String, String> variables = new HashMap<>();
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  Calls(Cli cli) {
+  Calls(Cli cli) throws IOException {
     this.cli = cli;
     variables.put("work", cli.work().toString());
+    variables.put("webhook", webhook.url());
   }
 
   void addTo(Offer offer, String script) throws Exception {
     variables.put("api", address().toString());
     JsonNode last = MissingNode.getInstance();
+    String lastCall = "";
     for (String line : script.lines().filter(text -> !text.matches("|#.*")).toList()) {
       String[] words = line.split(" ", 2);
       switch (words[0]) {
@@ -54,6 +58,7 @@ final class Calls implements AutoCloseable {
           String[] sides = words[1].split(" = ", 2);
           variables.put(sides[0], last.at(sides[1]).asText("missing"));
         }
+        case "omit" -> offer.remove(lastCall, words[1]);
         case "sh" -> offer.add(line, "exit " + cli.shell(expand(words[1])).status());
         case "status" -> {
           Answer answer = call(words[1]);
@@ -62,7 +67,10 @@ final class Calls implements AutoCloseable {
         }
         case "until" ->
             last = add(offer, words[1], Await.until(line, () -> call(words[1]), Answer::succeeded));
-        default -> last = add(offer, line, call(line));
+        default -> {
+          last = add(offer, line, call(line));
+          lastCall = line;
+        }
       }
     }
   }
@@ -147,5 +155,6 @@ final class Calls implements AutoCloseable {
   @Override
   public void close() {
     http.close();
+    webhook.close();
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -29,6 +30,10 @@ final class Offer {
 
   void add(String subject, String entry) {
     subjects.computeIfAbsent(subject, _ -> new TreeSet<>()).add(entry);
+  }
+
+  void remove(String subject, String entry) {
+    Objects.requireNonNull(subjects.get(subject), subject).remove(entry);
   }
 
   Set<String> subjects() {

@@ -23,7 +23,7 @@ final class OfferTest {
   /// The command in a line of `calls.txt`.
   private static final Pattern CALLED =
       Pattern.compile(
-          "(?m)^(?:# not called:|(?:until |status |\\w+=\\S+ )*millrace(?: --home \\w+)?(?: --json)?) (\\w+)");
+          "(?m)^(?:# not called:|(?:until |status |\\w+=\\S+ )*millrace(?: --home \\w+)?(?: --json)?) ([\\w-]+)");
 
   @Test
   void nothingThatTheLastReleaseOfferedIsGone(@TempDir Path work) throws Exception {
