@@ -24,6 +24,7 @@ import dev.millrace.node.EmbeddedNode;
 import dev.millrace.service.Service;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
+import dev.millrace.testkit.FakeWebhook;
 import dev.millrace.testkit.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,6 +34,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -85,13 +88,33 @@ final class OldAccessTest {
     }
   }
 
+  static Stream<OldHome> killed() throws IOException {
+    return OldHome.withAccounts().stream().filter(OldHome::wasKilled);
+  }
+
+  static Stream<OldHome> stopped() throws IOException {
+    return OldHome.withAccounts().stream().filter(home -> !home.wasKilled());
+  }
+
   @ParameterizedTest
-  @MethodSource(HOMES)
-  void aRunningNodeAllowsAndRefusesTheSameRequests(OldHome old) throws Exception {
+  @MethodSource("killed")
+  void afterAKillANodeAllowsAndRefusesTheSameRequests(OldHome old) throws Exception {
+    useRunningNode(old);
+  }
+
+  @ParameterizedTest
+  @MethodSource("stopped")
+  @Tag("full")
+  void afterAStopANodeAllowsAndRefusesTheSameRequests(OldHome old) throws Exception {
+    useRunningNode(old);
+  }
+
+  private void useRunningNode(OldHome old) throws Exception {
     Cli cli = Cli.of(old.unpack(work), work);
     int s3Port = FreePorts.next();
     Files.writeString(cli.home().resolve("millrace.toml"), "[s3]\nport = " + s3Port + "\n");
-    try (UpNode node = UpNode.start(cli)) {
+    try (var webhook = new FakeWebhook();
+        UpNode node = old.start(cli, webhook)) {
       // The link is printed when all ports are open.
       var curl = new Curl(cli, old, node.firstRunLink().getPort(), s3Port);
       useAccounts(curl, old);
@@ -153,7 +176,7 @@ final class OldAccessTest {
     curl.withToken(403, "/api/v1/users");
     assertThat(curl.signed(200, "/lab/lines")).startsWith(LINES);
     curl.signed(403, "/other/sorted");
-    assertThat(curl.asHome(200, "'/api/v1/audit?limit=100'")).contains("create-access-key");
+    assertThat(curl.asHome(200, "'/api/v1/audit?limit=1000'")).contains("create-access-key");
   }
 
   private static void useLinks(Curl curl, OldHome old) throws Exception {
@@ -226,42 +249,5 @@ final class OldAccessTest {
             .formatted(upload, parts));
     assertThat(curl.signed(200, "/plain/joined").equals(first + "z".repeat(5_000))).isTrue();
     assertThat(curl.signed(200, "'/plain/joined?tagging='")).contains("<Value>blue<");
-  }
-
-  /// Each method makes a request, checks its status, and returns its body. A request is a path and
-  /// further arguments of curl, as words of the shell.
-  private record Curl(Cli cli, OldHome old, int apiPort, int s3Port) {
-    String api(int status, String request) throws Exception {
-      return send(status, apiPort, request);
-    }
-
-    String withToken(int status, String request) throws Exception {
-      return api(status, request + " --oauth2-bearer " + old.fact("token"));
-    }
-
-    String asHome(int status, String request) throws Exception {
-      return api(status, request + " --oauth2-bearer $(cat home/token)");
-    }
-
-    String unsigned(int status, String request) throws Exception {
-      return send(status, s3Port, request);
-    }
-
-    String signed(int status, String request) throws Exception {
-      String signature =
-          " -H Content-Type:text/plain -H x-amz-content-sha256:UNSIGNED-PAYLOAD"
-              + " --aws-sigv4 aws:amz:us-east-1:s3 -u ";
-      return unsigned(status, request + signature + old.fact("key"));
-    }
-
-    private String send(int status, int port, String request) throws Exception {
-      Cli.Result result =
-          cli.shell(
-              "curl -sS --noproxy '*' -w '%{stderr}%{http_code}' http://127.0.0.1:"
-                  + port
-                  + request);
-      assertThat(result.err()).as("%s: %.500s", request, result.out()).isEqualTo("" + status);
-      return result.out();
-    }
   }
 }

@@ -1,13 +1,20 @@
 package dev.millrace.system.releases;
 
 import dev.millrace.base.Clock;
+import dev.millrace.client.operation.EventOperations;
+import dev.millrace.node.EmbeddedNode;
+import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.LoopDisk;
+import dev.millrace.system.process.UpNode;
+import dev.millrace.testkit.FakeWebhook;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 
@@ -15,6 +22,7 @@ import java.util.stream.Stream;
 record OldHome(String name) {
   private static final Path HOMES = Path.of("homes").toAbsolutePath();
   private static final String ARCHIVE = ".tar.xz";
+  private static final String BACKUP = ".backup.tar";
   private static final String FACTS = ".properties";
 
   static List<OldHome> all() throws IOException {
@@ -24,6 +32,16 @@ record OldHome(String name) {
   /// The homes of release 0.2.0 and later.
   static List<OldHome> withAccounts() throws IOException {
     return having(FACTS);
+  }
+
+  /// The homes of release 0.3.0 and later.
+  static List<OldHome> withRules() throws IOException {
+    return withAccounts().stream().filter(home -> !home.name.startsWith("0.2.")).toList();
+  }
+
+  /// The homes whose backup target is kept too.
+  static List<OldHome> withBackups() throws IOException {
+    return having(BACKUP);
   }
 
   private static List<OldHome> having(String ending) throws IOException {
@@ -37,11 +55,36 @@ record OldHome(String name) {
     }
   }
 
+  boolean wasKilled() {
+    return name.endsWith("-killed");
+  }
+
   /// Returns the home, which is a folder in `work`.
   Path unpack(Path work) throws IOException {
-    LoopDisk.run(
-        "tar", "-xJf", HOMES.resolve(name + ARCHIVE) + "", "--no-same-owner", "-C", work + "");
+    extract(ARCHIVE, work);
     return work.resolve("home");
+  }
+
+  void unpackBackup(Path work) throws IOException {
+    extract(BACKUP, work);
+  }
+
+  private void extract(String ending, Path work) throws IOException {
+    LoopDisk.run(
+        "tar", "-xf", HOMES.resolve(name + ending) + "", "--no-same-owner", "-C", work + "");
+  }
+
+  /// Runs `up` on the unpacked home. Its events go to this webhook, because the stored port can
+  /// belong to any program.
+  UpNode start(Cli cli, FakeWebhook webhook) throws IOException, InterruptedException {
+    if (withRules().contains(this)) {
+      try (EmbeddedNode node = EmbeddedNode.open(cli.home())) {
+        node.call(
+            EventOperations.SET_TARGET,
+            new EventOperations.SetEventTarget("lims", webhook.url(), Optional.empty()));
+      }
+    }
+    return UpNode.start(cli);
   }
 
   /// One row for each version that the earlier build read.
@@ -60,8 +103,13 @@ record OldHome(String name) {
 
   /// A clock that starts a minute after the home was written, when nothing has expired.
   Clock soonAfterWriting() throws IOException {
+    return afterWriting(Duration.ofMinutes(1));
+  }
+
+  Clock afterWriting(Duration delay) throws IOException {
     Clock system = Clock.system();
-    long offsetMillis = Long.parseLong(fact("writtenMillis")) + 60_000 - system.currentMillis();
+    long offsetMillis =
+        Long.parseLong(fact("writtenMillis")) + delay.toMillis() - system.currentMillis();
     return new Clock() {
       @Override
       public long currentMillis() {

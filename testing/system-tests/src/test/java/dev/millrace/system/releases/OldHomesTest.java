@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Stored data opens: this build reads every version in the homes that earlier builds wrote.
-/// [OldAccessTest] uses what else they hold.
+/// [OldAccessTest], [OldLimitsTest] and [OldServicesTest] use what else they hold.
 final class OldHomesTest {
   @TempDir Path work;
 
@@ -38,7 +38,7 @@ final class OldHomesTest {
     assertThat(written).isNotEmpty();
 
     try (Millrace node = EmbeddedNode.open(home)) {
-      assertThat(versions(node)).containsExactlyElementsOf(written);
+      assertThat(versions(node, work)).containsExactlyElementsOf(written);
       var _ =
           node.files()
               .put(
@@ -48,13 +48,13 @@ final class OldHomesTest {
     }
 
     try (Millrace node = EmbeddedNode.open(home)) {
-      assertThat(versions(node)).containsAll(written).hasSize(written.size() + 1);
+      assertThat(versions(node, work)).containsAll(written).hasSize(written.size() + 1);
       assertThat(node.admin().scrub().damaged()).isEmpty();
     }
   }
 
   /// The rows that `homes/make` writes. Millrace's own buckets are left out: their objects expire.
-  private List<String> versions(Millrace node) throws IOException {
+  static List<String> versions(Millrace node, Path work) throws IOException {
     List<String> rows = new ArrayList<>();
     for (Bucket bucket : node.files().buckets()) {
       BucketName name = bucket.name();
@@ -71,13 +71,14 @@ final class OldHomesTest {
                 version.version().toString(),
                 Long.toString(version.createdMillis()),
                 version.current() ? "current" : "earlier",
-                version.deleteMarker() ? "delete marker" : contents(node, ref, version)));
+                version.deleteMarker() ? "delete marker" : contents(node, ref, version, work)));
       }
     }
     return rows;
   }
 
-  private String contents(Millrace node, ObjectRef ref, Listed version) throws IOException {
+  private static String contents(Millrace node, ObjectRef ref, Listed version, Path work)
+      throws IOException {
     Path file = work.resolve("read");
     try (OutputStream out = Files.newOutputStream(file)) {
       var _ = node.files().get(ref, ByteRange.whole(), out);

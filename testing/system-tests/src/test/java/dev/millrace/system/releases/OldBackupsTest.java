@@ -1,0 +1,106 @@
+package dev.millrace.system.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.node.EmbeddedNode;
+import dev.millrace.system.process.Cli;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Stored data opens: this build verifies, restores and continues the backup of an [OldHome]. Its
+/// second snapshot is incremental, and follows a new master key and an erasure.
+@Tag("full")
+final class OldBackupsTest {
+  private static final String HOMES = "dev.millrace.system.releases.OldHome#withBackups";
+  private static final String TARGET = "backup-of-an-old-home";
+
+  @TempDir Path work;
+
+  @ParameterizedTest
+  @MethodSource(HOMES)
+  void theNewestSnapshotHasEveryVersionAndTheAccounts(OldHome old) throws Exception {
+    old.unpackBackup(work);
+    assertThat(withKey(old, "verify")).contains("2 snapshots", "no damage");
+    withKey(old, "restore");
+    try (Millrace node = EmbeddedNode.open(restored())) {
+      assertThat(OldHomesTest.versions(node, work)).isEqualTo(old.versions());
+      node.call(BackupOperations.RESUME, new BackupOperations.ResumeStore(true));
+      var signIn = new AccountOperations.SignIn("writer", old.fact("password"), Optional.empty());
+      assertThat(node.call(AccountOperations.SIGN_IN, signIn).credential().user())
+          .isEqualTo("writer");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(HOMES)
+  void theFirstSnapshotHasTheVersionsOfItsTimeButNoErasedOne(OldHome old) throws Exception {
+    old.unpackBackup(work);
+    JsonNode first =
+        new ObjectMapper()
+            .readTree(withKey(old, "ls --json"))
+            .findParents("createdMillis")
+            .getFirst();
+    assertThat(withKey(old, "restore --snapshot " + first.path("id").asText() + " 2>&1"))
+        .contains("erased since the snapshot are left out (1)");
+    List<String> expected =
+        old.versions().stream()
+            .filter(row ->
+                Long.parseLong(row.split("\t", -1)[2]) <= first.path("createdMillis").asLong())
+            .map(OldBackupsTest::withoutState)
+            .toList();
+    try (Millrace node = EmbeddedNode.open(restored())) {
+      assertThat(OldHomesTest.versions(node, work))
+          .map(OldBackupsTest::withoutState)
+          .isNotEmpty()
+          .isEqualTo(expected);
+    }
+  }
+
+  /// The home knows its target by a path. A mount that only the commands see puts it there.
+  @ParameterizedTest
+  @MethodSource(HOMES)
+  void theHomeAddsASnapshotToItsTarget(OldHome old) throws Exception {
+    old.unpackBackup(work);
+    Cli cli =
+        Cli.of(old.unpack(work), work)
+            .wrappedBy(
+                "unshare", "--mount", "sh", "-c", "mount --bind . /media && exec \"$@\"", "sh");
+    assertThat(cli.run("backup", "status", "--json").out()).contains(TARGET, "3d,2y");
+    Cli.Result run = cli.run("backup", "run");
+    assertThat(run.status()).as(run.err()).isZero();
+
+    assertThat(withKey(old, "verify")).contains("3 snapshots", "no damage");
+    withKey(old, "restore");
+    try (Millrace node = EmbeddedNode.open(restored())) {
+      assertThat(OldHomesTest.versions(node, work)).isEqualTo(old.versions());
+    }
+  }
+
+  private static String withoutState(String row) {
+    return row.replaceFirst("\t(current|earlier)\t", "\t");
+  }
+
+  private Path restored() {
+    return work.resolve("restored");
+  }
+
+  private String withKey(OldHome old, String action) throws Exception {
+    Cli.Result result =
+        Cli.of(restored(), work)
+            .shell(
+                "\"$MILLRACE\" backup %s %s --recovery-key-stdin <<< %s"
+                    .formatted(action, TARGET, old.fact("recoveryKey")));
+    assertThat(result.status()).as("%s: %s", action, result).isZero();
+    return result.out();
+  }
+}
