@@ -163,10 +163,9 @@ final class FolderLayout {
       }
     }
     RocksTables tables = new RocksTables(database());
-    if (config.voters() == CatalogConfig.Voters.RECORDED
-        && checkpoint.isPresent()
-        && checkpoint.get().at().index() > tables.applied().index()) {
-      // The process ended between receiving a checkpoint and using it.
+    if (checkpoint.isPresent() && checkpoint.get().at().index() > tables.applied().index()) {
+      // The process ended between receiving a checkpoint and using it. Or RocksDB has taken damage
+      // in its manifest for a torn end, and has forgotten its newer files.
       try (RocksTables older = tables) {
         tables = checkpoints.replace(older, database());
       }

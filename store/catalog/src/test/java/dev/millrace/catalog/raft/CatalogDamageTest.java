@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.RandomHistory;
+import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,6 +96,15 @@ final class CatalogDamageTest {
       try (RaftCatalog catalog = CatalogFolders.open(copy)) {
         assertThat(CatalogFolders.dump(catalog)).isEqualTo(rows);
       }
+    }
+  }
+
+  @Test
+  void tablesThatAreOlderThanTheCheckpointAreMadeAgain() throws IOException {
+    Disk.deleteTree(intact.resolve("db"));
+    new RocksTables(intact.resolve("db")).close();
+    try (RaftCatalog catalog = CatalogFolders.open(intact)) {
+      assertThat(CatalogFolders.dump(catalog)).isEqualTo(rows);
     }
   }
 
