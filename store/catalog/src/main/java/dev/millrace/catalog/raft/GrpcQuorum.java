@@ -67,6 +67,7 @@ final class GrpcQuorum implements Quorum {
   private final CommitHistory history;
   private final RaftGate gate;
   private final Runnable onRoleChange;
+  private final Appenders appenders = new Appenders();
 
   GrpcQuorum(
       Replication replication,
@@ -81,6 +82,10 @@ final class GrpcQuorum implements Quorum {
     this.history = history;
     this.gate = gate;
     this.onRoleChange = onRoleChange;
+  }
+
+  Appenders appenders() {
+    return appenders;
   }
 
   static RaftPeer peer(Master master) {
@@ -123,6 +128,7 @@ final class GrpcQuorum implements Quorum {
     GrpcConfigKeys.Server.setHost(properties, replication.bindHost());
     GrpcConfigKeys.Server.setPort(properties, self.raft().port());
     Parameters parameters = new Parameters();
+    parameters.put(Appenders.PARAMETER, appenders, Appenders.class);
     GrpcConfigKeys.TLS.setConf(
         parameters,
         GrpcTlsConfig.newBuilder()

@@ -154,7 +154,17 @@ final class LeaderTerm implements Term, CatalogMaster {
     boolean confirmed =
         replica.electorate().isMajority(Set.copyOf(List.of(replica.self().id(), voter)));
     requireLasting();
-    return confirmed ? index : readIndex();
+    return announced(voter, confirmed ? index : readIndex());
+  }
+
+  /// As [#readIndex()], for a follower that will wait until it has executed that entry.
+  long readIndex(MasterId follower) {
+    return announced(follower, readIndex());
+  }
+
+  private long announced(MasterId follower, long index) {
+    replica.appenders().announceCommit(follower.node(), index);
+    return index;
   }
 
   private long confirmedIndex() {

@@ -53,6 +53,7 @@ final class Replica implements AutoCloseable {
   private final Clock clock;
   private final VoteFiles votes;
   private final CommitHistory history;
+  private final Appenders appenders;
   private final RaftCatalog catalog;
   private final RaftDivision division;
   private final RaftServer.Division raft;
@@ -77,9 +78,9 @@ final class Replica implements AutoCloseable {
     self =
         new Master(seat.master(), replication.addresses().raft(), replication.addresses().data());
     RaftGate gate = new RaftGate(self.id(), replication.trust()::admits, divergence);
-    catalog =
-        RaftCatalog.open(
-            config, new GrpcQuorum(replication, self, votes, history, gate, onRoleChange));
+    var quorum = new GrpcQuorum(replication, self, votes, history, gate, onRoleChange);
+    appenders = quorum.appenders();
+    catalog = RaftCatalog.open(config, quorum);
     try {
       division = catalog.division();
     } catch (MillraceException e) {
@@ -144,6 +145,10 @@ final class Replica implements AutoCloseable {
 
   long commitIndex() {
     return raft.getRaftLog().getLastCommittedIndex();
+  }
+
+  Appenders appenders() {
+    return appenders;
   }
 
   long appliedIndex() {

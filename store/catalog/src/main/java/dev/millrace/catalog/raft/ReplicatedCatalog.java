@@ -254,7 +254,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     if (!asker.equals(term.seatOf(asker.master()))) {
       throw Colleagues.notLeader(); // of the asker's group
     }
-    return term.readIndex();
+    return term.readIndex(asker.master());
   }
 
   @Override

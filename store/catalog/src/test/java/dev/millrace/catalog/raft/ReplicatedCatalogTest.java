@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos;
@@ -143,6 +144,22 @@ final class ReplicatedCatalogTest {
 
     follower.heal();
     await(() -> assertThat(follower.catalog().queryAsFollower(newer)).isPresent());
+  }
+
+  /// A query waits for less time than lies between two of these heartbeats.
+  @Test
+  void aFollowerAnswersAfterAWriteWithoutTheNextHeartbeat() {
+    masters.electionTimeout = LONG;
+    masters.found(3);
+    Node follower = masters.followers().getFirst();
+    var names = new AtomicInteger();
+    await(() -> {
+      for (int i = 0; i < 5; i++) {
+        var made = masters.client.execute(bucket("lab" + names.incrementAndGet()));
+        assertThat(follower.catalog().queryAsFollower(new CatalogQuery.GetBucket(made.name())))
+            .contains(made);
+      }
+    });
   }
 
   @Test
