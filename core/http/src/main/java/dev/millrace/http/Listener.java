@@ -1,5 +1,6 @@
 package dev.millrace.http;
 
+import java.io.IOException;
 import java.net.Socket;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -14,9 +15,19 @@ import org.eclipse.jetty.server.ServerConnector;
 final class Listener extends ServerConnector {
   private final AcceptedChannels channels = new AcceptedChannels();
 
+  /// Held by the acceptor while it waits. The port is free only when that thread has woken.
+  private final Object accepting = new Object();
+
   /// @param protocols the first is spoken with a new connection
   Listener(Server server, ConnectionFactory... protocols) {
     super(server, 1, 1, protocols);
+  }
+
+  @Override
+  public void accept(int acceptorId) throws IOException {
+    synchronized (accepting) {
+      super.accept(acceptorId);
+    }
   }
 
   @Override
@@ -39,7 +50,9 @@ final class Listener extends ServerConnector {
     try {
       super.doStop();
     } finally {
-      channels.end();
+      synchronized (accepting) {
+        channels.end();
+      }
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -68,6 +69,19 @@ class HttpServerTest {
       server.close();
       for (Thread client : clients) {
         assertThat(client.join(Duration.ofSeconds(20))).as("client ended").isTrue();
+      }
+    }
+  }
+
+  @Test
+  void thePortIsFreeWhenTheServerIsClosed() throws IOException {
+    for (int round = 0; round < ROUNDS; round++) {
+      int port;
+      try (HttpServer server = start(() -> {})) {
+        port = server.port();
+      }
+      try (var next = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        assertThat(next.isBound()).isTrue();
       }
     }
   }
