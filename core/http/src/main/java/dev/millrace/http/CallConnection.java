@@ -2,10 +2,12 @@ package dev.millrace.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.millrace.base.BlockInput;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.eclipse.jetty.io.AbstractConnection;
@@ -23,6 +25,7 @@ final class CallConnection extends AbstractConnection {
   private static final int WORD_CHARS = 256;
 
   private final RequestRunner runner;
+  private final HttpLimits limits;
   private final int limitBytes;
   private final CallHandler handler;
   private final ByteBuffer input = BufferUtil.allocate(INPUT_BYTES);
@@ -30,9 +33,11 @@ final class CallConnection extends AbstractConnection {
   /// What has not been read of the present call.
   private int unreadBytes;
 
-  CallConnection(EndPoint end, RequestRunner runner, int limitBytes, CallHandler handler) {
+  CallConnection(
+      EndPoint end, RequestRunner runner, HttpLimits limits, int limitBytes, CallHandler handler) {
     super(end, runner.getServer().getThreadPool());
     this.runner = runner;
+    this.limits = limits;
     this.limitBytes = limitBytes;
     this.handler = handler;
   }
@@ -51,14 +56,15 @@ final class CallConnection extends AbstractConnection {
       while (true) {
         String name = readUntil(' ');
         unreadBytes = Integer.parseInt(readUntil('\n'));
+        InputStream body = new RequestBody(new Unread(), limits);
         if (runner.begin()) {
           try {
-            send(answer(name));
+            send(answer(name, body), body);
           } finally {
             runner.end();
           }
         } else {
-          send(runner.answerTo(RequestRunner.busy()));
+          send(runner.answerTo(RequestRunner.busy()), body);
         }
         RequestRunner.letOthersRun();
       }
@@ -69,14 +75,16 @@ final class CallConnection extends AbstractConnection {
     }
   }
 
-  private Response answer(String name) throws IOException {
+  private Response answer(String name, InputStream body) throws IOException {
     try {
       runner.refuseWhileStopping();
       handler.admit(name);
       if (unreadBytes < 0 || unreadBytes > limitBytes) {
         throw JettyExchange.tooLarge(limitBytes);
       }
-      return new Response(200, Map.of(), handler.answer(name, readRequest()));
+      byte[] request = new byte[unreadBytes];
+      body.readNBytes(request, 0, request.length);
+      return new Response(200, Map.of(), handler.answer(name, request));
     } catch (MillraceException e) {
       return runner.answerTo(e);
     } catch (RuntimeException | Error e) {
@@ -94,20 +102,18 @@ final class CallConnection extends AbstractConnection {
     return word.toString();
   }
 
-  private byte[] readRequest() throws IOException {
-    ByteBuffer request = ByteBuffer.allocate(unreadBytes);
-    while (unreadBytes > 0) {
-      request.put(readPart());
+  /// The rest of the present call.
+  private final class Unread extends BlockInput {
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      if (unreadBytes <= 0) {
+        return -1;
+      }
+      int count = Math.min(Math.min(length, unreadBytes), filled().remaining());
+      input.get(target, offset, count);
+      unreadBytes -= count;
+      return count;
     }
-    return request.array();
-  }
-
-  private ByteBuffer readPart() throws IOException {
-    int count = Math.min(unreadBytes, filled().remaining());
-    ByteBuffer part = input.slice(input.position(), count);
-    input.position(input.position() + count);
-    unreadBytes -= count;
-    return part;
   }
 
   /// The input, with at least one byte. The wait ends with the server's idle timeout.
@@ -129,10 +135,8 @@ final class CallConnection extends AbstractConnection {
   }
 
   /// A caller reads only when it has sent all, so the rest of a refused call is dropped first.
-  private void send(Response answer) throws IOException {
-    while (unreadBytes > 0) {
-      var _ = readPart();
-    }
+  private void send(Response answer, InputStream body) throws IOException {
+    body.skipNBytes(unreadBytes);
     byte[] line = (answer.status() + " " + answer.body().length + "\n").getBytes(ISO_8859_1);
     try (Blocker.Callback sent = Blocker.callback()) {
       getEndPoint().write(sent, ByteBuffer.wrap(line), ByteBuffer.wrap(answer.body()));

@@ -224,8 +224,10 @@ final class JettyExchange implements Exchange {
   }
 
   private String all(HttpHeader name) {
-    List<HttpField> fields = request.getHeaders().getFields(name);
-    return fields.stream()
+    if (!request.getHeaders().contains(name)) {
+      return "";
+    }
+    return request.getHeaders().getFields(name).stream()
         .map(field -> field.getValue() == null ? "" : field.getValue().strip())
         .collect(Collectors.joining(", "));
   }
@@ -339,7 +341,7 @@ final class JettyExchange implements Exchange {
         Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL));
     request.setAttribute(
         HttpStream.UPGRADE_CONNECTION_ATTRIBUTE,
-        new CallConnection(endPoint(), runner, limitBytes, handler));
+        new CallConnection(endPoint(), runner, limits, limitBytes, handler));
   }
 
   private void begin(int status, Map<String, String> headers) {
