@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2034
 # The options of the JVM, separated by spaces. A run and the training of its AOT cache must use the same
-# options. Sets `jvm_options`, `quick_options`, and `cluster_options`, which a node of a cluster adds.
-# Needs `jdk`, the folder of the JDK.
+# options. Sets `jvm_options` and `quick_options`. A node of a cluster adds `cluster_options`, and any other
+# running node `server_options`. Needs `jdk`, the folder of the JDK.
 
 # Programs that use OpenMP set these variables, and nproc would obey them.
 processors=$(
@@ -49,6 +49,11 @@ else
   jvm_options="-XX:ErgoHeapSizeLimit=${heap_mib}m -XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=${heap_mib}m"
   cluster_options="$cluster_options -XX:NewSize=32m"
 fi
+
+# The young generation grows only in a full collection. At its first size, small requests would fill it
+# fifty times a second.
+server_options=
+[ "$heap_mib" -lt 256 ] || server_options='-Xms96m -XX:NewSize=64m'
 
 # On a few cores, the compilers take a third of the first minutes of a cluster's node. With less inlining
 # they need half of that. The Vector API is fast only when its callers are inlined.
