@@ -1,17 +1,24 @@
 package dev.millrace.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
+import dev.millrace.client.Files.PutRequest;
 import dev.millrace.home.GatewayList;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.system.process.Cli;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +87,7 @@ final class StripedBucketTest {
           this::logs,
           log -> log.matches("(?s).*garbage-freed volume=0+1 .*"));
       readsWithoutOneNode(local, cluster);
+      theNextPutObeysANewPolicy(cluster);
       local.stop();
     }
     restore(beforeConversion);
@@ -144,6 +152,23 @@ final class StripedBucketTest {
         .isEqualTo(sh("grep -c 77 in/numbers"));
     assertThat(cluster.refused("put", "in/131073", "cold/refused"))
         .contains("2 of 3 shards", gone.brief());
+  }
+
+  /// A node is missing, and the gateway has just used the policy before.
+  private static void theNextPutObeysANewPolicy(Cluster cluster) {
+    var client = cluster.client();
+    var request = PutRequest.of(new BucketName("other"), new ObjectKey("next"));
+    Supplier<?> put = () -> client.files().put(request, new ByteArrayInputStream(new byte[65536]));
+    for (int round = 0; round < 3; round++) {
+      var _ = put.get();
+      var _ =
+          client
+              .admin()
+              .cluster()
+              .setPolicy(request.bucket(), new StoragePolicy.Replicated(3), true);
+      assertThatThrownBy(put::get).hasMessageContaining("2 of 3");
+      var _ = client.admin().cluster().setPolicy(request.bucket(), StoragePolicy.AUTO, false);
+    }
   }
 
   private void restore(Instant moment) throws Exception {
