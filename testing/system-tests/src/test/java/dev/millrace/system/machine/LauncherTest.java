@@ -37,6 +37,14 @@ final class LauncherTest {
         .containsPattern(" MaxDirectMemorySize += " + directMib * ByteUnits.MIB + " ");
   }
 
+  @Test
+  void aNodeBeginsWithALargeYoungGenerationIfItsHeapAllows() throws Exception {
+    String large = " NewSize += " + 64 * ByteUnits.MIB + " ";
+
+    assertThat(flags("-Xmx256m", "up")).containsPattern(large);
+    assertThat(flags("-Xmx64m", "up")).doesNotContainPattern(large);
+  }
+
   /// Unless the command line forbids it, the JVM turns these on when it makes or uses a cache.
   @Test
   void noMachineCodeIsCached() throws Exception {
