@@ -54,12 +54,14 @@ train_client() {
   return "$training_status"
 }
 
+lacks_cluster_aot() {
+  [ ! -e "$cluster_aot" ] && [ -w "$built/aot" ]
+}
+
 # Makes the cache for clusters, unless it is there. That happens at the first use of a cluster, so that
 # a person with one machine does not wait for it.
 train_cluster() {
-  if [ -e "$cluster_aot" ] || [ ! -w "$built/aot" ]; then
-    return 0
-  fi
+  lacks_cluster_aot || return 0
   lock_build || return 1
   if [ ! -e "$cluster_aot" ]; then
     echo "Preparing quick starts for clusters …" >&2

@@ -105,6 +105,9 @@ final class PackageTest {
     Process local =
         cli.builder(List.of("./user", "local", "3")).redirectError(said.toFile()).start();
     try (BufferedReader out = local.inputReader()) {
+      // Other commands must wait for it during the training too.
+      succeed(cli, "until find own -path '*/local/starting' | grep -q .; do sleep 0.2; done");
+      assertThat(succeed(cli, "find own/.cache -name '*-cluster.aot'").out()).isEmpty();
       boolean ready = out.lines().anyMatch(line -> line.startsWith("ready"));
       assertThat(ready).as(Files.readString(said)).isTrue();
       succeed(cli, "./user run compress in | zstd -dc | cmp - in");
