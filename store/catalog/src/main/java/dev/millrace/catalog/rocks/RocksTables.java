@@ -165,12 +165,13 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   }
 
   /// The column families to open, the default one first.
-  private List<String> familyNames(boolean fresh) throws RocksDBException {
+  private List<String> familyNames(boolean fresh) throws IOException, RocksDBException {
     Set<String> names = new LinkedHashSet<>();
     names.add(new String(RocksDB.DEFAULT_COLUMN_FAMILY, UTF_8));
     if (fresh) {
       Arrays.stream(Table.values()).map(Table::storedName).forEach(names::add);
     } else {
+      RocksManifest.checkRecordTypes(folder);
       try (Options options = new Options()) {
         RocksDB.listColumnFamilies(options, folder.toString())
             .forEach(name -> names.add(new String(name, UTF_8)));

@@ -9,6 +9,8 @@ import dev.millrace.catalog.RandomHistory;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.testkit.Seeds;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +65,19 @@ final class CatalogDamageTest {
         assertThat(e).hasMessageContaining(copy.toString());
       }
       Disk.deleteTree(copy);
+    }
+  }
+
+  @Test
+  void eachWrongTypeOfARecordInTheManifestIsFound() throws IOException {
+    Path db = intact.resolve("db");
+    Path manifest = db.resolve(Files.readString(db.resolve("CURRENT")).strip());
+    byte[] bytes = Files.readAllBytes(manifest);
+    int secondRecord = 7 + ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getShort(4);
+    for (int type = 5; type < 256; type++) {
+      bytes[secondRecord + 6] = (byte) type;
+      Files.write(manifest, bytes);
+      assertRefused(ErrorCode.CORRUPT_CATALOG);
     }
   }
 
