@@ -1,5 +1,6 @@
 package dev.millrace.system.faults;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
@@ -139,17 +140,17 @@ final class FlippedBitsTest {
     Cli cli = Cli.of(sound, temp);
     UpNode node = UpNode.start(cli);
     try {
-      assertThat(cli.run("mb", "last").status()).isZero();
+      assertThat(cli.run("mb", "torn-end").status()).isZero();
     } finally {
       node.process().destroyForcibly().waitFor();
     }
     Path log = sound.resolve(files("catalog", "log_inprogress").getFirst());
-    cutShort(log);
+    cutAt(log, "torn-end");
     Cli.Result listed = cli.run("ls");
     assertThat(listed.status()).as(listed.err()).isZero();
-    assertThat(listed.out()).contains("lab").doesNotContain("last");
+    assertThat(listed.out()).contains("lab").doesNotContain("torn-end");
     assertThatAllIsThere(cli);
-    assertThat(cli.run("mb", "last").status()).isZero();
+    assertThat(cli.run("mb", "torn-end").status()).isZero();
   }
 
   private void flipAndLook(Path file, long bit, String part, Duty duty) throws Exception {
@@ -194,14 +195,10 @@ final class FlippedBitsTest {
     Files.write(file, bytes);
   }
 
-  /// Cuts off the last written bytes. The zeros after them are preallocated space.
-  private static void cutShort(Path log) throws IOException {
+  /// Cuts inside the first entry with this word. The node's upkeep may have added later ones.
+  private static void cutAt(Path log, String word) throws IOException {
     byte[] bytes = Files.readAllBytes(log);
-    int end = bytes.length;
-    while (bytes[end - 1] == 0) {
-      end--;
-    }
-    Files.write(log, Arrays.copyOf(bytes, end - 5));
+    Files.write(log, Arrays.copyOf(bytes, new String(bytes, ISO_8859_1).indexOf(word)));
   }
 
   private void assertThatAllIsThere(Cli cli) throws Exception {
