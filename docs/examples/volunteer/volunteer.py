@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A volunteer for `count`, as docs/protocol.md describes it. It uses no code of Millrace.
+"""A volunteer for `count`, as docs/design/protocol.md describes it. It uses no code of Millrace.
 
     volunteer.py URL --token TOKEN [--fingerprint SHA256]
 

@@ -1,4 +1,4 @@
-/* A connection to a Millrace gateway, as docs/protocol.md describes it. For little-endian machines. */
+/* A connection to a Millrace gateway, as docs/design/protocol.md describes it. For little-endian machines. */
 #ifndef CONNECTION_H
 #define CONNECTION_H
 

@@ -1,4 +1,4 @@
-"""A connection to a Millrace gateway, as docs/protocol.md describes it."""
+"""A connection to a Millrace gateway, as docs/design/protocol.md describes it."""
 
 import itertools
 import json

@@ -2,7 +2,7 @@
 
 
 class MillraceError(Exception):
-    """A failure of Millrace. `code` is a name from docs/errors.md, such as "NO_SUCH_KEY"."""
+    """A failure of Millrace. `code` is a name from docs/reference/errors.md, such as "NO_SUCH_KEY"."""
 
     def __init__(self, code: str, message: str) -> None:
         super().__init__(code, message)

@@ -10,14 +10,14 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Makes `docs/commands.md` from the commands' own descriptions.
+/// Makes `docs/reference/commands.md` from the commands' own descriptions.
 final class CommandReferenceTest {
   private static final String INTRODUCTION =
       """
       # Commands
 
       This page is generated from the code. `millrace help COMMAND` prints the same for one command. \
-      [programs.md](programs.md) describes the programs of `run`, and [names.md](names.md) the names \
+      [programs.md](../programs.md) describes the programs of `run`, and [names.md](../names.md) the names \
       of files and objects.
 
       The exit status is 0 for success, 1 for a failure, 2 for a wrong command line, and 128 plus the \

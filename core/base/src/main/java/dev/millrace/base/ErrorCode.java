@@ -4,7 +4,7 @@ package dev.millrace.base;
 /// nodes see them. Each front door maps a code to its own form (exit status, HTTP status, errno)
 /// with one exhaustive `switch` over [Kind] or over the codes.
 ///
-/// The reference page `docs/errors.md` is made from the comments of the codes and their kinds.
+/// The reference page `docs/reference/errors.md` is made from the comments of the codes and their kinds.
 public enum ErrorCode {
   /// An option, parameter or field has a value that is not allowed.
   INVALID_ARGUMENT(1001, Kind.USER),

@@ -2,7 +2,7 @@ package dev.millrace.http;
 
 import dev.millrace.base.ErrorCode;
 
-/// Maps the code of a failure to an HTTP status. `docs/errors.md` has the table.
+/// Maps the code of a failure to an HTTP status. `docs/reference/errors.md` has the table.
 ///
 /// In addition, the server itself answers 404 for an unknown route, 405 for a method that the route
 /// does not have, 408 for a body that came too slowly, 411 for an object without length or transfer

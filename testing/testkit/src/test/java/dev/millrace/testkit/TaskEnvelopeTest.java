@@ -133,7 +133,7 @@ final class TaskEnvelopeTest {
   void wrongJsonIsRefused(String json) {
     assertThatThrownBy(() -> TaskEnvelope.request(utf8(json)))
         .isInstanceOf(MillraceException.class)
-        .hasMessageContaining("docs/protocol.md");
+        .hasMessageContaining("docs/design/protocol.md");
   }
 
   @ParameterizedTest

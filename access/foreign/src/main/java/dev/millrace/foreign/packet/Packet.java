@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// What a volunteer and its gateway tell each other. The type of a packet is its name in lower
-/// case. `docs/protocol.md` describes them. Arrays are shared, not copied.
+/// case. `docs/design/protocol.md` describes them. Arrays are shared, not copied.
 @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
 public sealed interface Packet {
   int VERSION = 1;

@@ -124,14 +124,14 @@ final class PacketCodec {
     Class<? extends Packet> type = TYPES.get(envelope.type());
     if (type == null) {
       throw new MillraceException(
-          ErrorCode.UNSUPPORTED, what + ": no such type: see docs/protocol.md");
+          ErrorCode.UNSUPPORTED, what + ": no such type: see docs/design/protocol.md");
     }
     try {
       return RecordJson.read(text.getBytes(UTF_8), type);
     } catch (MillraceException e) {
       String why = e.problem().orElseGet(e::getMessage);
       throw new MillraceException(
-          ErrorCode.INVALID_ARGUMENT, what + ": " + why + ": see docs/protocol.md", e);
+          ErrorCode.INVALID_ARGUMENT, what + ": " + why + ": see docs/design/protocol.md", e);
     }
   }
 }

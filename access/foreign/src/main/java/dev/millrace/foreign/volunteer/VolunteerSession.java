@@ -111,9 +111,9 @@ final class VolunteerSession {
         withdraw();
       }
     } else if (!(packet instanceof Packet.OfTask ofTask) || hello == null) {
-      end("it sent a packet out of turn: see docs/protocol.md", false);
+      end("it sent a packet out of turn: see docs/design/protocol.md", false);
     } else if (!tasks.deliver(ofTask)) {
-      end("it sent more than its credit: see docs/protocol.md", false);
+      end("it sent more than its credit: see docs/design/protocol.md", false);
     }
   }
 
@@ -122,7 +122,7 @@ final class VolunteerSession {
       end(
           "its hello has another version than "
               + Packet.VERSION
-              + ", or no slot and place: see docs/protocol.md",
+              + ", or no slot and place: see docs/design/protocol.md",
           false);
     } else if (shared(first).isEmpty()) {
       end("it has no program in the cluster's version: install the cluster's release", false);

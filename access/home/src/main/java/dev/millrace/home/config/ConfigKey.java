@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The keys of `millrace.toml`. The reference page `docs/configuration.md` is made from this list.
+/// The keys of `millrace.toml`. The reference page `docs/reference/configuration.md` is made from this list.
 enum ConfigKey {
   API_HOST(
       "api.host",
@@ -22,7 +22,7 @@ enum ConfigKey {
       "[]",
       0,
       0,
-      "Further host names by which the API may be called ([https.md](https.md))."),
+      "Further host names by which the API may be called ([https.md](../https.md))."),
   API_URL(
       "api.url",
       Unit.TEXT,
@@ -66,7 +66,7 @@ enum ConfigKey {
       "9000",
       0,
       65_535,
-      "The port of the [S3 endpoint](s3.md), at the address of the API; 0 for any free port. Unless it is set, a free port is taken when 9000 is in use, or when `api.port` is 0."),
+      "The port of the [S3 endpoint](../s3.md), at the address of the API; 0 for any free port. Unless it is set, a free port is taken when 9000 is in use, or when `api.port` is 0."),
   S3_URL(
       "s3.url",
       Unit.TEXT,
@@ -94,7 +94,7 @@ enum ConfigKey {
       "aws",
       0,
       0,
-      "`minio` gives [that dialect](minio-users.md#the-dialect-of-a-bucket) to the buckets that S3 makes, and ignores ACL headers in all buckets."),
+      "`minio` gives [that dialect](../minio-users.md#the-dialect-of-a-bucket) to the buckets that S3 makes, and ignores ACL headers in all buckets."),
   DISKS(
       "storage.disks",
       Unit.PATHS,
@@ -137,14 +137,14 @@ enum ConfigKey {
       "0",
       0,
       1024,
-      "The number of tasks that run at the same time; 0 for one per processor, or as many as [fit into memory](install.md#memory)."),
+      "The number of tasks that run at the same time; 0 for one per processor, or as many as [fit into memory](../install.md#memory)."),
   COMMAND_MEMORY(
       "compute.memory",
       Unit.BYTES,
       "0",
       0,
       64 * ByteUnits.TIB,
-      "The memory that all commands on this machine may [reserve](programs.md#memory-and-cores) together; 0 for nine tenths of it."),
+      "The memory that all commands on this machine may [reserve](../programs.md#memory-and-cores) together; 0 for nine tenths of it."),
   COMMAND_CORES(
       "compute.cores",
       Unit.COUNT,
@@ -158,14 +158,14 @@ enum ConfigKey {
       "home",
       0,
       0,
-      "An existing folder for the [scratch of commands](sandbox.md#scratch-on-a-disk), by its absolute path; `home` for the home."),
+      "An existing folder for the [scratch of commands](../sandbox.md#scratch-on-a-disk), by its absolute path; `home` for the home."),
   SANDBOX_FOLDERS(
       "compute.sandbox-folders",
       Unit.PATHS,
       "[]",
       0,
       0,
-      "Folders of this machine that commands can [read in their sandbox](sandbox.md#further-folders)."),
+      "Folders of this machine that commands can [read in their sandbox](../sandbox.md#further-folders)."),
   KEEP_RESULTS(
       "compute.keep-results",
       Unit.DAYS,
@@ -267,7 +267,7 @@ enum ConfigKey {
       "none",
       0,
       0,
-      "The URL to which [alerts](alerts.md) are posted. The leading master's value counts."),
+      "The URL to which [alerts](../alerts.md) are posted. The leading master's value counts."),
   ALERTS_FORMAT(
       "alerts.format",
       Unit.TEXT,
@@ -288,7 +288,7 @@ enum ConfigKey {
       "5",
       0,
       50,
-      "How much of the home's file system the parts of [popular files](sharing.md#popular-files) may take; 0 for none."),
+      "How much of the home's file system the parts of [popular files](../sharing.md#popular-files) may take; 0 for none."),
   REPAIR_RATE(
       "repair.rate",
       Unit.BYTES,

@@ -121,7 +121,7 @@ public final class ConfigReader {
         .orElseThrow(() ->
             wrong(
                 "unknown key '" + Text.printable(path) + "'",
-                "remove it; docs/configuration.md lists the keys"));
+                "remove it; docs/reference/configuration.md lists the keys"));
   }
 
   /// The tables of a file as they are written; none when it is missing.

@@ -192,7 +192,7 @@ final class ConfigReaderTest {
 
 ## Signing in
 
-A gateway copies these keys into the catalog when it starts ([sign-in.md](sign-in.md#settings)).
+A gateway copies these keys into the catalog when it starts ([sign-in.md](../sign-in.md#settings)).
 
 | key | default | what | meaning |
 |---|---|---|---|
@@ -205,7 +205,7 @@ A gateway copies these keys into the catalog when it starts ([sign-in.md](sign-i
           "| `%s` | %s | %s | %s%s |\n"
               .formatted(key.path(), fallback, key.label(), key.sentence(), choices));
     }
-    Path file = Path.of("..", "..", "docs", "configuration.md");
+    Path file = Path.of("..", "..", "docs", "reference", "configuration.md");
     if (Boolean.getBoolean("millrace.write-docs")) {
       Files.writeString(file, page);
     }

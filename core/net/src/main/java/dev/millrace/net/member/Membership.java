@@ -380,7 +380,7 @@ public final class Membership implements ClusterView, AutoCloseable {
                 ErrorCode.UNSUPPORTED,
                 "message "
                     + request.type()
-                    + ": not a request that this node answers: see docs/protocol.md");
+                    + ": not a request that this node answers: see docs/design/protocol.md");
       };
     }
 

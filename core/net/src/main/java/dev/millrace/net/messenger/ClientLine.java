@@ -76,7 +76,7 @@ final class ClientLine {
         whole.call(),
         new MillraceException(
             ErrorCode.ACCESS_DENIED,
-            "message " + type + ": not a request for clients: see docs/protocol.md"));
+            "message " + type + ": not a request for clients: see docs/design/protocol.md"));
   }
 
   private void drop(Dropped reason) {

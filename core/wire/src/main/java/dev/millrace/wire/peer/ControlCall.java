@@ -29,7 +29,7 @@ public record ControlCall(String path, Bytes request) {
     if (start > body.length) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "call: it is truncated in the middle of its path: see docs/protocol.md");
+          "call: it is truncated in the middle of its path: see docs/design/protocol.md");
     }
     return new ControlCall(
         new String(body, 1, start - 1, US_ASCII), Bytes.copyOf(body, start, body.length - start));

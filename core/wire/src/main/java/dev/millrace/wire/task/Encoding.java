@@ -38,7 +38,7 @@ public enum Encoding {
           ErrorCode.INVALID_ARGUMENT,
           "message: its body can't be read ("
               + Text.printable(String.valueOf(e.getMessage()))
-              + "): see docs/protocol.md",
+              + "): see docs/design/protocol.md",
           e);
     }
   }

@@ -87,7 +87,7 @@ public final class TaskEnvelope {
               + message.header()
               + ", not "
               + expected
-              + ": see docs/protocol.md");
+              + ": see docs/design/protocol.md");
     }
   }
 
@@ -98,7 +98,7 @@ public final class TaskEnvelope {
     } catch (RuntimeException e) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "message: a field is wrong (" + e.getMessage() + "): see docs/protocol.md",
+          "message: a field is wrong (" + e.getMessage() + "): see docs/design/protocol.md",
           e);
     }
   }

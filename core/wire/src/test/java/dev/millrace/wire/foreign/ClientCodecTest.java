@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The golden files were made from docs/protocol.md, without this codec.
+/// The golden files were made from docs/design/protocol.md, without this codec.
 final class ClientCodecTest {
   private static final Path GOLDEN = Path.of("../..", "docs", "examples", "zeromq", "golden");
   private static final NodeId GATEWAY = NodeId.parse("a1a2a3a4a5a6a7a8a9aaabacadaeafb0");

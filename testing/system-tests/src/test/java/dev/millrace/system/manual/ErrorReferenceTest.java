@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Makes `docs/errors.md` from the comments of [ErrorCode] and the mappings of the front doors.
+/// Makes `docs/reference/errors.md` from the comments of [ErrorCode] and the mappings of the front doors.
 final class ErrorReferenceTest {
   private static final Path SOURCE =
       Path.of("../../core/base/src/main/java/dev/millrace/base/ErrorCode.java");
@@ -21,10 +21,10 @@ final class ErrorReferenceTest {
       """
       # Error codes
 
-      This page is generated from the code. A failure of [the API](api.md#failures) has one of these \
+      This page is generated from the code. A failure of [the API](../api.md#failures) has one of these \
       codes, and a message that says what failed, why, and what to do. The numbers and names do not \
       change. The command line prints the message. The last column has what an \
-      [S3](s3.md) client gets, unless S3 has a more exact code for the case.
+      [S3](../s3.md) client gets, unless S3 has a more exact code for the case.
       """;
 
   @Test

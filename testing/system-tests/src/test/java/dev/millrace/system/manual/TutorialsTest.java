@@ -15,6 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class TutorialsTest {
   private static final String LOG = "docs/examples/samples/server.log";
 
+  /// A page that has at most this many lines only says where its subject has moved.
+  private static final int POINTER_LINES = 3;
+
   @TempDir Path folder;
 
   @Test
@@ -64,9 +67,15 @@ final class TutorialsTest {
   void theIndexLeadsToEveryPage() throws Exception {
     Path docs = Path.of("../../docs");
     String index = Files.readString(docs.resolve("README.md"));
-    try (var pages = Files.newDirectoryStream(docs, "[a-z]*.md")) {
+    for (String part : List.of("", "reference/", "design/")) {
       List<String> links = new ArrayList<>();
-      pages.forEach(page -> links.add("](" + page.getFileName() + ")"));
+      try (var pages = Files.newDirectoryStream(docs.resolve(part), "[a-z]*.md")) {
+        for (Path page : pages) {
+          if (Files.readAllLines(page).size() > POINTER_LINES) {
+            links.add("](" + part + page.getFileName() + ")");
+          }
+        }
+      }
       assertThat(index).contains(links);
     }
   }

@@ -30,7 +30,10 @@ final class DeclaredNames {
   static void addTo(Offer offer, Cli cli) throws Exception {
     Path root = cli.launcher().resolveSibling("");
     addCommands(offer, cli.run("completion", "bash").out());
-    addPairs(offer, "settings", SETTING, root.resolve("docs/configuration.md"));
+    // The build may be an earlier release, with other folders.
+    Path pages =
+        root.resolve(Files.exists(root.resolve("docs/reference")) ? "docs/reference" : "docs");
+    addPairs(offer, "settings", SETTING, pages.resolve("configuration.md"));
     Path base = root.resolve(Files.exists(root.resolve("core")) ? "core/base" : "base");
     addPairs(offer, "error codes", ERROR_CODE, base.resolve(ERROR_CODES));
     for (String module : List.of("plugin", "client")) {
