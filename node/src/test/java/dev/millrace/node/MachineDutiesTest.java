@@ -43,7 +43,8 @@ final class MachineDutiesTest {
         .containsPattern("problem: duty erasures of node \\w+ keeps failing: ");
     assertThat(temp.resolve("home/logs/millrace.log"))
         .content()
-        .contains("event=duty-keeps-failing duty=erasures", "PendingErasures.step");
+        .contains("event=duty-keeps-failing duty=erasures", "PendingErasures.step")
+        .containsPattern("event=upkeep-failed task=erasures reason=\".+\" failures=1");
 
     command(RecordChange.delete("erasure", "damaged"));
     HomeCommands.run(temp, "health", 0);

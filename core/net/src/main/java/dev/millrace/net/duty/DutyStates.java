@@ -134,6 +134,7 @@ final class DutyStates {
   }
 
   /// Logs the failures 1, 2, 4, 8 and so on, so that a short period does not flood the log.
+  /// Log filters match the event and its first two fields, which are those of release 0.3.0.
   void failed(Duty duty, String subject, Throwable cause) {
     DutyState now =
         change(
@@ -144,10 +145,10 @@ final class DutyStates {
             });
     if (Long.bitCount(now.failures()) == 1) {
       LOG.warn(
-          "event=duty-failed duty={} failures={} reason=\"{}\"",
+          "event=upkeep-failed task={} reason=\"{}\" failures={}",
           now.name(),
-          now.failures(),
           now.lastError(),
+          now.failures(),
           DutyState.isOutage(cause) ? null : cause);
     }
   }
