@@ -54,7 +54,7 @@ final class MachineHealth implements AutoCloseable {
     var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
     this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
     ledger.checkKeys(keys);
-    this.store = new StoreHealth(catalog, new DoubtedResults(catalog), this::duties, clock);
+    this.store = new StoreHealth(catalog, keys, new DoubtedResults(catalog), this::duties, clock);
     this.losses = new DiskLosses(disks, home.folder().resolve("damaged"), ledger::isComplete);
     this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());
   }

@@ -176,7 +176,12 @@ final class MasterRole implements AutoCloseable {
       var reports = new ClusterDuties(network.membership(), network.peers());
       parts.add(reports.start(duties));
       var store =
-          new StoreHealth(begun.catalog(), results, () -> reports.lastHeard(duties), basis.clock());
+          new StoreHealth(
+              begun.catalog(),
+              holder.masterKeys(),
+              results,
+              () -> reports.lastHeard(duties),
+              basis.clock());
       health = store;
       LeaderAdmin admin =
           keepCluster(

@@ -5,15 +5,18 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.duty.DutyHealth;
 import dev.millrace.cluster.duty.NodeDuties;
+import dev.millrace.home.StartVariables;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
+import dev.millrace.rights.accounts.DefaultKeyHealth;
 import dev.millrace.service.ServiceAlerts;
 import dev.millrace.service.backup.BackupHealth;
 import dev.millrace.service.events.EventHealth;
 import dev.millrace.service.rules.RuleRecords;
 import dev.millrace.service.volunteers.DoubtedResults;
+import dev.millrace.wire.seal.MasterKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +29,11 @@ import java.util.stream.Stream;
 ///
 /// @param duties of all nodes; does not block
 record StoreHealth(
-    Catalog catalog, DoubtedResults doubts, Supplier<List<NodeDuties>> duties, Clock clock) {
+    Catalog catalog,
+    MasterKeys keys,
+    DoubtedResults doubts,
+    Supplier<List<NodeDuties>> duties,
+    Clock clock) {
 
   List<Problem> problems() {
     return Stream.concat(doubts.problems().stream(), otherProblems()).toList();
@@ -40,9 +47,11 @@ record StoreHealth(
   }
 
   private Stream<Problem> otherProblems() {
+    var defaultKey = new DefaultKeyHealth(new Records(catalog), keys, StartVariables.DEFAULT_KEY);
     return Stream.of(
             new DutyHealth(duties.get()).problems(),
             read("backups", new BackupHealth(catalog, clock)::problems),
+            read("the root key", defaultKey::problems),
             read("events", new EventHealth(catalog)::problems),
             read("rules", new RuleRecords(new Records(catalog))::problems))
         .flatMap(List::stream);

@@ -149,6 +149,19 @@ final class ProvisioningTest extends AbstractS3LabTest {
   }
 
   @Test
+  void healthNamesTheDefaultKeyUntilItsSecretIsChanged() {
+    start(Map.of(USER, "minioadmin", PASSWORD, "minioadmin"));
+    assertThat(lab.node().admin().ledger(false).problems())
+        .filteredOn(it -> it.what().contains("'minioadmin'"))
+        .singleElement()
+        .matches(it -> it.reminder() && it.remedy().contains("MINIO_ROOT_PASSWORD"));
+
+    start(Map.of(USER, "minioadmin", PASSWORD, "password-1"));
+    assertThat(lab.node().admin().ledger(false).problems())
+        .noneMatch(it -> it.what().contains("'minioadmin'"));
+  }
+
+  @Test
   void theHostNamedMinioIsTheServerInEachDomain() {
     assertThat(StartVariables.read(Map.of("MINIO_DOMAIN", "example.org,localhost")).settings())
         .containsEntry(
