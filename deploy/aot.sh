@@ -64,7 +64,7 @@ train_cluster() {
   lacks_cluster_aot || return 0
   lock_build || return 1
   if [ ! -e "$cluster_aot" ]; then
-    echo "Preparing quick starts for clusters …" >&2
+    echo "Building the JVM cache for clusters …" >&2
     training=$built/training.$$
     rm -rf "$built"/training.[0-9]*
     mkdir -p "$training"
@@ -130,7 +130,7 @@ lock_build() {
   if command -v flock > /dev/null; then
     exec 9< "$lock_file"
     flock -n 9 && return
-    echo "Waiting for another start that builds Millrace …" >&2
+    echo "Waiting for another process that is building Millrace …" >&2
     flock 9
     return
   fi

@@ -37,7 +37,7 @@ build_millrace() {
     run_maven || build_status=1
   fi
   if [ "$build_status" -eq 0 ] && is_untrained; then
-    echo "Preparing quick starts (about a minute and a half on two cores) …" >&2
+    echo "Building the JVM cache (about a minute and a half on two cores) …" >&2
     describe_sources > "$built/commit"
     take_out_libraries "$built"
     train_aot

@@ -50,7 +50,7 @@ prepare_caches() {
   fi
   lock_build || return 1
   if ! is_trained; then
-    echo "Preparing quick starts …" >&2
+    echo "Building the JVM cache …" >&2
     train_aot
     touch -r "$program/lib/millrace-node.jar" "$built/stamp"
   fi

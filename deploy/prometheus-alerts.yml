@@ -36,4 +36,4 @@ groups:
         expr: max(millrace_repair_volumes) > 0
         for: 12h
         annotations:
-          summary: "Repairs have not ended for 12 hours"
+          summary: "Repairs have been running for 12 hours"

@@ -81,14 +81,14 @@ services:
     environment: [MINIO_ACCESS_KEY=admin, MINIO_SECRET_KEY=password, MINIO_BROWSER=off, MINIO_REGION=eu-west-1]
     volumes: ['./data:/export']
     healthcheck: {test: 'wget -q --spider http://localhost:9000/minio/health/ready || exit 1'}
-    x-says: ['Not obeyed: MINIO_BROWSER, MINIO_REGION']
+    x-says: ['Ignored: MINIO_BROWSER, MINIO_REGION']
 
   mkdir:
     entrypoint: sh
     command: -c 'mkdir -p /data/uploads /data/logs && /usr/bin/minio server /data --quiet'
     healthcheck: {test: [CMD-SHELL, "timeout 5s bash -c ':> /dev/tcp/127.0.0.1/9000' || exit 1"]}
     x-init: echo text | mc pipe s3/uploads/a && mc ls s3/logs
-    x-says: ['Not obeyed: --quiet']
+    x-says: ['Ignored: --quiet']
 
   other-ports:
     entrypoint: [/usr/bin/docker-entrypoint.sh]

@@ -129,7 +129,7 @@ class Reader(io.RawIOBase):
                 else:
                     last += block
         if left != 0:
-            raise MillraceError("INCOMPLETE_BODY", f"{name}: the answer has another length than the file: try again")
+            raise MillraceError("INCOMPLETE_BODY", f"{name}: the answer and the file differ in length: try again")
         yield last
 
     def _disconnect(self) -> None:

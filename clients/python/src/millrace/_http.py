@@ -125,7 +125,7 @@ class Http:
         except (ValueError, KeyError, TypeError):
             return MillraceError(
                 "UNAVAILABLE" if response.status_code in (502, 503, 504) else "CONFIGURATION",
-                f"server {self.server}: status {response.status_code} is no answer of Millrace: "
+                f"server {self.server}: status {response.status_code} is not an answer from Millrace: "
                 "check the address, and any proxy on the way",
             )
         if code == "UNAUTHENTICATED" and not self.token and "/sign-in" not in response.request.url.path:

@@ -15,7 +15,7 @@
     <div class="scroll" tabindex="0" role="group" aria-label="List of access">
       <table class="table">
         <thead class="sr-only">
-          <tr><th scope="col">Who can do what, and by what</th><th scope="col">Action</th></tr>
+          <tr><th scope="col">Who can do what, and why</th><th scope="col">Action</th></tr>
         </thead>
         <tbody>
           @for(var entry : report.entries())

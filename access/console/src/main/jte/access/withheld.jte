@@ -10,7 +10,7 @@
     <label class="check"><input type="checkbox" name="${it.word()}" checked="${!own.contains(it)}">${label}${!user.isEmpty() && withheld.fromAll().contains(it) ? " (withheld from all)" : ""}</label>
   @endfor
   @if(user.isEmpty())
-    <p class="muted">Without “Open files to everyone”, public access is off: policies and ACLs that are open to everyone stop working, also those of administrators. Links for downloads go on working.</p>
+    <p class="muted">Without “Open files to everyone”, public access is off: policies and ACLs that are open to everyone stop working, also those of administrators. Download links keep working.</p>
   @endif
   <p><button class="button" type="submit">Save what is allowed</button></p>
 </form>

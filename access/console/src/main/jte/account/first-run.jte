@@ -3,7 +3,7 @@
 @template.account.gate(title = "Welcome", content = @`
   <div>
     <h1 class="voice">Welcome</h1>
-    <p class="muted">Make the administrator’s account. It can do everything, and makes the accounts of the others.</p>
+    <p class="muted">Create the administrator’s account. It can do everything, including creating accounts for others.</p>
   </div>
   <form class="stack" method="post" action="/first-run" hx-post="/first-run">
     <input type="hidden" name="code" value="${view}">

@@ -18,7 +18,7 @@
   <section class="card card--padded stack" aria-labelledby="factor">
     <h2 id="factor">Second factor</h2>
     @if(user.secondFactor())
-      <p class="muted">It is on: signing in takes a code from your phone.</p>
+      <p class="muted">It is on: signing in requires a code from your phone.</p>
       <button class="button" type="button" hx-get="/account/second-factor/remove">Turn off</button>
     @else
       <p class="muted">With a code from your phone, a stolen password alone lets no one in.</p>

@@ -9,7 +9,7 @@
     <h2 id="space">Space</h2>
     <p>${visit.formats().size(usage.usedBytes())}${usage.limitBytes().map(most -> " of " + visit.formats().size(most)).orElse("")} used</p>
     @if(usage.limitBytes().isPresent())
-      <meter value="${(double) usage.usedBytes() / Math.max(1, usage.limitBytes().get())}" high="0.899" aria-label="Used share of the quota"></meter>
+      <meter value="${(double) usage.usedBytes() / Math.max(1, usage.limitBytes().get())}" high="0.899" aria-label="Share of the quota in use"></meter>
     @endif
     <p class="muted small">This counts results and inputs of jobs@if(!usage.buckets().isEmpty()), and all files in ${String.join(", ", usage.buckets().stream().map(Object::toString).toList())}, with old and deleted versions@endif.</p>
     @if(action != null)

@@ -10,7 +10,7 @@
       <dt>E-mail</dt><dd>${user.email().orElse("Not known")}</dd>
       <dt>From</dt><dd>${external.issuer().equals("ldap") ? "The directory" : external.issuer()}</dd>
     </dl>
-    <p class="muted small">Mapped groups and roles follow <a href="/people/sign-in">the company sign-in</a>. To keep this person out, disable the account: a removed one is made again.</p>
+    <p class="muted small">Mapped groups and roles follow <a href="/people/sign-in">the company sign-in</a>. To keep this person out, disable the account: a removed one is created again.</p>
   </section>
 @else
   <form class="card card--padded stack" method="post" action="${url}/profile">

@@ -15,5 +15,5 @@
     <dt>Deleted later</dt>
     <dd>${formats.count(view.laterVersions(), "version")}</dd>
   </dl>
-  <p>${view.complete() ? "" : "The bucket has more versions than were counted. "}Until then you can take the rule back.</p>
+  <p>${view.complete() ? "" : "The bucket has more versions than were counted. "}Until then you can undo the rule.</p>
 `)

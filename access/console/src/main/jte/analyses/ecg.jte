@@ -45,7 +45,7 @@
   @endfor
   <div class="card__foot">
     @if(ecg.samplesPerSecond() > 0)
-      <p><b>N</b> is a normal beat, <b>S</b> an early one of the usual shape, <b>V</b> an early one of another shape, and <b>Q</b> any other. A program gives these labels, and they are no diagnosis.</p>
+      <p><b>N</b> is a normal beat, <b>S</b> an early one of the usual shape, <b>V</b> an early one of another shape, and <b>Q</b> any other. A program gives these labels, and they are not a diagnosis.</p>
     @endif
     <p>SDNN ${Figures.whole(variability.sdnnMillis())} ms. RMSSD ${Figures.whole(variability.rmssdMillis())} ms. SD1 ${Figures.whole(variability.sd1Millis())} ms. SD2 ${Figures.whole(variability.sd2Millis())} ms. pNN50 ${Figures.tenths(variability.pnn50())} %. LF/HF ${Figures.tenths(variability.lfHf())}. ${ecg.quality().map(quality -> "Intervals left out of these: " + Figures.percent(quality.leftOutShare()) + ". ").orElse("")}Time without a signal: ${Wording.duration(ecg.noSignalSeconds())}.</p>
   </div>

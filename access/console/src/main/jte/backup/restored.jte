@@ -6,7 +6,7 @@
 !{var figures = report.figures();}
 !{var to = request.to().split("/", 2);}
 @if(report.snapshot().isEmpty())
-  <p>Putting files back into ${formats.name(request.to())} has stopped. A second attempt goes on from there.</p>
+  <p>Putting files back into ${formats.name(request.to())} has stopped. A second attempt continues from there.</p>
 @else
   <p>
     ${request.dryRun() ? "A dry run would put" : "Put"} ${formats.count(figures.get("files"), "file")} (${formats.size(figures.get("sizeBytes"))}) back into

@@ -35,7 +35,7 @@
       @if(view.moreUrl().isPresent())
         <li><button class="file" type="button" hx-post="${view.moreUrl().get()}">@template.frame.icon("right")<span>Next page</span></button></li>
       @elseif(paths.isEmpty())
-        <li class="muted">${view.inputs() ? "Nothing is here." : "No further folders are here."}</li>
+        <li class="muted">${view.inputs() ? "Nothing is here." : "There are no more folders here."}</li>
       @elseif(open.isEmpty() && view.listing().empty())
         <li><button class="file" type="button" hx-post="${view.url(KeyPaths.parent(paths.getFirst()))}">@template.frame.icon("plus")<span>Add more</span></button></li>
       @endif

@@ -11,7 +11,7 @@
   @if(view.folders().isEmpty())
     <div class="card empty">
       <h2>No place for files yet</h2>
-      <p>${administrator ? "Files lie in buckets. Make the first one with New bucket." : "Ask your administrator for a bucket."}</p>
+      <p>${administrator ? "Files are stored in buckets. Create the first one with New bucket." : "Ask your administrator for a bucket."}</p>
     </div>
   @else
     <section aria-labelledby="buckets">

@@ -20,7 +20,7 @@
       <select class="input" id="share-limit" name="limit"><option value="0">No limit</option><option value="5">At most 5</option><option value="1">Only one</option></select>
     </div>
   </div>
-  @template.frame.field(label = "Password", name = "password", type = "password", autocomplete = "new-password", required = false, hint = "Tell it separately, for example by phone.")
+  @template.frame.field(label = "Password", name = "password", type = "password", autocomplete = "new-password", required = false, hint = "Share it separately, for example by phone.")
   @if(!view.files().isEmpty() && !result)
     <label class="check"><input type="checkbox" name="newest">Always give the newest version</label>
   @endif

@@ -61,7 +61,7 @@
   <form hx-post="/sign-in/again">
     <div class="dialog__body">
       <h2 id="session-title">Your session has ended</h2>
-      <p>Sign in again to go on. What you have entered is still there.</p>
+      <p>Sign in again to continue. What you have entered is still there.</p>
       <div class="field"><label for="session-name">Account</label><input class="input" id="session-name" name="name" value="${name}" autocomplete="username" readonly></div>
       <div class="field"><label for="session-password">Password</label><input class="input" id="session-password" name="password" type="password" autocomplete="current-password" required autofocus></div>
       <div class="stack" data-step></div>

@@ -1,7 +1,7 @@
 <%-- The fields that only a shell command has. --%>
 <label class="check"><input type="checkbox" name="as-file">Run once for each file, with {} as its path</label>
 <div class="field">
-  <label for="with">Further files that it can read</label>
+  <label for="with">Other files that it can read</label>
   <textarea class="input" id="with" name="with" rows="2" autocapitalize="none" spellcheck="false" aria-describedby="with-hint"></textarea>
   <p class="field__hint" id="with-hint">One bucket/name or bucket/folder/ in each line. The command finds them at /with/bucket/name.</p>
 </div>
@@ -22,7 +22,7 @@
   </select>
 </div>
 @template.frame.field(label = "Text or number of lines of a record", name = "record", required = false)
-@template.frame.field(label = "Lines of the header", name = "header", required = false, hint = "Each part begins with so many first lines of its file.")
+@template.frame.field(label = "Lines of the header", name = "header", required = false, hint = "Each part begins with this many lines from the top of its file.")
 <label class="check"><input type="checkbox" name="keep-header">Each run prints a header: keep only one</label>
 <label class="check"><input type="checkbox" name="files">The result is the files in its output folder</label>
 <div class="field">

@@ -50,6 +50,6 @@
       @endif
     </form>
   @else
-    <p>The result is not here. Its time has ended, someone has deleted it, or you may not read it. Run the job again to get a new one.</p>
+    <p>The result is not here. It has expired, someone has deleted it, or you may not read it. Run the job again to get a new one.</p>
   @endif
 </section>

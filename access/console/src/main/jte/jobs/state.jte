@@ -32,14 +32,14 @@
       @endif
     @elseif(summary.waiting().isPresent())
       <p class="voice">The job waits, <span>because no machine can work on it at the moment.</span></p>
-      <p class="status__detail">It goes on by itself when that changes. You can close this page.</p>
+      <p class="status__detail">It resumes automatically when that changes. You can close this page.</p>
       <details class="status__detail"><summary>Details for your administrator</summary>It waits because ${summary.waiting().get()}.</details>
     @elseif(summary.remaining().isPresent())
       <p class="voice">${summary.timeLeft()}${summary.range().isPresent() ? "," : "."} <span>${summary.range().map(range -> "likely between " + range + ".").orElse("")}</span></p>
-      <p class="status__detail">The job should end near ${formats.clock(visit.clock().currentMillis() + summary.remaining().get().millis())}. You can close this page: it goes on without you.</p>
+      <p class="status__detail">The job should finish at about ${formats.clock(visit.clock().currentMillis() + summary.remaining().get().millis())}. You can close this page: the job keeps running.</p>
     @else
       <p class="voice">The job is running. <span>There is no estimate at the moment.</span></p>
-      <p class="status__detail">You can close this page: it goes on without you.</p>
+      <p class="status__detail">You can close this page: the job keeps running.</p>
     @endif
     @if(progress.volunteers().isPresent())
       <p class="status__detail" id="job-volunteers">${progress.volunteers().get().describe()}.</p>

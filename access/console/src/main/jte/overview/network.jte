@@ -14,7 +14,7 @@
 host = "0.0.0.0"</pre>
       </li>
       <li>Stop Millrace and start it again. It prints its new address, and the fingerprint of its certificate.</li>
-      <li>Open that address on another PC. The browser warns about the certificate once: compare the fingerprint, and go on.</li>
+      <li>Open that address on another PC. The browser warns about the certificate once: compare the fingerprint, and continue.</li>
       <li>Copy your links again from <a href="/links">Shared links</a>. They then have the new address.</li>
     </ol>
     <p class="muted">Everyone still needs an account or a link. People outside your network also need a way through its router or firewall: put that address into the setting <code>api.url</code>.</p>

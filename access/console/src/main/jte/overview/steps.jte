@@ -11,7 +11,7 @@
   </div>
   <ol>
     @template.overview.step(done = state.keySaved(), text = state.keySaved() ? "An administrator has confirmed a copy." : "All files are encrypted with it. Without it, all are lost.", action = @`<button class="button" type="button" hx-get="/first-day/key">Save the master key</button>`)
-    @template.overview.step(done = steps.backedUp(), text = steps.backedUp() ? "A backup has succeeded." : "It outlasts a fire, a theft and a mistake.", action = @`<a class="button" href="/backup">Set up a backup</a>`)
+    @template.overview.step(done = steps.backedUp(), text = steps.backedUp() ? "A backup has succeeded." : "It protects against fire, theft and mistakes.", action = @`<a class="button" href="/backup">Set up a backup</a>`)
     @template.overview.step(done = steps.reachable(), text = steps.reachable() ? "The address for others is " + state.publicUrl() + "." : "The console and its links work only on this PC.", action = @`<a class="button" href="/network">Let other PCs in</a>`)
     @template.overview.step(done = steps.invited(), text = "Each person gets an account, and chooses a password.", action = @`<a class="button" href="/people">Invite people</a>`)
     @if(steps.closed())

@@ -33,18 +33,18 @@
       @template.frame.field(label = "Folder of the files", name = "input", value = RulePages.path(present.input()), hint = "Write it as bucket/folder/, or as a pattern.")
     @endif
     @template.frame.field(label = "Only files named", name = "include", value = view.include(), required = false, hint = "For example *.csv")
-    @template.frame.field(label = "Folder for the results", name = "output", value = view.output(), hint = "Write it as bucket/folder/. It must lie outside of this folder.")
-    @template.frame.field(label = "Quiet time in seconds", name = "quiet", type = "number", value = options.quietSeconds() == 0 ? "" : String.valueOf(options.quietSeconds()), required = false, hint = "For files that grow: a file counts when it has not changed for so long.")
+    @template.frame.field(label = "Folder for the results", name = "output", value = view.output(), hint = "Write it as bucket/folder/. It must be outside this folder.")
+    @template.frame.field(label = "Quiet time in seconds", name = "quiet", type = "number", value = options.quietSeconds() == 0 ? "" : String.valueOf(options.quietSeconds()), required = false, hint = "For files that grow: a file is processed once it has not changed for this long.")
     <label class="check"><input type="checkbox" name="each-version" checked="${options.eachVersion()}">Keep a result for each version, for a device that always writes the same name</label>
     <label class="check"><input type="checkbox" name="prune" checked="${options.prune()}">Delete a result when its file is deleted</label>
     <div class="field">
-      <label for="findings">Tell the receivers of the alerts when a recording needs a person</label>
+      <label for="findings">Notify the recipients of alerts when a recording needs attention</label>
       <select class="input" id="findings" name="findings" aria-describedby="findings-hint">
         <option value="">No</option>
         <option value="link" selected="${options.findings().equals(java.util.Optional.of(FindingDetail.LINK))}">Yes, with only a link</option>
         <option value="details" selected="${options.findings().equals(java.util.Optional.of(FindingDetail.DETAILS))}">Yes, with name and finding</option>
       </select>
-      <p class="field__hint" id="findings-hint"><b>This is no alarm system:</b> a message can come late, or not at all. Your administrator chooses the receivers. A name and a finding are a patient’s data.</p>
+      <p class="field__hint" id="findings-hint"><b>This is not an alarm system:</b> a message can come late, or not at all. Your administrator chooses the recipients. A name and a finding are a patient’s data.</p>
     </div>
     @if(present == null)
       @template.frame.field(label = "Name of the rule", name = "name", value = view.name())

@@ -3,7 +3,7 @@
 @template.share.parcel(title = "Password needed", content = @`
   <div>
     <h1 class="voice">This link has a password</h1>
-    <p class="muted">The sender can tell it to you.</p>
+    <p class="muted">Ask the sender for it.</p>
   </div>
   <form class="stack" method="post" action="${view.url()}">
     @if(!view.problem().isEmpty())

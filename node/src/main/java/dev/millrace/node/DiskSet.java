@@ -224,7 +224,7 @@ final class DiskSet {
     if (back.isPresent()) {
       back.get().close();
       throw refusal(
-          folder, "it is there again: take it in with 'millrace disks add " + folder + "'");
+          folder, "it is back: add it with 'millrace disks add " + folder + "'");
     }
     if (folder.equals(home.firstDisk())) {
       use(disks, DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));

@@ -28,6 +28,6 @@ final class FindingAlerts {
             (key, text, link) ->
                 sender.test(
                     new AlertChannel.Notice(
-                        key, text, true, "this is no alarm system; see " + link)));
+                        key, text, true, "this is not an alarm system; see " + link)));
   }
 }

@@ -27,7 +27,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
     Millrace store = service.as(Caller.HOME);
     if (!wanted.ignored().isEmpty()) {
       say(
-          "Not obeyed: "
+          "Ignored: "
               + wanted.ignored().stream().map(Text::printable).collect(Collectors.joining(", ")));
     }
     wanted.root().ifPresent(key -> attempt(key.variables(), () -> setRoot(service, key)));
@@ -52,9 +52,9 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
         && wanted.inPlaceOfMinio().isEmpty()
         && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
       say(
-          "Not obeyed: "
+          "Ignored: "
               + key.variables()
-              + ", which may be the key of an application: set MILLRACE_ROOT_USER and MILLRACE_ROOT_PASSWORD for an administrator's");
+              + ", which may be an application's key: set MILLRACE_ROOT_USER and MILLRACE_ROOT_PASSWORD for an administrator's");
       return;
     }
     boolean known = key.origin() == Origin.MINIO_DEFAULT;

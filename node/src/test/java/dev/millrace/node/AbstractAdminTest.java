@@ -131,7 +131,7 @@ abstract class AbstractAdminTest {
     java.nio.file.Files.delete(folder);
     java.nio.file.Files.move(elsewhere, folder);
     assertThat(failureOf(() -> admin().removeDisk(folder.toString())))
-        .hasMessageContaining("it is there again");
+        .hasMessageContaining("it is back");
     assertThat(admin().addDisk(folder.toString()).writable()).isTrue();
     assertThat(admin().ledger(true).healthy()).isTrue();
     assertThat(failureOf(() -> admin().removeDisk(folder.toString())))

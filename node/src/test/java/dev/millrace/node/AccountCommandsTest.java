@@ -33,7 +33,7 @@ final class AccountCommandsTest {
     assertThat(run("users add Bo", 1)).contains("not a valid name");
     assertThat(run("users grant anna lab/=scans read,write", 0))
         .contains("lab/=scans/ (read,write)");
-    assertThat(run("users grant anna lab reed", 2)).contains("some of read,write");
+    assertThat(run("users grant anna lab reed", 2)).contains("one or more of read,write");
     assertThat(run("users grant anna none read", 1)).contains("bucket 'none'");
     assertThat(run("users disable anna --role user", 2))
         .contains("--role does not work with 'disable'");

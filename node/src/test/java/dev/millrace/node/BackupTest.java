@@ -192,7 +192,7 @@ final class BackupTest {
     shell.ok("rm lab/derived/sorted");
     shell.ok("rm -r --old-versions lab/derived/");
     assertThat(shell.ok("erase lab/patients/meier --yes"))
-        .contains("the snapshots in " + temp.resolve("usb"), "the backups can still give it back");
+        .contains("the snapshots in " + temp.resolve("usb"), "it can still be restored from the backups");
     long erasedMillis = Clock.system().currentMillis();
     Supplier<List<BackupRemains>> remains =
         () -> withCatalog("home", it -> BackupRemains.of(it, erasedMillis));
@@ -269,7 +269,7 @@ final class BackupTest {
         .contains("no snapshot '7'");
     assertThat(shell.fails("backup ls usb --home new")).contains("--recovery-key-stdin");
     assertThat(shell.fails("backup init usb")).contains("knows it already");
-    assertThat(shell.fails("backup init home/inside")).contains("lies in the home");
+    assertThat(shell.fails("backup init home/inside")).contains("is inside the home");
     assertThat(shell.fails("backup init usb --home other")).contains("already holds a backup");
     assertThat(shell.fails("backup init usb KEY --home other")).contains("another store");
     assertThat(shell.fails("backup schedule daily --keep 0d")).contains("7d,4w,12m");

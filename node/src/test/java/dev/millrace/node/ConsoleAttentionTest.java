@@ -99,7 +99,7 @@ final class ConsoleAttentionTest {
     assertThat(names(anna))
         .containsExactly("bed10.csv", "bed2.csv", "asks.csv", "bad.csv", "short.csv");
     assertThat(page.one("#attention").text())
-        .contains("SpO2 under 90 for 12 min; lowest 62 at 03:14", "no alarm system")
+        .contains("SpO2 under 90 for 12 min; lowest 62 at 03:14", "not an alarm system")
         .doesNotContain("--answer");
     assertThat(anna.get("/analyses/anna?by=name").html().select("a.file").eachText())
         .containsSubsequence("bed2.csv", "bed10.csv");
@@ -277,7 +277,7 @@ final class ConsoleAttentionTest {
         .noneMatch(it -> it.contains("smith") || it.contains("SpO2") || it.contains("finn"));
     assertThat(mails.getFirst())
         .matches(
-            "a recording needs a look: this is no alarm system; see https://ward.example.org/findings/\\w{32}");
+            "a recording needs a look: this is not an alarm system; see https://ward.example.org/findings/\\w{32}");
     assertThat(mails.getLast()).startsWith("2 more recordings need");
     assertThat(send("mail", true)).isEmpty();
     assertThat(send("webhook", true)).hasSize(6);

@@ -237,13 +237,13 @@ final class ConsoleFileLifeTest {
     JobInfo job =
         Lab.run(own, Lab.job(new Program.Instruction("sort", List.of()), Lab.ref(name + "/a")));
     assertThat(user.post("/files/.results/share", "file", job.id().toString(), "days", "7").text())
-        .doesNotContain("The file ends");
+        .doesNotContain("The file expires");
     Answer made = user.post("/files/.results/share", "file", job.id().toString(), "days", "30");
-    assertThat(user.get("/links").text()).containsOnlyOnce("The file ends");
+    assertThat(user.get("/links").text()).containsOnlyOnce("The file expires");
     assertThat(user.post(made.one("[hx-post$=keep]").attr("hx-post")).text())
         .contains("kept until");
     Lab.get(own, Lab.ref(".results/" + job.id()));
-    assertThat(user.get("/links").text()).doesNotContain("The file ends");
+    assertThat(user.get("/links").text()).doesNotContain("The file expires");
   }
 
   private List<String> states() {

@@ -177,7 +177,7 @@ final class EnvironmentCommandsTest {
         "mac | conda-meta/python.json | {\"subdir\": \"osx-arm64\"} | it is for osx-arm64, and workers run Linux",
         "win | Scripts/python.exe | MZ | it has no programs in a folder bin",
         "uv | pyvenv.cfg | home = /opt/uv/bin | it needs the Python in '/opt/uv/bin'",
-        "env.zip | . | PK | it is not a whole tar archive",
+        "env.zip | . | PK | it is not a complete tar archive",
         "environment.yml | . | name: lab | micromamba builds it, and is not installed"
       })
   void whatNoWorkerCanRunIsNotStored(String source, String file, String text, String message)

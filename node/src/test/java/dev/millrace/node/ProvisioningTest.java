@@ -110,7 +110,7 @@ final class ProvisioningTest extends AbstractS3LabTest {
             "MINIO_ACCESS_KEY", "older", "MINIO_SECRET_KEY", "password-1", "MINIO_UPDATE", "off");
     lab.user("present");
     assertThat(start(older, lab.node()))
-        .contains("Not obeyed: MINIO_UPDATE", "Not obeyed: MINIO_ACCESS_KEY");
+        .contains("Ignored: MINIO_UPDATE", "Ignored: MINIO_ACCESS_KEY");
     assertThat(start(Map.of("MILLRACE_MINIO_FOLDER", folder.toString()), lab.node()))
         .contains("keeps its keys");
     assertThat(listing("older", "password-1")).isEqualTo(UNKNOWN);
@@ -126,7 +126,7 @@ final class ProvisioningTest extends AbstractS3LabTest {
     start(Map.of(USER, "minioadmin", PASSWORD, "password-1"));
     assertThat(start(Map.of("MILLRACE_MINIO_FOLDER", folder.toString()), lab.node()))
         .contains("keeps its keys");
-    assertThat(start(OF_APPLICATION, lab.node())).contains("Not obeyed: MINIO_ACCESS_KEY");
+    assertThat(start(OF_APPLICATION, lab.node())).contains("Ignored: MINIO_ACCESS_KEY");
     assertThat(listing("minioadmin", "minioadmin")).isEqualTo("403 SignatureDoesNotMatch");
     assertThat(listing("minioadmin", "password-1")).startsWith("200");
 

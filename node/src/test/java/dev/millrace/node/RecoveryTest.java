@@ -109,7 +109,7 @@ final class RecoveryTest {
       assertThat(recovery.restore(Optional.empty()).lacking()).isEmpty();
       assertThat(fullScans).hasValue(0);
       assertThatThrownBy(() -> recovery.restore(Optional.of(Instant.EPOCH)))
-          .hasMessageContaining("no copy is so old");
+          .hasMessageContaining("no copy is that old");
       assertThat(fullScans).hasValue(1);
     }
     goesOn();
@@ -190,7 +190,7 @@ final class RecoveryTest {
   void aMomentBeforeAllCopiesNamesTheEarliestThatCanBeRestored() {
     MillraceException early = failureOf(() -> restore(Optional.of(Instant.EPOCH)));
     assertThat(early)
-        .hasMessageContaining("no copy is so old")
+        .hasMessageContaining("no copy is that old")
         .hasMessageNotContaining("rebuild")
         .extracting(e -> e.code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);

@@ -208,7 +208,7 @@ final class RuleOutputsTest extends AbstractRulesTest {
     assertThat(settle("rule").rule().done()).isOne();
     assertThat(get("out/a.log") + get("out/b.txt")).isEqualTo("a\nb\nb\n");
     assertThatThrownBy(() -> edit(definition("rule", "in/", "in/out/", SORT)))
-        .hasMessageContaining("circle");
+        .hasMessageContaining("cycle");
     put("other/c", "c\n");
     edit(definition("rule", "other/", "out/", SORT));
     assertThat(settle("rule").rule().done()).isOne();

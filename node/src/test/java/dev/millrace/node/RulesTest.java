@@ -60,7 +60,7 @@ final class RulesTest extends AbstractRulesTest {
 
   @Test
   void aRuleThatCouldNeverWorkIsRefused() {
-    assertThatThrownBy(() -> add("a", "in/", "in/out/", COMPRESS)).hasMessageContaining("circle");
+    assertThatThrownBy(() -> add("a", "in/", "in/out/", COMPRESS)).hasMessageContaining("cycle");
     assertThatThrownBy(() -> add("a", "in", "out/", COMPRESS)).hasMessageContaining("one file");
     assertThatThrownBy(() -> add("a b", "in/", "out/", COMPRESS)).hasMessageContaining("name");
     assertThatThrownBy(

@@ -96,7 +96,7 @@ public final class BackupScheduler {
           tasks.end(
               row.value(),
               BackupReport.failed(
-                  "backup: its node has stopped, and no other can go on: " + e.getMessage()),
+                  "backup: its node has stopped, and no other can take over: " + e.getMessage()),
               true);
         }
       }

@@ -101,7 +101,7 @@ final class TargetSetup {
           ErrorCode.INVALID_ARGUMENT,
           "'"
               + Text.printable(name)
-              + "' is no name for a disk: use up to 40 letters, digits and hyphens");
+              + "' is not a valid disk name: use up to 40 letters, digits and hyphens");
     }
   }
 
@@ -113,7 +113,7 @@ final class TargetSetup {
           .target()
           .failure(
               ErrorCode.RECORD_EXISTS,
-              "it already holds a backup: choose another place, or add --recovery-key-stdin to go on with it");
+              "it already holds a backup: choose another place, or add --recovery-key-stdin to continue using it");
     }
     var marker = new Marker(Ids.random().toString(), disk, List.of());
     repository.claim(marker);
@@ -131,7 +131,7 @@ final class TargetSetup {
         disk.orElseThrow(() ->
             target.failure(
                 ErrorCode.RECORD_EXISTS,
-                "this store knows it already: use it with 'millrace backup run'. If a further disk takes turns at this path, or replaces the old one, name it with --disk NAME"));
+                "this store knows it already: use it with 'millrace backup run'. If another disk is used in rotation at this path, or replaces the old one, name it with --disk NAME"));
     if (known.owner().isEmpty()) {
       throw target.failure(
           ErrorCode.PRECONDITION_FAILED,
@@ -175,7 +175,7 @@ final class TargetSetup {
       throw copy.target()
           .failure(
               ErrorCode.RECORD_EXISTS,
-              "this is its disk '" + marker.diskName() + "': plug a further, empty disk in");
+              "this is its disk '" + marker.diskName() + "': plug in another, empty disk");
     }
     disks.update(
         address,
@@ -308,7 +308,7 @@ final class TargetSetup {
       if (existing.toRealPath().startsWith(home.toRealPath())) {
         throw target.failure(
             ErrorCode.INVALID_ARGUMENT,
-            "it lies in the home, and would be lost with it: choose a folder on another disk");
+            "it is inside the home, and would be lost with it: choose a folder on another disk");
       }
       return Files.getAttribute(existing, "unix:dev").equals(Files.getAttribute(home, "unix:dev"))
           ? List.of(

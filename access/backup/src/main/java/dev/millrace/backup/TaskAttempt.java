@@ -96,7 +96,7 @@ final class TaskAttempt implements TaskProgress {
       tasks.end(
           claim,
           BackupReport.failed(
-              "backup: nothing has moved for 15 minutes: check the target's disk or server"),
+              "backup: no progress for 15 minutes: check the target's disk or server"),
           true);
     }
     if (!stopped && !tasks.renew(claim, done.get(), total.get())) {

@@ -159,8 +159,8 @@ final class TaskWork {
               + (missing > 0
                   ? ": it lacks "
                       + missing
-                      + " chunks that the store can't read, and has all else: see 'millrace health --lost'"
-                  : ": the target does not give all of it back: check the disk or the share, and run it again"));
+                      + " chunks that the store can't read, but has everything else: see 'millrace health --lost'"
+                  : ": the target can't return all of it: check the disk or the share, and run it again"));
     }
     failures.addAll(outcome.failures());
     disk(marker).update(disk -> disk.withEarlierKey(outcome.hasEarlierKey()));

@@ -112,7 +112,7 @@ final class DamagedTargetTest {
     assertThat(target.files()).isEqualTo(before);
     for (String id : ids) {
       assertThat(failures(BackupAction.VERIFY) + failures(BackupAction.PRUNE))
-          .contains(id + " may be whole")
+          .contains(id + " may be intact")
           .doesNotContain("forget", "lacks");
       assertThat(store.forget(id).failures()).singleElement().asString().contains("can't be read");
       assertThat(store.run(StartBackupTask.forget("/usb", id, true)).failures())

@@ -94,14 +94,14 @@ final class Commands {
                   new Summary(
                       "put", "FILE… BUCKET/KEY", "Store files, folders or standard input (-)"),
                   new Summary(
-                      "get", "BUCKET/KEY", "Download an object, or all under BUCKET/PREFIX/"),
+                      "get", "BUCKET/KEY", "Download an object, or everything under BUCKET/PREFIX/"),
                   new Summary("cat", "BUCKET/KEY…", "Write objects to standard output"),
                   new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets, or objects"),
                   new Summary("stat", "BUCKET/KEY", "Show one object"),
                   new Summary("du", "[BUCKET[/PREFIX]…]", "Show the total size of each folder"),
                   new Summary("cp", "SOURCE… TARGET", "Copy objects by reference"),
                   new Summary("mv", "SOURCE… TARGET", "Rename or move objects"),
-                  new Summary("rm", "BUCKET/KEY…", "Remove objects; for good if unversioned"),
+                  new Summary("rm", "BUCKET/KEY…", "Remove objects; permanently if unversioned"),
                   new Summary("versions", "BUCKET/KEY", "List all versions of one object"),
                   new Summary(
                       "restore", "BUCKET/KEY", "Bring back an earlier version, or a whole folder"),
@@ -114,7 +114,7 @@ final class Commands {
                   new Summary(
                       "share",
                       "BUCKET/KEY",
-                      "Make, list or revoke links for people without accounts"))),
+                      "Create, list or revoke links for people without accounts"))),
           new Subject(
               "Buckets",
               List.of(
@@ -124,15 +124,15 @@ final class Commands {
                       "policy", "BUCKET [POLICY]", "Show or change how many copies a bucket keeps"),
                   new Summary("quota", "BUCKET", "Show or change how much a bucket may hold"),
                   new Summary("keep", "BUCKET", "Show or change how long a bucket keeps versions"),
-                  new Summary("why", "BUCKET/KEY", "Show how long an object stays, and why"))),
+                  new Summary("why", "BUCKET/KEY", "Show how long an object is kept, and why"))),
           new Subject(
               "Jobs",
               List.of(
                   new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
                   new Summary("rules", "[add|show …]", "Run a program for every file that arrives"),
-                  new Summary("sql", "QUERY", "Ask a question in SQL over stored tables"),
+                  new Summary("sql", "QUERY", "Run an SQL query over stored tables"),
                   new Summary(
-                      "events", "[add|rm …]", "Name the webhooks for the events of buckets"),
+                      "events", "[add|rm …]", "List or change the webhooks for bucket events"),
                   new Summary("jobs", "", "List jobs, newest first"),
                   new Summary("job", "ID", "Show one job"),
                   new Summary("logs", "ID", "Show the standard error of a job's program"),
@@ -152,7 +152,7 @@ final class Commands {
               "Patient-monitor data",
               List.of(
                   new Summary(
-                      "analyse", "INPUT… -o DIR", "Clean and analyse data of patient monitors"),
+                      "analyse", "INPUT… -o DIR", "Clean and analyse data from patient monitors"),
                   new Summary("analyze", "INPUT… -o DIR", "The same as analyse"),
                   new Summary(
                       "templates", "[propose|add …]", "List or change the templates of analyses"))),
@@ -160,7 +160,7 @@ final class Commands {
               "Accounts",
               List.of(
                   new Summary("login", "URL", "Send all commands to a server, as one of its users"),
-                  new Summary("logout", "", "End the login to a server"),
+                  new Summary("logout", "", "Log out of a server"),
                   new Summary(
                       "users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
                   new Summary(
@@ -182,7 +182,7 @@ final class Commands {
               List.of(
                   new Summary("up", "[--detach]", "Run the node until stopped"),
                   new Summary("down", "", "Stop the node"),
-                  new Summary("status", "", "Show whether the node runs"),
+                  new Summary("status", "", "Show whether the node is running"),
                   new Summary(
                       "setup",
                       "[--cluster|--join]",
@@ -194,10 +194,10 @@ final class Commands {
               "Health and recovery",
               List.of(
                   new Summary("health", "", "Show what is lost or at risk, and what to do"),
-                  new Summary("duties", "", "List the background duties, and how they fare"),
+                  new Summary("duties", "", "List the background duties, and their status"),
                   new Summary("alerts", "test", "Send a test alert"),
                   new Summary("nodes", "", "List nodes, their disks and damage"),
-                  new Summary("disks", "[add|remove PATH]", "List disks, add one, or give one up"),
+                  new Summary("disks", "[add|remove PATH]", "List, add or remove disks"),
                   new Summary("scrub", "", "Read and verify all stored data"),
                   new Summary(
                       "key", "rotate", "Create a new master key and wrap all data keys with it"),
@@ -211,14 +211,14 @@ final class Commands {
                   new Summary(
                       "token",
                       "[ls|revoke ID]",
-                      "Make a token with which a node joins the cluster"),
+                      "Create a token that lets a node join the cluster"),
                   new Summary(
                       "masters", "[add|remove NODE]", "List or change the masters of the cluster"),
                   new Summary("balancers", "", "Show the primary and the auxiliary balancer"),
                   new Summary("drain", "NODE", "Move all data off a node"),
                   new Summary("remove", "NODE", "Take a node out of the cluster"),
                   new Summary(
-                      "upgrade", "finish", "Use new formats after all nodes were upgraded"))),
+                      "upgrade", "finish", "Use new formats once all nodes are upgraded"))),
           new Subject(
               "Outside computers",
               List.of(

@@ -84,7 +84,7 @@ final class HelpCommand implements Command {
         text.append(String.format("  millrace %-26s %s%n", call, summary.text()));
       }
     }
-    return text.append("\nOptions of every command:\n")
+    return text.append("\nOptions for all commands:\n")
         .append(PageText.of(Syntax.common()))
         .append(
             "\n'millrace help COMMAND' explains a command, 'millrace run' lists the"

@@ -38,7 +38,7 @@ final class CommandReferenceTest {
               .collect(joining(", "));
       page.append("| %s | %s |\n".formatted(subject.title(), links));
     }
-    page.append("\n## Options of every command\n");
+    page.append("\n## Options for all commands\n");
     options(Syntax.common());
     for (Commands.Subject subject : Commands.SUBJECTS) {
       page.append("\n## ").append(subject.title()).append('\n');

@@ -41,7 +41,7 @@ final class JobRoutes {
           RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
               .query("owner", String.class, OWNER)
               .query("unfinished", boolean.class, "Only jobs that have not ended")
-              .query("limit", int.class, "Asks for a page of at most so many jobs")
+              .query("limit", int.class, "Asks for a page of at most this many jobs")
               .query("before", String.class, "The last job of the page before")
               .answers(JobSchemas.JobList.class)
               .handledBy(JobRoutes::list),

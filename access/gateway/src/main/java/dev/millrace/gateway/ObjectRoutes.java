@@ -113,7 +113,7 @@ final class ObjectRoutes {
               .handledBy(ObjectRoutes::stat),
           RouteSchema.of("list-versions", "GET /versions/{bucket}", "Lists the versions of a key")
               .requiredQuery("key", KEY)
-              .query("limit", int.class, "Asks for a page of at most so many versions")
+              .query("limit", int.class, "Asks for a page of at most this many versions")
               .query("after", String.class, "The last version of the page before")
               .answers(FileSchemas.Versions.class)
               .handledBy(ObjectRoutes::versions),

@@ -70,7 +70,7 @@ class AuthorityTrustTest {
   @Test
   void plainHttpIsUsedOnlyUntilAGatewayHasSpokenHttps() {
     callAndStop(gateway(Optional.empty(), token));
-    assertThat(warnings).singleElement().asString().contains("in clear");
+    assertThat(warnings).singleElement().asString().contains("unencrypted");
     callAndStop(gateway(Optional.of("ours"), token));
     callAndStop(gateway(Optional.of("ours"), token));
     assertThatThrownBy(() -> callAndStop(gateway(Optional.empty(), token)))

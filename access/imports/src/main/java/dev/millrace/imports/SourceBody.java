@@ -64,7 +64,7 @@ final class SourceBody extends BlockInput {
       // The server answers, so other versions may be readable.
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "the source breaks off at byte "
+          "the source stops sending at byte "
               + offset
               + " each time: repair or remove this version there",
           e);
@@ -80,7 +80,7 @@ final class SourceBody extends BlockInput {
       close();
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "the source sends other bytes than it has listed: stop its writers, and run the import"
+          "the source sends bytes that differ from its listing: stop its writers, and run the import"
               + " again");
     }
   }

@@ -147,7 +147,7 @@ final class LocalCluster {
             .findFirst()
             .orElseThrow(() -> notYet("node " + home + " is not open"));
     if (member.has(Role.MASTER) && status.seat(member.id()).isEmpty()) {
-      throw notYet("node " + home + " has no seat among the masters");
+      throw notYet("node " + home + " has not joined the masters");
     }
     return new LocalNode(
         member,

@@ -70,7 +70,7 @@ public final class LdapDirectory implements AutoCloseable {
       if (isCopy(base, context)) {
         throw ProviderFailures.of(
             "ldap.base-dn",
-            "it lies in the compat tree, which shows no locks",
+            "it is in the compat tree, which shows no locks",
             "write cn=users,cn=accounts," + context);
       }
       this.groups = new LdapGroups(connection, activeDirectory, context, settings.ldapGroups());

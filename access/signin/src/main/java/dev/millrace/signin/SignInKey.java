@@ -11,14 +11,14 @@ public enum SignInKey {
       "sign-in.second-factor",
       Type.CHOICE,
       "no-one|administrators|everyone",
-      "Demand a second factor from",
+      "Require a second factor for",
       "The local and directory accounts that need a code from an authenticator app."),
   IDLE_MINUTES(
       "sign-in.idle-minutes",
       Type.NUMBER,
       "0",
       "Idle limit in minutes",
-      "A session ends when it is not used for so long; 0 for no limit."),
+      "A session ends when it is not used for this long; 0 for no limit."),
   LDAP_URL(
       "ldap.url",
       Type.LIST,
@@ -78,7 +78,7 @@ public enum SignInKey {
       Type.TEXT,
       "",
       "Filter for people",
-      "A further condition, such as (employeeType=staff). A person who fails it has left."),
+      "An additional condition, such as (employeeType=staff). A person who does not meet it is treated as having left."),
   LDAP_NAME_ATTRIBUTE(
       "ldap.name-attribute",
       Type.TEXT,
@@ -150,7 +150,7 @@ public enum SignInKey {
       Type.TEXT,
       "groups",
       "Claim with the groups",
-      "Dots lead into objects, as in realm_access.roles."),
+      "Dots select nested fields, as in realm_access.roles."),
   OIDC_SUBJECT_CLAIM(
       "oidc.subject-claim",
       Type.TEXT,
@@ -167,14 +167,14 @@ public enum SignInKey {
       "oidc.audiences",
       Type.LIST,
       "",
-      "Further audiences",
+      "Additional audiences",
       "The other clients whose tokens may be exchanged for temporary S3 keys."),
   OIDC_SUSPEND_DAYS(
       "oidc.suspend-days",
       Type.POSITIVE,
       "7",
       "Days without a sign-in",
-      "After so many days, a person's keys, tokens and links stop until the next sign-in.");
+      "After this many days, a person's keys, tokens and links stop until the next sign-in.");
 
   /// The form of a value. The entries of a list or a mapping are lines.
   enum Type {

@@ -4,7 +4,8 @@ package dev.millrace.base;
 /// nodes see them. Each front door maps a code to its own form (exit status, HTTP status, errno)
 /// with one exhaustive `switch` over [Kind] or over the codes.
 ///
-/// The reference page `docs/reference/errors.md` is made from the comments of the codes and their kinds.
+/// The reference page `docs/reference/errors.md` is made from the comments of the codes and their
+/// kinds.
 public enum ErrorCode {
   /// An option, parameter or field has a value that is not allowed.
   INVALID_ARGUMENT(1001, Kind.USER),
@@ -30,7 +31,7 @@ public enum ErrorCode {
   NO_SUCH_VERSION(1021, Kind.USER),
   /// The name is not allowed as a key, or can't be used as the name of a file.
   INVALID_KEY(1022, Kind.USER),
-  /// The range of bytes does not lie in the object.
+  /// The byte range is outside the object.
   INVALID_RANGE(1023, Kind.USER),
   /// A file, request or selection exceeds a limit. The message names the limit.
   TOO_LARGE(1024, Kind.USER),
@@ -68,7 +69,7 @@ public enum ErrorCode {
   KEY_MISSING(1042, Kind.USER),
   /// The key is not the one that encrypted the data.
   KEY_WRONG(1043, Kind.USER),
-  /// A setting, a variable of the environment or a file of the home is not valid.
+  /// A setting, an environment variable or a file of the home is not valid.
   CONFIGURATION(1044, Kind.USER),
   /// No worker has a complete sandbox for the command. `millrace doctor` says why.
   SANDBOX_INCOMPLETE(1045, Kind.USER),
@@ -102,9 +103,9 @@ public enum ErrorCode {
   STALE_EPOCH(2006, Kind.RETRYABLE),
   /// A disk has no space above its head-room. Delete files, or add a disk.
   DISK_FULL(3001, Kind.EXHAUSTED),
-  /// The volume has its full size, so the writer needs another one.
+  /// The volume has reached its full size, so the writer needs another one.
   VOLUME_FULL(3002, Kind.EXHAUSTED),
-  /// The file system or the volume takes no writes. Check the disk.
+  /// The file system or the volume does not accept writes. Check the disk.
   READ_ONLY(3003, Kind.EXHAUSTED),
   /// Too much is in progress, or another request uses the same thing. Try again soon.
   BUSY(3004, Kind.EXHAUSTED),

@@ -14,7 +14,7 @@ public record CompanionPattern(String input, String companion) {
   public CompanionPattern {
     String text = input + "=" + companion;
     if (text.contains("/")) {
-      throw invalid(text, "a companion lies in the folder of its input, so it has no '/'");
+      throw invalid(text, "a companion is in the folder of its input, so it has no '/'");
     }
     if (!input.contains("*") || literals(input).size() != literals(companion).size()) {
       throw invalid(text, "both sides need a '*', and equally many");

@@ -150,7 +150,7 @@ final class Workbook implements Rows.Opener {
         }
         try (InputStream in = zip.getInputStream(entry)) {
           if (WorkbookHead.hasFarCell(in)) {
-            throw new IOException("a cell lies beyond the last column");
+            throw new IOException("a cell is beyond the last column");
           }
         }
       }

@@ -106,7 +106,7 @@ public final class LeaderAdmin implements ClusterAdmin {
           ErrorCode.INVALID_ARGUMENT,
           "token: not within the limits: give it a role, 1 to "
               + MOST_TOKEN_USES
-              + " uses, and a life of up to "
+              + " uses, and a lifetime of up to "
               + LONGEST_TOKEN_LIFE.toDays()
               + " days");
     }

@@ -146,7 +146,7 @@ public final class CatalogFromChunks {
               + ": it is complete, and a rebuilt one would lack "
               + describe(whole.holdings())
               + ": nothing was changed; for an earlier state use 'millrace catalog restore --to"
-              + " TIME', or add --force to rebuild in spite of this");
+              + " TIME', or add --force to rebuild anyway");
     }
     if (new CatalogRecovery(parts).possible()) {
       throw new MillraceException(

@@ -442,7 +442,7 @@ public final class CatalogRecovery {
         ErrorCode.INVALID_ARGUMENT,
         "catalog at "
             + moment
-            + ": no copy is so old: the earliest moment that can be restored is "
+            + ": no copy is that old: the earliest moment that can be restored is "
             + earliest
             + ": nothing was changed; 'millrace catalog restore --to "
             + earliest

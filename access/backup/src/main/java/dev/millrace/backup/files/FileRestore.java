@@ -365,7 +365,7 @@ public final class FileRestore {
           switch (e.code()) {
             case PRECONDITION_FAILED, NO_SUCH_KEY, NO_SUCH_VERSION ->
                 name
-                    + ": someone has changed its place meanwhile: look at it, and put it back again";
+                    + ": someone has changed the destination in the meantime: check it, and put it back again";
             case CORRUPT_DATA -> String.valueOf(e.getMessage());
             case INVALID_KEY, OBJECT_LOCKED -> name + ": " + e.getMessage();
             default -> throw e;

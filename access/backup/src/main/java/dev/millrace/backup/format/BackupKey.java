@@ -62,7 +62,7 @@ public final class BackupKey {
             DataKey.of(HexFormat.of().parseHex("%064x".formatted(number.shiftRight(CHECK_BITS)))));
     if (!key.text().replace("-", "").equals(digits)) {
       throw new MillraceException(
-          ErrorCode.KEY_WRONG, "recovery key: it has a typing error: compare it with your copy");
+          ErrorCode.KEY_WRONG, "recovery key: it has a typo: compare it with your copy");
     }
     return key;
   }

@@ -75,7 +75,7 @@ public final class ErasureLog {
         .map(earlier ->
             "erasures wait for the object lock of this target: until "
                 + Instant.ofEpochSecond(earlier.untilMillis() / 1000)
-                + ", earlier snapshots can give the erased files back");
+                + ", the erased files can be restored from earlier snapshots");
   }
 
   private static ErasedList ofNewest(BlobIndex index) {

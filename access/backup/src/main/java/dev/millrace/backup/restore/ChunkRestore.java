@@ -74,7 +74,7 @@ public final class ChunkRestore {
         : Optional.of(
             "restore: the backup lacks "
                 + missing
-                + " chunks, and all else is restored: 'millrace health --lost' names the files");
+                + " chunks, and everything else is restored: 'millrace health --lost' names the files");
   }
 
   /// How many chunks the backup has not given so far.

@@ -54,7 +54,7 @@ final class SnapshotCatalog {
             failures.add(
                 "restore: the backup has lost the versions "
                     + gap
-                    + ", and all else is restored: try another snapshot or target"));
+                    + ", and everything else is restored: try another snapshot or target"));
     return failures;
   }
 }

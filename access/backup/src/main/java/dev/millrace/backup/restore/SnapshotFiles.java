@@ -147,7 +147,7 @@ public final class SnapshotFiles implements AutoCloseable {
         .map(file ->
             "the target can't read "
                 + file
-                + ", which may be whole: check the disk or the share, and try again")
+                + ", which may be intact: check the disk or the share, and try again")
         .orElse("snapshot " + snapshot.id() + " has lost rows: try another snapshot or target");
   }
 

@@ -97,7 +97,7 @@ final class VersionGaps {
         ? Optional.empty()
         : Optional.of(
             String.join(", ", places.subList(0, Math.min(NAMED_GAPS, places.size())))
-                + (places.size() > NAMED_GAPS ? ", and at further places" : ""));
+                + (places.size() > NAMED_GAPS ? ", and in other places" : ""));
   }
 
   private String name(CatalogRow row) {

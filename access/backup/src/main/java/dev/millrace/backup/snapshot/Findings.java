@@ -48,9 +48,9 @@ public final class Findings {
           repository,
           "snapshot "
               + snapshot.id()
-              + " may be whole, but "
+              + " may be intact, but "
               + unread.get()
-              + " can't be read: check the disk or the share, and run 'millrace backup verify'. If the fault stays, see 'A bad sector' in docs/backup.md");
+              + " can't be read: check the disk or the share, and run 'millrace backup verify'. If the fault persists, see 'A bad sector' in docs/backup.md");
     }
     String forget = "give it up with 'millrace backup forget TARGET " + snapshot.id() + "'";
     if (snapshot.summary().isEmpty()) {
@@ -80,7 +80,7 @@ public final class Findings {
         file
             + switch (repository.integrity(file)) {
               case INTACT, CORRECTED ->
-                  " is damaged, and nothing is lost yet: run 'millrace backup run', which mends it, and check the disk";
+                  " is damaged, and nothing is lost yet: run 'millrace backup run', which repairs it, and check the disk";
               case LOST ->
                   " is missing or damaged: run 'millrace backup run', which copies what the store still has";
               case UNREADABLE ->

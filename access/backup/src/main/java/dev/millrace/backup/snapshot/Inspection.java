@@ -218,7 +218,7 @@ final class Inspection implements AutoCloseable {
       }
       return Optional.empty();
     } catch (MillraceException e) {
-      return Optional.of("the damage could not be noted for the next run: " + e.getMessage());
+      return Optional.of("the damage could not be recorded for the next run: " + e.getMessage());
     }
   }
 

@@ -176,7 +176,7 @@ final class S3Target implements BackupTarget {
               || !whole.matches("\\d{1,18}")) {
         throw failure(
             ErrorCode.BAD_INPUT,
-            "its answer is not the part of a file that was asked for: check the URL, and any proxy before the server");
+            "its answer is not the part of a file that was asked for: check the URL, and any proxy in front of the server");
       }
       int expected = Math.clamp(Long.parseLong(part ? range.group(2) : whole) - offset, 0, length);
       if (expected > 0 && !part) {

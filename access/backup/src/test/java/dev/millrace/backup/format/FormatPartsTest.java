@@ -50,7 +50,7 @@ final class FormatPartsTest {
     assertThat(BackupKey.parse(copied).text()).isEqualTo(text);
     assertThatThrownBy(
             () -> BackupKey.parse((text.startsWith("A") ? "B" : "A") + text.substring(1)))
-        .hasMessageContaining("typing error");
+        .hasMessageContaining("typo");
     assertThatThrownBy(() -> BackupKey.parse(text.substring(1))).hasMessageContaining("55 letters");
   }
 

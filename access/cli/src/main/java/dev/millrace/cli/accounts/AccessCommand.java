@@ -33,7 +33,7 @@ public final class AccessCommand implements Command {
         .value("ID", "End the access that a policy, an ACL or a link gives there", "--end")
         .value(
             "WHAT",
-            "Withhold some of buckets,owning,public,destroy from all accounts, or from --user",
+            "Withhold one or more of buckets,owning,public,destroy from all accounts, or from --user",
             "--withhold")
         .value("WHAT", "Allow them again", "--allow")
         .words("[BUCKET[/KEY]]", 0, 1, "A bucket, a folder or a file (default: all buckets)")
@@ -50,7 +50,7 @@ public final class AccessCommand implements Command {
     if (arguments.flag("--withhold") || arguments.flag("--allow")) {
       if (place.isPresent() || end.isPresent()) {
         throw new UsageException(
-            "--withhold and --allow hold for all buckets: give only --user with them");
+            "--withhold and --allow apply to all buckets: give only --user with them");
       }
       var request =
           new Withhold(

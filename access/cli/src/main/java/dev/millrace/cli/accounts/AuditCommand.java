@@ -49,7 +49,7 @@ public final class AuditCommand implements Command {
             "TIME",
             "Delete the entries before this time, instead of showing any",
             "--delete-before")
-        .value("TIME", "Set how long entries stay, such as 365d, or forever", "--keep")
+        .value("TIME", "Set how long entries are kept, such as 365d, or forever", "--keep")
         .value("HEAD", "verify: the head that an earlier verification printed", "--head")
         .words("[verify]", 0, 1, "Look for changed and missing entries")
         .example("millrace audit --user anna --since 7d")
@@ -72,7 +72,7 @@ public final class AuditCommand implements Command {
           session.millrace().call(AuditOperations.PRUNE_AUDIT, new PruneAudit(before.get()));
       session.answer(RecordJson.fields(pruned), "deleted entries: " + pruned.entries());
     } else if (keep.isPresent()) {
-      allowOnly("--keep", "--keep holds for all entries", arguments);
+      allowOnly("--keep", "--keep applies to all entries", arguments);
       var rule =
           new AuditRule(
               Optional.of(Durations.millisOr("forever", "--keep", keep.get()))
@@ -116,7 +116,7 @@ public final class AuditCommand implements Command {
           "--head belongs to verify: write 'millrace audit verify --head HEAD'");
     }
     if (arguments.flag("--csv") && session.json()) {
-      throw new UsageException("--csv and --json exclude each other: leave one out");
+      throw new UsageException("--csv and --json can't be combined: leave one out");
     }
     var request =
         new ReadAudit(

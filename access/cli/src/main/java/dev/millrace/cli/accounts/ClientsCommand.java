@@ -23,7 +23,7 @@ public final class ClientsCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("RIGHTS", "Some of read,write,work; default: read", "--rights")
+        .value("RIGHTS", "One or more of read,write,work; default: read", "--rights")
         .words("[add NAME|revoke ID]", 0, 2, "What to do instead of listing the keys")
         .example("millrace clients add camera --rights write > camera.key");
   }

@@ -38,7 +38,7 @@ public final class GroupsCommand implements Command {
             "[ACTION …]",
             0,
             4,
-            SubWords.describe(USAGES) + ". RIGHTS are some of read,write,delete,share")
+            SubWords.describe(USAGES) + ". RIGHTS are one or more of read,write,delete,share")
         .example("millrace groups add nurses")
         .example("millrace groups join nurses anna")
         .example("millrace groups grant nurses ward-3 read,write");

@@ -49,7 +49,7 @@ final class LoginFlows {
         throw new MillraceException(e.code(), e.getMessage() + ", with --code", e);
       }
       Optional<String> code =
-          Optional.ofNullable(console.readLine("Code of your app, or a recovery code: "));
+          Optional.ofNullable(console.readLine("Code from your app, or a recovery code: "));
       return server.call(
           AccountOperations.SIGN_IN, new AccountOperations.SignIn(user, password, LABEL, code));
     }

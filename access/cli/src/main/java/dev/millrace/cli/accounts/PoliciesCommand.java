@@ -129,7 +129,7 @@ public final class PoliciesCommand implements Command {
         RecordJson.fields(answer),
         bucket
             + switch (answer.dialect()) {
-              case AWS -> ": aws: its policy binds every caller, and ACL headers are obeyed";
+              case AWS -> ": aws: its policy binds every caller, and ACL headers are honoured";
               case MINIO ->
                   ": minio: its policy binds only anonymous callers, and ACL headers are ignored";
             });

@@ -34,7 +34,7 @@ public final class RecordsCommand implements Command {
     var _ = SubWords.action("records", USAGES, arguments);
     boolean csv = arguments.flag("--csv");
     if (csv && session.json()) {
-      throw new UsageException("--csv and --json exclude each other: leave one out");
+      throw new UsageException("--csv and --json can't be combined: leave one out");
     }
     String kind = arguments.word(1);
     Rows first = page(kind, Optional.empty(), session);

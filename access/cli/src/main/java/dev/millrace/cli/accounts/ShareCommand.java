@@ -43,15 +43,15 @@ public final class ShareCommand implements Command {
             "TIME",
             "How long the link works, such as 12h or 30d, or 'never' (default: 7d)",
             "--expires")
-        .value("N", "The most downloads", "--limit")
+        .value("N", "The maximum number of downloads", "--limit")
         .flag("Protect the link with the password on standard input", "--password-stdin")
-        .value("VERSION", "Share this version, and not always the newest", "--version")
+        .value("VERSION", "Share this version instead of the newest one", "--version")
         .flag("ls: the links of all accounts, without their URLs (administrators)", "--all")
         .words(
             "BUCKET/KEY|ls|revoke ID",
             1,
             2,
-            "A file, or a folder with a '/' at its end; or what to do")
+            "A file, or a folder with a trailing '/'; or an action")
         .example("millrace share lab/report.pdf --expires 2d --limit 3")
         .example("millrace share lab/2026/ --password-stdin < password.txt")
         .example("millrace share revoke 3f9c0a17b2d45e68");
@@ -105,7 +105,7 @@ public final class ShareCommand implements Command {
           ? new MillraceException(
               e.code(),
               Text.printable(name.toString())
-                  + ": it is a folder: add '/' to share all that is in it",
+                  + ": it is a folder: add '/' to share everything in it",
               e)
           : e;
     }

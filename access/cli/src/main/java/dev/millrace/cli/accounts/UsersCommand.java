@@ -73,8 +73,8 @@ public final class UsersCommand implements Command {
             "--commands")
         .value("TEXT", "add, set: the full name of the person", "--full-name")
         .value("ADDRESS", "add, set: an e-mail address, which also works for signing in", "--email")
-        .value("SIZE|none", "set: the most bytes of its buckets and results", "--quota")
-        .value("N|none", "set: the most tasks that its jobs run at once", "--slots")
+        .value("SIZE|none", "set: the maximum total size of its buckets and results", "--quota")
+        .value("N|none", "set: the maximum number of tasks that its jobs run at once", "--slots")
         .flag("add, password: read the password from standard input", "--password-stdin")
         .value("TEXT", "token, key: what it is for", "--label")
         .value(
@@ -82,14 +82,14 @@ public final class UsersCommand implements Command {
             "token, key: how long it works, such as 90d (default: until it is revoked)",
             "--expires")
         .value("BUCKET[/PREFIX]", "token, key: limit it to a bucket or a folder", "--only")
-        .value("RIGHTS", "token, key: limit it to some of read,write,delete", "--rights")
+        .value("RIGHTS", "token, key: limit it to one or more of read,write,delete", "--rights")
         .value("ID", "key: choose its id, together with --secret-stdin", "--access-key")
         .flag("key: read its secret from standard input", "--secret-stdin")
         .words(
             "[ACTION …]",
             0,
             4,
-            SubWords.describe(USAGES) + ". RIGHTS are some of read,write,delete,share")
+            SubWords.describe(USAGES) + ". RIGHTS are one or more of read,write,delete,share")
         .example("millrace users add anna --password-stdin < password.txt")
         .example("millrace users grant anna lab/scans read,write")
         .example("millrace users token anna --label backup")

@@ -68,7 +68,7 @@ public final class AnalyseCommand implements Command {
   public void define(Syntax syntax) {
     VolunteerOptions.define(AnalysisWords.defineTemplate(syntax))
         .value("DIR", "The folder for the results: local, or mr://BUCKET/PREFIX/", "-o", "--output")
-        .flag("Leave cleaned.csv out, which is the largest result", "--no-cleaned")
+        .flag("Omit cleaned.csv, which is the largest result", "--no-cleaned")
         .words(
             "INPUT…",
             1,

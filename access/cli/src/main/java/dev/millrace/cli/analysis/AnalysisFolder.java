@@ -119,7 +119,7 @@ sealed interface AnalysisFolder {
           || folder.resolve(name).normalize().equals(folder)) {
         throw new MillraceException(
             ErrorCode.INVALID_KEY,
-            Text.printable(name) + ": its result would lie outside the folder: rename it");
+            Text.printable(name) + ": its result would be outside the folder: rename it");
       }
       return session
           .millrace()

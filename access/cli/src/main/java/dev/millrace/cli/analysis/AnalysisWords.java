@@ -48,12 +48,12 @@ final class AnalysisWords {
     return syntax
         .value(
             "NAME|FILE",
-            "The template (default: standard). What it leaves out is found in each file",
+            "The template (default: standard). Settings that it omits are detected in each file",
             "-t",
             "--template")
         .values(
             "SETTING=VALUE",
-            "Settle a doubt, or change one setting of the template. FILE:SETTING=VALUE does it for some files",
+            "Answer an open question, or change one setting of the template. FILE:SETTING=VALUE does it for some files",
             "--answer");
   }
 
@@ -228,7 +228,7 @@ final class AnalysisWords {
         throw new UsageException(
             "--answer '"
                 + Text.printable(answer)
-                + "': no recording has this name: write the file's name with its ending");
+                + "': no recording has this name: write the file's name with its extension");
       }
     }
   }

@@ -205,7 +205,7 @@ final class BackupActions {
                       ErrorCode.NO_SUCH_RECORD,
                       "--at "
                           + Printable.of(text)
-                          + ": no snapshot is as old: 'millrace backup ls' shows their times"));
+                          + ": no snapshot is that old: 'millrace backup ls' shows their times"));
         })
         .or(() -> arguments.value("--snapshot"));
   }
@@ -296,7 +296,7 @@ final class BackupActions {
             throw new UsageException(
                 "--read '"
                     + Printable.of(text)
-                    + "' is not a share: write a whole number from 0% to 100%");
+                    + "' is not a percentage: write a whole number from 0% to 100%");
           }
           return Integer.valueOf(text.replaceAll("\\D", ""));
         });

@@ -44,19 +44,19 @@ public final class BackupCommand implements Command {
             "get: the file or folder to write, mr://BUCKET/PREFIX/ for the store, or - for standard output",
             "-o",
             "--output")
-        .flag("get into the store: bring the earlier versions too", "--versions")
+        .flag("get into the store: also restore the earlier versions", "--versions")
         .flag(
-            "get into the store: replace other files for good, in a bucket without versions",
+            "get into the store: permanently replace other files, in a bucket without versions",
             "--replace")
         .value(
             "RULE",
-            "schedule, prune: keep the newest snapshot of so many hours, days, weeks, months and years (at first 7d,4w,12m)",
+            "schedule, prune: keep the newest snapshot of this many hours, days, weeks, months and years (initially 7d,4w,12m)",
             "--keep")
         .value(
             "TIME",
             "With the recovery key: read a bucket with versions as it was at this time, such as 2026-11-21T08:30:00",
             "--as-of")
-        .value("SHARE", "verify: read this share of the data, such as 10% (default: all)", "--read")
+        .value("SHARE", "verify: read this percentage of the data, such as 10% (default: all)", "--read")
         .flag(
             "restore: for a new cluster, whose files 'fill' copies when its machines have joined",
             "--cluster")
@@ -64,12 +64,12 @@ public final class BackupCommand implements Command {
             "resume: let the accounts and bucket policies of the snapshot work again",
             "--restore-access")
         .value(
-            "NAME", "init, rm: one of several disks that take turns at the path TARGET", "--disk")
+            "NAME", "init, rm: one of several disks that are used in rotation at the path TARGET", "--disk")
         .flag(
-            "init: take a target over although it records the erasure of files that this store has",
+            "init: take over a target even though it records the erasure of files that this store has",
             "--keep-files")
         .flag(
-            "forget: take the parts that can't be read for lost. Only for a bad sector: after a passing fault they are whole",
+            "forget: treat unreadable parts as lost. Use it only for a bad sector: after a temporary fault they are intact",
             "--force")
         .flag("prune, resume, get into the store: only say what would be done", "--dry-run")
         .flag("Show progress even when standard error is not a terminal", "--progress")

@@ -35,7 +35,7 @@ public final class ImportCommand implements Command {
             "s3 URL | minio-users FILE",
             2,
             2,
-            "http[s]://HOST[:PORT] for all buckets, and after it /BUCKET or /BUCKET/PREFIX for less."
+            "http[s]://HOST[:PORT] for all buckets; append /BUCKET or /BUCKET/PREFIX to import only that part."
                 + " The key is in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Versions, delete"
                 + " markers, dates, ids, metadata, tags, locks and the settings of buckets are copied,"
                 + " and both sides are compared. Run it again to"

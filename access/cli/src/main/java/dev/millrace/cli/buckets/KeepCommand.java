@@ -34,7 +34,7 @@ public final class KeepCommand implements Command {
     syntax
         .value(
             "TIME",
-            "Destroy a version so long after it was replaced or deleted: 30d, or 'always' to keep it",
+            "Destroy a version this long after it was replaced or deleted: 30d, or 'always' to keep it",
             "--old-versions")
         .value(
             "RULE",

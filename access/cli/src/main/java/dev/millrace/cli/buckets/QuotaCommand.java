@@ -21,9 +21,9 @@ public final class QuotaCommand implements Command {
         .words("BUCKET", 1, 1, "The bucket")
         .value(
             "SIZE|none",
-            "The most bytes of its files, old versions and unfinished uploads",
+            "The maximum total size of its files, old versions and unfinished uploads",
             "--size")
-        .value("N|none", "The most files, with their old versions", "--files")
+        .value("N|none", "The maximum number of files, including old versions", "--files")
         .example("millrace quota lab --size 500GiB")
         .example("millrace quota lab --files none");
   }

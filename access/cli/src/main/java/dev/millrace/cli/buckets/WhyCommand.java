@@ -19,7 +19,7 @@ public final class WhyCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("VERSION", "This version, and not the current one", "--version")
+        .value("VERSION", "Use this version instead of the current one", "--version")
         .words("BUCKET/KEY", 1, 1, "The object")
         .example("millrace why lab/report.pdf");
   }

@@ -31,7 +31,7 @@ final class ClusterWait {
         session.remark(
             "waiting for "
                 + what.get()
-                + (told.isEmpty() ? " (Ctrl-C ends only the waiting)" : ""));
+                + (told.isEmpty() ? " (Ctrl-C only stops waiting)" : ""));
         told = what.get();
         nextNanos = clock.nanoTime() + TOLD_EVERY.toNanos();
       }

@@ -21,7 +21,7 @@ public final class DrainCommand implements Command {
             "NODE",
             1,
             1,
-            "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
+            "The name of its machine, or its id from 'millrace nodes', or a prefix of that id")
         .example("millrace drain 8c11");
   }
 

@@ -18,13 +18,13 @@ public final class RemoveNodeCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("It will not come back: make its copies again from the others", "--lost")
+        .flag("It will not come back: rebuild its copies from the other nodes", "--lost")
         .flag("Even if it runs or has the only copy of a file, as after a theft", "--force")
         .words(
             "NODE",
             1,
             1,
-            "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
+            "The name of its machine, or its id from 'millrace nodes', or a prefix of that id")
         .example("millrace remove 8c11 --lost");
   }
 

@@ -27,10 +27,10 @@ public final class TokenCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("ROLES", "What the nodes may be; default: " + ROLES, "--roles")
+        .value("ROLES", "The roles that the nodes may take; default: " + ROLES, "--roles")
         .value("N", "How many nodes may join with it; default: 1", "--uses")
         .value("TIME", "How long it can be used; default: " + LIFE, "--expires")
-        .words("[ls|revoke ID]", 0, 2, "What to do instead of making a token")
+        .words("[ls|revoke ID]", 0, 2, "What to do instead of creating a token")
         .example("millrace token --roles storage --uses 3 --expires 10min");
   }
 

@@ -25,7 +25,7 @@ public record SelectionOptions(Reach reach, KeyFilter filter) {
             "PATTERN",
             "Select only what matches: '*.log', or 'raw/*' for files in a folder",
             INCLUDE)
-        .values("PATTERN", "Leave out what matches", EXCLUDE);
+        .values("PATTERN", "Exclude what matches", EXCLUDE);
   }
 
   public static SelectionOptions of(Arguments arguments) {

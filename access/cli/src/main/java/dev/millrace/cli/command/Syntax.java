@@ -57,7 +57,7 @@ public final class Syntax {
         "TIME",
         "How long to wait for a home that another command has open (default: 10min; 0: don't wait)",
         "--wait");
-    flag("Explain the command", "-h", "--help");
+    flag("Show help for the command", "-h", "--help");
     common.addAll(options.getOptions());
   }
 
@@ -241,7 +241,7 @@ public final class Syntax {
             + Text.printable(word)
             + "'"
             + (meant.isEmpty() && mostWords > 0
-                ? ": names that begin with '-' stand after '--'"
+                ? ": names that begin with '-' must come after '--'"
                 : meant));
   }
 

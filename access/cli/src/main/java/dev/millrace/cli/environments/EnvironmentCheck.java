@@ -52,7 +52,7 @@ final class EnvironmentCheck {
         }
       } catch (IOException | IllegalArgumentException e) {
         throw check.refused(
-            "it is not a whole tar archive, plain or with gzip, zstd or bzip2: add the folder of the environment, or pack it with conda-pack");
+            "it is not a complete tar archive, plain or with gzip, zstd or bzip2: add the folder of the environment, or pack it with conda-pack");
       }
     }
     check.finish();

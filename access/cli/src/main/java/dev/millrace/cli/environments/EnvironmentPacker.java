@@ -58,7 +58,7 @@ final class EnvironmentPacker {
   void pack(OutputStream sink) throws IOException {
     if (EnvironmentCheck.isOnWorkers(root.toString())) {
       throw check.refused(
-          "it lies in a folder of the system, where a sandbox can't show it: make it in another folder, or pack it with conda-pack");
+          "it is in a system folder, where a sandbox can't show it: make it in another folder, or pack it with conda-pack");
     }
     if (!Files.isDirectory(root.resolve("bin")) && !Files.isDirectory(root.resolve("conda-meta"))) {
       check.finish(); // before a folder of data is read

@@ -216,7 +216,7 @@ final class AccountChanges {
             ? Optional.of(
                 "the audit log does not say who made version "
                     + history.get(newest).version()
-                    + ", so that is not taken back")
+                    + ", so that is not undone")
             : Optional.empty());
   }
 

@@ -38,9 +38,9 @@ public final class EraseCommand implements Command {
             "--dry-run")
         .flag("Do not ask before destroying", "-y", "--yes")
         .flag("Also destroy results that came from other files too", "--mixed")
-        .flag("Destroy all that is listed apart, also possible copies", "--all")
+        .flag("Also destroy what is listed separately, including possible copies", "--all")
         .values("BUCKET/KEY", "Neither destroy nor follow this file or PREFIX/", "--except")
-        .words("BUCKET/KEY|PREFIX/", 1, 1, "The file, or with a final slash the folder")
+        .words("BUCKET/KEY|PREFIX/", 1, 1, "The file, or a folder with a trailing slash")
         .example("millrace erase --dry-run ward/bed-1/")
         .example("millrace erase --yes ward/bed-1/");
   }
@@ -57,7 +57,7 @@ public final class EraseCommand implements Command {
     boolean asks = !dryRun && !arguments.flag("--yes");
     if (asks && (session.json() || !session.terminal().surroundings().errIsTerminal())) {
       throw new UsageException(
-          "erasing can't be undone, and no one can be asked: look at --dry-run, and add --yes");
+          "erasing can't be undone, and there is no terminal to confirm it: look at --dry-run, and add --yes");
     }
     Erasure erasure =
         call(
@@ -93,7 +93,7 @@ public final class EraseCommand implements Command {
               + name.bucket()
               + "' is a whole bucket: write "
               + name.bucket()
-              + "/ if you mean all in it");
+              + "/ if you mean everything in it");
     }
     return new KeyScope(name.bucket(), name.path());
   }
@@ -169,7 +169,7 @@ public final class EraseCommand implements Command {
                         ? "erased " + erasure.target() + " from the store: " + versions
                         : "destroyed " + versions + "; the files that are kept can still be read"));
     if (!erasure.dryRun() && remains(erasure, "backup")) {
-      session.out().line("the backups can still give it back: run 'millrace backup run'");
+      session.out().line("it can still be restored from the backups: run 'millrace backup run'");
     }
   }
 

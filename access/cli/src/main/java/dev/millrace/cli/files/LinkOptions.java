@@ -20,7 +20,7 @@ final class LinkOptions {
   static void define(Syntax syntax) {
     syntax.value(
         "follow|keep|skip",
-        "Symbolic links: 'follow' stores the file or folder that they lead to (default),"
+        "Symbolic links: 'follow' stores the file or folder that they point to (default),"
             + " 'keep' stores them as links, 'skip' leaves them out",
         NAME);
   }

@@ -42,7 +42,7 @@ public final class MountCommand implements Command {
         .flag("Allow changes: a file that is written and closed becomes a new version", WRITE)
         .value(
             "TIME",
-            "How long a program waits for a silent node before it gets an error (default: 30s)",
+            "How long a program waits for an unresponsive node before it gets an error (default: 30s)",
             TIMEOUT)
         .example("millrace mount lab ~/lab")
         .example("millrace mount --write lab/results ~/results");
@@ -116,7 +116,7 @@ public final class MountCommand implements Command {
   private static void announce(ObjectName name, MountPoint point, boolean writes, Session session) {
     if (!session.millrace().remote()) {
       session.remark(
-          "no node runs, so other commands on this home wait until the mount ends: to use both,"
+          "no node is running, so other commands on this home wait until the mount ends: to use both,"
               + " run 'millrace up' first");
     }
     Map<String, Object> json = new LinkedHashMap<>();

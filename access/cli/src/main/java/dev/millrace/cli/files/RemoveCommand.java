@@ -29,9 +29,9 @@ public final class RemoveCommand implements Command {
   public void define(Syntax syntax) {
     SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
         .flag("Show what would be removed, and remove nothing", "-n", "--dry-run")
-        .flag("With --recursive: destroy every version, for good", "--versions")
-        .flag("With --recursive: destroy replaced and deleted versions, for good", "--old-versions")
-        .value("VERSION", "Destroy this version, for good", "--version")
+        .flag("With --recursive: permanently destroy every version", "--versions")
+        .flag("With --recursive: permanently destroy replaced and deleted versions", "--old-versions")
+        .value("VERSION", "Permanently destroy this version", "--version")
         .words(
             "BUCKET/KEY…",
             1,

@@ -22,7 +22,7 @@ public final class RestoreCommand implements Command {
   public void define(Syntax syntax) {
     SelectionOptions.define(syntax, "Restore the deleted objects under KEY/, or in a whole bucket")
         .value("TIME", "Restore what was current at this time: 2026-11-21T08:30:00", "--at")
-        .value("USER", "With --at: take back only the changes of this account since then", "--by")
+        .value("USER", "With --at: undo only the changes that this account made since then", "--by")
         .flag("With --at: also remove objects that did not exist at that time", "--delete")
         .flag("Show what would be restored, and change nothing", "-n", "--dry-run")
         .value("VERSION", "The version to restore ('millrace versions' lists them)", "--version")
@@ -63,7 +63,7 @@ public final class RestoreCommand implements Command {
     }
     Optional<String> by = arguments.value("--by");
     if (by.isPresent() && at.isEmpty()) {
-      throw new UsageException("--by takes back the changes since a time: add --at TIME");
+      throw new UsageException("--by undoes the changes since a time: add --at TIME");
     }
     Selected selected = Selected.of(session.millrace().files(), name, options, true);
     var restore =

@@ -107,7 +107,7 @@ public final class StatCommand implements Command {
   private static void file(ObjectInfo found, Session session) {
     FileAttributes file = found.file();
     if (file.link()) {
-      line(session, "kind", "symbolic link (its bytes are the path to which it leads)");
+      line(session, "kind", "symbolic link (its bytes are the path that it points to)");
     }
     file.modified()
         .ifPresent(time ->

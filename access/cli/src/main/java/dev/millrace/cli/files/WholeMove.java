@@ -53,9 +53,9 @@ final class WholeMove {
   static void define(Syntax syntax) {
     syntax
         .flag(
-            "Take earlier versions, deleted files, links and rights along, and replace nothing unasked",
+            "Also move earlier versions, deleted files, links and rights, and replace nothing unless told to",
             OPTION)
-        .flag("With --whole: let a folder join one that exists", MERGE)
+        .flag("With --whole: merge a folder into an existing one", MERGE)
         .value(
             "skip|replace",
             "With --whole: what to do where another file has the new name",
@@ -63,7 +63,7 @@ final class WholeMove {
         .flag(
             "With --whole: leave rights and the statements of policies at the old name",
             LEAVE_RIGHTS)
-        .flag("With --whole: move although access changes, or something can't follow", YES)
+        .flag("With --whole: move even if access changes, or something can't be moved with the files", YES)
         .flag("With --whole: only say what the move would do", DRY_RUN);
   }
 

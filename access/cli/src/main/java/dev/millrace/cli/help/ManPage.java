@@ -40,7 +40,7 @@ public final class ManPage {
             + " acknowledged.");
     text("Programs process them piece by piece, on all processors.");
     text("A stored object is named BUCKET/KEY or mr://BUCKET/KEY.");
-    macro("SH", "OPTIONS OF EVERY COMMAND");
+    macro("SH", "OPTIONS FOR ALL COMMANDS");
     common.forEach(this::option);
   }
 

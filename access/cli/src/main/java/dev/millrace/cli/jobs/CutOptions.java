@@ -31,7 +31,7 @@ final class CutOptions {
             SPLIT)
         .value("TEXT", "The beginning of a record's first line", START)
         .value("TEXT", "The beginning of a record's last line", END)
-        .value("N", "The number of lines of each record", LINES)
+        .value("N", "The number of lines in each record", LINES)
         .value(
             "N",
             "Repeat the first N lines of a file at the beginning of each of its pieces",

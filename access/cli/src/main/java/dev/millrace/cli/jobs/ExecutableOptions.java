@@ -90,12 +90,12 @@ public final class ExecutableOptions {
             KEEP_BRACES)
         .values(
             "mr://BUCKET/KEY",
-            "Show this object, or all under a PREFIX/, to each run, at /with/BUCKET/KEY",
+            "Show this object, or everything under a PREFIX/, to each run, at /with/BUCKET/KEY",
             WITH)
         .values(
             "INPUT=OTHER",
-            "With --each, each input brings a further file, as in '*_R1.fq=*_R2.fq' or '*.bam=*.bam.bai'."
-                + " It lies beside {}, and its path is $MILLRACE_COMPANION",
+            "With --each, each input comes with a second file, as in '*_R1.fq=*_R2.fq' or '*.bam=*.bam.bai'."
+                + " It is placed next to {}, and its path is $MILLRACE_COMPANION",
             COMPANION)
         .value(
             "CMD",
@@ -108,28 +108,28 @@ public final class ExecutableOptions {
             "--files")
         .values(
             "FILE",
-            "Ship a file or a folder with the command. It lies in /program, and is on the PATH",
+            "Ship a file or a folder with the command. It is placed in /program, and is on the PATH",
             "--ship")
         .value(
             "NAME", "Run in this conda environment or venv of 'millrace environments'", ENVIRONMENT)
         .values("NAME=VALUE", "Set a variable for the command", "--env")
         .value("LIST", "The exit statuses that mean success, such as 0,1 for grep", "--ok-status")
         .value("SIZE", "Memory that is reserved for each run (default: 1GiB)", "--memory")
-        .value("N", "Processes and threads of each run (default: 64)", "--processes")
+        .value("N", "Limit on the processes and threads of each run (default: 64)", "--processes")
         .value(
             "N",
-            "Processor time of each run, in cores (default: 1). More than one are reserved",
+            "CPU limit for each run, in cores (default: 1). A value above 1 is also reserved",
             "--cores")
         .value(
             "SIZE",
             "Total size of the files in /tmp of each run (default: 512MiB). They count as memory;"
-                + " with a size above --memory they lie encrypted on a disk",
+                + " with a size above --memory they are stored encrypted on a disk",
             "--scratch")
         .value(
             "SIZE",
-            "Output of each run (default: 4GiB; for an instruction also up to 100 times its input)",
+            "Output limit for each run (default: 4GiB; for an instruction also up to 100 times its input)",
             MOST_OUTPUT)
-        .value("TIME", "Time of each run, such as 90s, 10min or 2h (default: 10min)", "--time")
+        .value("TIME", "Time limit for each run, such as 90s, 10min or 2h (default: 10min)", "--time")
         .flag("Run without the sandbox, with all your rights on the node", "--unsandboxed")
         .group("");
   }

@@ -53,17 +53,17 @@ final class RuleWords {
             "--priority")
         .value("NAME|FILE", "The template for analyse (default: standard)", "--template")
         .values("SETTING=VALUE", "Change one setting of that template, or answer for sql", ANSWER)
-        .flag("Let analyse leave cleaned.csv out", "--no-cleaned")
-        .value("TIME", "Take a file when it has not changed for so long, such as 30s", QUIET_TIME)
+        .flag("Make analyse omit cleaned.csv", "--no-cleaned")
+        .value("TIME", "Process a file once it has not changed for this long, such as 30s", QUIET_TIME)
         .flag("Give each version of a file an output of its own", "--each-version")
         .flag("Turn --each-version off", "--no-each-version")
         .flag("Delete an output when its input is deleted", "--prune")
         .flag("Turn --prune off", "--no-prune")
         .value(
             "none|link|details",
-            "What analyse tells the receivers of the alerts (default: none)",
+            "What analyse tells the recipients of alerts (default: none)",
             FINDINGS)
-        .value("USER", "Let the rule act as this account; for administrators", "--owner");
+        .value("USER", "Run the rule as this account; for administrators", "--owner");
     ExecutableOptions.define(syntax);
     return syntax.unknownOptionsAreWordsAfter(PROGRAM + 1);
   }

@@ -36,7 +36,7 @@ public final class SqlCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("FILE", "Read the query from this file, or with - from standard input", "--file")
-        .flag("Print all rows as CSV, and not the first ones as a table", "--csv")
+        .flag("Print all rows as CSV, instead of the first rows as a table", "--csv")
         .flag(
             "In CSV and TSV, put ' before a text that a spreadsheet would take for a formula",
             "--spreadsheet")
@@ -54,7 +54,7 @@ public final class SqlCommand implements Command {
         .value("SIZE", "Memory that is reserved for the query (default: 1GiB)", "--memory")
         .value(
             "N",
-            "Reserve and use so many cores (default: use up to one for each 256MiB of memory)",
+            "Reserve and use this many cores (default: use up to one for each 256MiB of memory)",
             "--cores")
         .value(
             "SIZE",
@@ -62,9 +62,9 @@ public final class SqlCommand implements Command {
             "--scratch")
         .value(
             "SIZE",
-            "Size of the result (default: 4GiB, or 100 times the input)",
+            "Size limit for the result (default: 4GiB, or 100 times the input)",
             ExecutableOptions.MOST_OUTPUT)
-        .value("TIME", "Time of the query, such as 90s or 2h (default: 10min)", "--time")
+        .value("TIME", "Time limit for the query, such as 90s or 2h (default: 10min)", "--time")
         .flag("Run without the sandbox; for administrators", "--unsandboxed")
         .group("")
         .words(

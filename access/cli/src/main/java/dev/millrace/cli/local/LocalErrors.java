@@ -16,14 +16,14 @@ public final class LocalErrors {
 
   /// The failure of reading `path`.
   public static MillraceException reading(Path path, IOException cause) {
-    return of(PathNames.shown(path), cause, "check that it is readable and its disk is sound");
+    return of(PathNames.shown(path), cause, "check that it is readable and its disk is healthy");
   }
 
   /// The failure of writing `path`; [ReaderGone] for a pipe that no one reads.
   public static MillraceException writing(Path path, IOException cause) {
     return readerGone(cause)
         ? ReaderGone.of(PathNames.shown(path), cause)
-        : of(PathNames.shown(path), cause, "check that it is writable and its disk is sound");
+        : of(PathNames.shown(path), cause, "check that it is writable and its disk is healthy");
   }
 
   /// The failure of writing to a stream called `name`; [ReaderGone] for a pipe that no one reads.
@@ -64,7 +64,7 @@ public final class LocalErrors {
           error(
               ErrorCode.INVALID_ARGUMENT,
               name,
-              "symbolic links lead in a circle: correct the links",
+              "symbolic links form a loop: correct the links",
               cause);
       case NOT_A_FOLDER ->
           error(

@@ -265,7 +265,7 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
       return new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           PathNames.shown(child)
-              + ": a symbolic link that leads to nothing: correct or remove the link",
+              + ": a broken symbolic link: correct or remove the link",
           cause);
     }
     return LocalErrors.reading(child, cause);

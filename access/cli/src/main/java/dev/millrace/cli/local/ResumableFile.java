@@ -74,7 +74,7 @@ public final class ResumableFile implements AutoCloseable {
     } catch (OverlappingFileLockException _) {
       throw new MillraceException(
           ErrorCode.BUSY,
-          PathNames.shown(target) + ": another command downloads it: wait for that one");
+          PathNames.shown(target) + ": another command is downloading it: wait for that one");
     } catch (IOException e) {
       throw LocalErrors.writing(target, e);
     }

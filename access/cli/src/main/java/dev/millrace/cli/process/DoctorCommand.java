@@ -24,7 +24,7 @@ public final class DoctorCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
-    syntax.flag("Measure the lines between the machines of a cluster instead", NETWORK);
+    syntax.flag("Measure the network links between the machines of a cluster instead", NETWORK);
   }
 
   @Override

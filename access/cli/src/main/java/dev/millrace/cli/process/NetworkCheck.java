@@ -37,7 +37,7 @@ final class NetworkCheck {
     if (members.stream().map(Member::machine).distinct().count() < 2) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
-          "network: the store has only one machine, so there is no line to measure: leave out --network");
+          "network: the store has only one machine, so there is no network link to measure: leave out --network");
     }
     List<Member> machines = oneOfEachMachine(members);
     try (Progress shown = session.progress("doctor", false)) {

@@ -39,7 +39,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
       long rate = rateOf(machine).orElse(best);
       if (rate * MUCH_SLOWER <= best) {
         findings.add(
-            "The line of %s carries %s, and the best one %s. %s Check its cable and its port at the switch, and don't use Wi-Fi."
+            "The network link of %s carries %s, and the best one %s. %s Check its cable and its port at the switch, and don't use Wi-Fi."
                 .formatted(name(machine), bits(rate), bits(best), effect(machine, rate)));
       }
     }
@@ -47,7 +47,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
       long ends = Math.min(rateOf(line.from()).orElse(0), rateOf(line.to()).orElse(0));
       if (line.rate() * MUCH_SLOWER <= ends) {
         findings.add(
-            "From %s to %s the network carries only %s, although both reach %s with others. Copies that take this way are written at no more than %s. Check the switches and routers between them."
+            "From %s to %s the network carries only %s, although both reach %s with others. Copies that take this route are written at no more than %s. Check the switches and routers between them."
                 .formatted(
                     name(line.from()),
                     name(line.to()),
@@ -62,7 +62,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
   /// Beside slow lines, a single fast one has no partner that would show its rate.
   private String summary() {
     long least = lines.stream().mapToLong(Measured::rate).min().orElseThrow();
-    return "No measurement is much slower than the others. The slowest is %s, which lets a file be written at about %s. If you expect more, check the lines of all machines."
+    return "No measurement is much slower than the others. The slowest is %s, which lets a file be written at about %s. If you expect more, check the network links of all machines."
         .formatted(bits(least), bytes(least));
   }
 

@@ -44,13 +44,13 @@ public final class SetupCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Found a cluster, and print the line with which two more PCs join it", "--cluster")
+        .flag("Create a cluster, and print the command that joins two more PCs to it", "--cluster")
         .value("TOKEN", "Join a cluster", "--join")
         .value(
             "ADDRESS",
-            "Address of this machine at which other nodes reach it (default: found by itself)",
+            "Address of this machine at which other nodes reach it (default: detected automatically)",
             "--listen")
-        .value("ROLES", "Take only these of the token's roles, separated by commas", "--roles")
+        .value("ROLES", "Take only these roles from the token, separated by commas", "--roles")
         .values("KEY=VALUE", "Label of the node (default: machine=HOSTNAME)", "--label")
         .flag(
             "Install the AppArmor profile that the sandbox needs on Ubuntu 24.04 and later",

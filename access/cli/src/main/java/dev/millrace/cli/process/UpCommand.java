@@ -33,7 +33,7 @@ public final class UpCommand implements Command {
         .value("TOKEN", "Join a cluster; 'millrace token' makes the token", "--join")
         .flag("As --join, with the token on standard input", "--join-stdin")
         .value("ADDRESS", "Address of this machine at which other nodes reach it", "--listen")
-        .value("ROLES", "Take only these of the token's roles, separated by commas", "--roles")
+        .value("ROLES", "Take only these roles from the token, separated by commas", "--roles")
         .values(
             "KEY=VALUE",
             "Label of the node; zone, rack and machine say what fails together",
@@ -92,7 +92,7 @@ public final class UpCommand implements Command {
     boolean found = arguments.flag("--cluster");
     if (found && token.isPresent()) {
       throw new UsageException(
-          "--cluster and --join exclude each other: use --cluster on the first machine only");
+          "--cluster and --join can't be combined: use --cluster on the first machine only");
     }
     Set<Role> roles = arguments.value("--roles").map(Role::parseAll).orElse(Set.of());
     return new NodeAccess.Enlistment(found, token, roles, labels(arguments));

@@ -27,11 +27,11 @@ public final class VolunteerCommand implements Command {
         .value("TOKEN", "The token of this PC (default: " + TOKEN_VARIABLE + ")", "--token")
         .value("SHA256", "Accept the certificate with this fingerprint", "--fingerprint")
         .value("HOST:PORT", "Connect through this HTTP proxy (default: https_proxy)", "--proxy")
-        .value("N", "The most cores to use, such as 1.5 (default: half of them)", "--cores")
-        .value("SIZE", "The most memory to use (default: 1GiB)", "--memory")
+        .value("N", "The maximum number of cores to use, such as 1.5 (default: half of them)", "--cores")
+        .value("SIZE", "The maximum amount of memory to use (default: 1GiB)", "--memory")
         .value("FROM-TO", "Work only in these hours, such as 18-08", "--hours")
         .flag("Pause while other programs use the processors", "--only-when-idle")
-        .flag("Keep the limits by measuring and pausing alone", "--no-control-group")
+        .flag("Enforce the limits only by measuring and pausing", "--no-control-group")
         .example(
             "millrace volunteer https://files.example.org --token TOKEN --cores 1.5 --hours 18-08");
   }

@@ -45,7 +45,7 @@ public final class AppArmorProfile {
     }
     if (!wanted) {
       return Optional.of(
-          "AppArmor forbids the sandbox on this PC, so it runs no commands and no queries. 'sudo millrace setup --apparmor' installs a profile that lets bubblewrap make namespaces, for all users.");
+          "AppArmor forbids the sandbox on this PC, so it runs no commands and no queries. 'sudo millrace setup --apparmor' installs a profile that lets bubblewrap create namespaces, for all users.");
     }
     try {
       Files.writeString(file, TEXT);
@@ -59,7 +59,7 @@ public final class AppArmorProfile {
       throw LocalErrors.writing(file, e);
     }
     return Optional.of(
-        "The profile " + file + " lets bubblewrap make the namespaces of the sandbox.");
+        "The profile " + file + " lets bubblewrap create the namespaces of the sandbox.");
   }
 
   private static String text(Path setting) {

@@ -113,7 +113,7 @@ public final class NodeService {
           ErrorCode.INVALID_ARGUMENT,
           "folder "
               + home
-              + ": it has files, and is no home of a node: name an empty or a new folder");
+              + ": it has files, and is not the home of a node: name an empty or a new folder");
     }
     if (tools.run(List.of("getent", "passwd", user)).status() != 0) {
       tools.require(

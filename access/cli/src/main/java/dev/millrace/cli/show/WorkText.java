@@ -84,14 +84,14 @@ public final class WorkText {
   private static String cause(TaskAttempt.Cause cause) {
     return switch (cause) {
       case FIRST -> "";
-      case RETRY -> " (repeat: the attempt before left no result)";
-      case TRIAL -> " (repeat: the node before ended or fell silent with it)";
-      case STRAGGLER -> " (repeat: the attempt before was slow)";
-      case SUSPECT -> " (repeat: the node of the attempt before fell silent)";
-      case OUTPUT_LOST -> " (repeat: the output of the attempt before was lost)";
+      case RETRY -> " (repeat: the previous attempt left no result)";
+      case TRIAL -> " (repeat: the previous node stopped or fell silent while running it)";
+      case STRAGGLER -> " (repeat: the previous attempt was slow)";
+      case SUSPECT -> " (repeat: the node of the previous attempt fell silent)";
+      case OUTPUT_LOST -> " (repeat: the output of the previous attempt was lost)";
       case RESUMED -> " (repeat: the job was resumed without a result for these bytes)";
       case CHECK -> " (repeat: the result of a volunteer is checked)";
-      case ADOPTED -> " (ordered by an earlier balancer)";
+      case ADOPTED -> " (assigned by an earlier balancer)";
     };
   }
 

@@ -64,7 +64,7 @@ final class SyntaxTest {
   @Test
   void saysWhatIsWrong() {
     refused("unknown option '--al': did you mean '--all'?", "w", "--al");
-    refused("unknown option '-x': names that begin with '-' stand after '--'", "-x", "w");
+    refused("unknown option '-x': names that begin with '-' must come after '--'", "-x", "w");
     refused("option '--all' takes no value: leave out '=' and what follows", "w", "--all=yes");
     refused("option '--output' needs a value: write one after it", "w", "-o");
     refused("option '--output' needs a value: write one after it", "w", "-o", "--all");

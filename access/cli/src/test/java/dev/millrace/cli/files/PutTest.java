@@ -139,7 +139,7 @@ final class PutTest {
                 + ": skipped",
             "millrace: "
                 + folder.resolve("dir/nothing")
-                + ": a symbolic link that leads to nothing: correct or remove the link",
+                + ": a broken symbolic link: correct or remove the link",
             "millrace: " + folder.resolve("dir/pipe") + ": a named pipe: skipped");
     assertThat(shell.keys("box")).containsExactly("a", "link");
   }

@@ -149,7 +149,7 @@ final class SyncTest {
     Files.createSymbolicLink(folder.resolve("dir/broken"), Path.of("nowhere"));
     Outcome up = shell.run("sync", "--delete", "dir", "mr://lab");
     assertThat(up.status()).isEqualTo(1);
-    assertThat(up.err()).contains("leads to nothing").contains("nothing was removed");
+    assertThat(up.err()).contains("a broken symbolic link").contains("nothing was removed");
     assertThat(shell.keys("lab")).hasSize(3);
 
     shell.write("back/mine", "5");

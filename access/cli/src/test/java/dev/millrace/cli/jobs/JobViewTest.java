@@ -151,7 +151,7 @@ final class JobViewTest {
             """
             TASK  FROM   SIZE  NODE      SLOT  LOCAL  START   TIME  OUTCOME
                0     0  100 B  0000000a     -  yes    0.0 s  1.5 s  lost: its node is lost
-               0     0  100 B  0000000b     2  no     2.0 s  1.5 s  finished (repeat: the attempt before left no result)
+               0     0  100 B  0000000b     2  no     2.0 s  1.5 s  finished (repeat: the previous attempt left no result)
                1   100  100 B  0000000a     1  yes    1.0 s  1.5 s  finished
             not kept: 4 later attempts
             """);

@@ -54,10 +54,10 @@ final class LocalErrorsTest {
     named(
         new IOException("Input/output error"),
         ErrorCode.IO_ERROR,
-        "Input/output error: check that it is writable and its disk is sound");
+        "Input/output error: check that it is writable and its disk is healthy");
     named(
         new IOException(),
         ErrorCode.IO_ERROR,
-        "input/output error (IOException): check that it is writable and its disk is sound");
+        "input/output error (IOException): check that it is writable and its disk is healthy");
   }
 }

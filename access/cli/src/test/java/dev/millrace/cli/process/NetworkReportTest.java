@@ -66,7 +66,7 @@ final class NetworkReportTest {
     assertThat(findings(3, (from, _) -> 90 + from))
         .singleElement()
         .asString()
-        .contains("90 Mbit/s", "check the lines of all machines");
+        .contains("90 Mbit/s", "check the network links of all machines");
     assertThat(new NetworkReport(all, List.of(), List.of()).findings()).isEmpty();
   }
 }

@@ -82,6 +82,6 @@ public final class AccessKeyPages {
     visit.call(
         AccessKeyOperations.REVOKE,
         new AccessKeyOperations.RevokeKey(Optional.empty(), visit.path("id")));
-    visit.done("The key gives no more access to your account.", "/account");
+    visit.done("The key no longer gives access to your account.", "/account");
   }
 }

@@ -107,7 +107,7 @@ public final class MachinePages {
     new Confirmation(
             "Remove " + machine.name() + " for good?",
             machine.lost()
-                ? "Do this only if it will not come back. Its copies are made again from the other machines. If it has the last copy of a file, it is not removed."
+                ? "Do this only if it will not come back. Its copies are rebuilt from the other machines. If it has the last copy of a file, it is not removed."
                 : "It leaves the cluster, and can't come back with its present home. A machine that still holds files must be drained first.",
             machine.url() + (machine.lost() ? "/remove?lost" : "/remove"),
             "Remove the machine")

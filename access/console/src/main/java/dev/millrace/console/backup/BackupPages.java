@@ -65,7 +65,7 @@ public final class BackupPages {
         visit ->
             new Confirmation(
                     "Stop using this target?",
-                    "No further backup goes to "
+                    "No more backups go to "
                         + target(visit)
                         + ". Its snapshots stay there, and only its recovery key opens them.",
                     url("remove", target(visit)),
@@ -156,7 +156,7 @@ public final class BackupPages {
     if (added.recoveryKey().isPresent()) {
       visit.dialog("backup/recovery-key", added);
     } else {
-      visit.done("This store goes on with the target's backups.", PATH);
+      visit.done("This store continues the target's backups.", PATH);
     }
   }
 

@@ -144,7 +144,7 @@ public final class MoveForm {
               + visit.formats().number(progress.files())
               + " of "
               + visit.formats().count(progress.totalFiles(), "file")
-              + ". It goes on if you close this tab.";
+              + ". It continues if you close this tab.";
       visit.done(
           "files/follow-up", new FileChanges.FollowUp(text, action, selection, fields, true), "");
       return;

@@ -31,7 +31,7 @@ public record FirstSteps(
         "/first-day/key", visit -> confirm(visit, false, "Noted your copy of the master key"));
     admin.post(
         "/first-day/hide",
-        visit -> confirm(visit, true, "You find the first steps again under Settings"));
+        visit -> confirm(visit, true, "You can find the first steps again under Settings"));
     admin.post(
         "/first-day/close",
         visit -> {

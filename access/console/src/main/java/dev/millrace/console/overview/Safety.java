@@ -41,7 +41,7 @@ public record Safety(String tone, String sentence, String rest, String detail) {
           "warn",
           "Millrace needs an administrator.",
           "Your files may be at risk.",
-          "A machine or a disk needs a look, or copies are missing or being counted. If this stays so, tell your administrator.");
+          "A machine or a disk needs a look, or copies are missing or being counted. If this persists, tell your administrator.");
     }
     return complete(state, health.healthy());
   }
@@ -108,13 +108,13 @@ public record Safety(String tone, String sentence, String rest, String detail) {
           "One copy is the setting for "
               + names
               + (single.size() > NAMED_BUCKETS ? " and more" : "")
-              + ". The other files outlast the loss of a machine.");
+              + ". The other files survive the loss of a machine.");
     }
     return new Safety(
         "ok",
         healthy ? "Your files are safe." : "Your files are safe,",
         healthy ? "" : "but something needs a look.",
-        "Every file has all its copies, and outlasts the loss of a machine.");
+        "Every file has all its copies, and survives the loss of a machine.");
   }
 
   private static String afterFailure(StoreState state) {

@@ -184,7 +184,7 @@ public final class SharePages {
   private static MillraceException needsHttps() {
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,
-        "password: it is not taken without encryption: begin the address with https://");
+        "password: it is not accepted without encryption: begin the address with https://");
   }
 
   /// The password of RFC 7617. The name before it is ignored.

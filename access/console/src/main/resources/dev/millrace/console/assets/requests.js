@@ -78,7 +78,7 @@ export async function persist(signal, attempt, onTrouble) {
         throw error;
       }
       if (error.status === 401) {
-        onTrouble?.("Sign in to go on.");
+        onTrouble?.("Sign in to continue.");
         await askToSignIn();
       } else if (TRANSIENT.includes(error.status)) {
         onTrouble?.("Millrace does not answer. Trying again.");

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The keys of `millrace.toml`. The reference page `docs/reference/configuration.md` is made from this list.
+/// The keys of `millrace.toml`. The reference page `docs/reference/configuration.md` is made from
+/// this list.
 enum ConfigKey {
   API_HOST(
       "api.host",
@@ -22,7 +23,7 @@ enum ConfigKey {
       "[]",
       0,
       0,
-      "Further host names by which the API may be called ([https.md](../https.md))."),
+      "Additional host names under which the API may be reached ([https.md](../https.md))."),
   API_URL(
       "api.url",
       Unit.TEXT,
@@ -38,7 +39,7 @@ enum ConfigKey {
       0,
       0,
       "The addresses or networks of reverse proxies whose `X-Forwarded-For` and"
-          + " `X-Forwarded-Proto` are believed."),
+          + " `X-Forwarded-Proto` are trusted."),
   API_PLAIN_HTTP(
       "api.plain-http",
       Unit.TEXT,
@@ -94,14 +95,14 @@ enum ConfigKey {
       "aws",
       0,
       0,
-      "`minio` gives [that dialect](../minio-users.md#the-dialect-of-a-bucket) to the buckets that S3 makes, and ignores ACL headers in all buckets."),
+      "`minio` gives [that dialect](../minio-users.md#the-dialect-of-a-bucket) to the buckets that are created through S3, and ignores ACL headers in all buckets."),
   DISKS(
       "storage.disks",
       Unit.PATHS,
       "[]",
       0,
       0,
-      "Folders on further disks for volumes, in addition to the home's own disk."),
+      "Folders on other disks for volumes, in addition to the home's own disk."),
   HEAD_ROOM(
       "storage.head-room",
       Unit.BYTES,
@@ -173,7 +174,7 @@ enum ConfigKey {
       1,
       3650,
       "How long to keep the results of jobs without a named output, and the copies of"
-          + " local files that jobs read. A result is kept so long for each download."),
+          + " local files that jobs read. A result is kept this long for each download."),
   BACKUP_EVERY(
       "catalog.backup-every",
       Unit.SECONDS,
@@ -202,7 +203,7 @@ enum ConfigKey {
       "7300",
       0,
       65_535,
-      "The port for joining and for orders; 0 for any free port."),
+      "The port for joining and for control messages; 0 for any free port."),
   DATA_PORT(
       "cluster.data-port",
       Unit.COUNT,
@@ -224,7 +225,7 @@ enum ConfigKey {
       0,
       0,
       "Whether encrypted chunks also travel under TLS: `on`, `off`, or `auto` for on at a public"
-          + " address. Set it alike on all nodes."),
+          + " address. Use the same value on all nodes."),
   ELECTION_TIMEOUT(
       "cluster.election-timeout",
       Unit.MILLISECONDS,
@@ -238,15 +239,15 @@ enum ConfigKey {
       "10",
       2,
       3600,
-      "A node that is silent for this long is lost. The leading master's value counts."),
+      "A node that is silent for this long is considered lost. The leading master's value applies."),
   REPAIR_AFTER(
       "cluster.repair-after",
       Unit.SECONDS,
       "600",
       0,
       604_800,
-      "The copies of a node that is lost for this long are made again on other nodes."
-          + " The leading master's value counts."),
+      "The copies of a node that has been lost for this long are rebuilt on other nodes."
+          + " The leading master's value applies."),
   RESTART_COMMAND(
       "monitor.restart-command",
       Unit.TEXT,
@@ -260,14 +261,14 @@ enum ConfigKey {
       "0..0",
       0,
       0,
-      "The fewest and the most gateways of a machine, such as `1..3`. Its monitor adds gateways on demand."),
+      "The minimum and maximum number of gateways on a machine, such as `1..3`. Its monitor adds gateways on demand."),
   ALERTS_WEBHOOK(
       "alerts.webhook",
       Unit.TEXT,
       "none",
       0,
       0,
-      "The URL to which [alerts](../alerts.md) are posted. The leading master's value counts."),
+      "The URL to which [alerts](../alerts.md) are posted. The leading master's value applies."),
   ALERTS_FORMAT(
       "alerts.format",
       Unit.TEXT,
@@ -281,7 +282,7 @@ enum ConfigKey {
       "none",
       0,
       0,
-      "The address to which alerts are mailed by `sendmail`. The leading master's value counts."),
+      "The address to which alerts are mailed by `sendmail`. The leading master's value applies."),
   CACHE_PERCENT(
       "popular.cache-percent",
       Unit.COUNT,

@@ -43,7 +43,7 @@ record AccountLinks(
       throw invalid(
           "account '"
               + name
-              + "': it is the last local administrator, which gets in during an outage: make another one first");
+              + "': it is the last local administrator, which can sign in during an outage: make another one first");
     }
     long now = parts.clock().currentMillis();
     return relink(

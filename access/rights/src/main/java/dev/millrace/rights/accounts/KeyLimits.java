@@ -28,13 +28,13 @@ record KeyLimits(Catalog catalog, Records records) {
     if (lifeMillis.filter(life -> life <= 0 || life > LONGEST_LIFE.toMillis()).isPresent()) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "life of a token or key: not between 1 ms and 100 years: give another, or none");
+          "lifetime of a token or key: not between 1 ms and 100 years: give another, or none");
     }
     if (limit.isPresent()) {
       if (limit.get().rights().isEmpty() || limit.get().rights().contains(Right.SHARE)) {
         throw new MillraceException(
             ErrorCode.INVALID_ARGUMENT,
-            "rights of a limited key: none given, or 'share' among them: name some of read, write and delete");
+            "rights of a limited key: none given, or 'share' among them: name one or more of read, write and delete");
       }
       records.requireFormat(FeatureFormat.INDEXES);
       limit.get().bucket().ifPresent(name -> catalog.query(new CatalogQuery.GetBucket(name)));

@@ -34,7 +34,7 @@ record RootAccount(Accounts.Parts parts, Directory directory, Users users, Acces
     if (account.role() != Role.ADMINISTRATOR) {
       throw new MillraceException(
           ErrorCode.RECORD_EXISTS,
-          "account '%1$s': it exists and is no administrator: choose another name, or run 'millrace users set %1$s --role administrator'"
+          "account '%1$s': it exists and is not an administrator: choose another name, or run 'millrace users set %1$s --role administrator'"
               .formatted(name));
     }
     var key = new ChosenKey(id, secret, new CreateKey(Optional.empty(), LABEL));

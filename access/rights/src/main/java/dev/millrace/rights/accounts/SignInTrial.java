@@ -42,7 +42,7 @@ final class SignInTrial {
     } else if (accounts.stream().noneMatch(Account::localAdministrator)) {
       note(
           true,
-          "no local administrator has a password, so only the home's token gets in during an outage");
+          "no local administrator has a password, so only the home's token works during an outage");
     }
     return new SignInReport(findings.stream().allMatch(SignInFinding::ok), findings);
   }

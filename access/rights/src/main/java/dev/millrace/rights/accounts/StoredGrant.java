@@ -87,7 +87,7 @@ record StoredGrant(long bucketId, Grant grant) {
     if (request.rights().isEmpty()) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "rights: none given: name some of read, write, delete and share");
+          "rights: none given: name one or more of read, write, delete and share");
     }
     String prefix = request.prefix();
     return prefix.isEmpty()

@@ -72,6 +72,6 @@ final class TemporaryKeys {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.ACCESS_DENIED,
-                "temporary key: a key with an end or a limit can't make further keys: sign with one that has neither"));
+                "temporary key: a key with an expiry or a limit can't create other keys: sign with one that has neither"));
   }
 }

@@ -199,7 +199,7 @@ final class Review {
                 .map(end -> ", until " + Instant.ofEpochSecond(end / 1000))
                 .orElse(", without an end");
     Optional<String> suspended =
-        Optional.of("its maker lacks the right, or its file is gone")
+        Optional.of("its creator lacks the right, or its file is gone")
             .filter(_ -> link.state() != LinkOperations.State.ACTIVE);
     return new Finding(
         new AccessEntry(

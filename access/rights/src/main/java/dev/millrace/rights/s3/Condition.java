@@ -55,7 +55,7 @@ record Condition(
             values);
     for (String value : values) {
       if (!condition.takes(value)) {
-        throw Policy.invalid("'" + Text.printable(value) + "' is no value for " + operator);
+        throw Policy.invalid("'" + Text.printable(value) + "' is not a value for " + operator);
       }
     }
     if (condition.negated && "ForAnyValue:".equals(parts.group(1))) {

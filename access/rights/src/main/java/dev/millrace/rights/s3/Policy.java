@@ -283,19 +283,19 @@ record Policy(List<Statement> statements) {
         : accounts
             .apply(name.group(name.group(1) != null ? 1 : 3))
             .orElseThrow(
-                () -> invalid("the principal '" + Text.printable(text) + "' is no account"));
+                () -> invalid("the principal '" + Text.printable(text) + "' is not an account"));
   }
 
   private static String action(String text) {
     if (!text.matches("(?i)\\*|s3:[a-z*?]+")) {
-      throw invalid("'" + Text.printable(text) + "' is no action of S3");
+      throw invalid("'" + Text.printable(text) + "' is not an S3 action");
     }
     return text.toLowerCase(Locale.ROOT);
   }
 
   private static String resource(String text) {
     if (!text.startsWith(ARN) && !text.equals("*")) {
-      throw invalid("the resource '" + Text.printable(text) + "' is no ARN of S3");
+      throw invalid("the resource '" + Text.printable(text) + "' is not an S3 ARN");
     }
     return text.equals("*") ? text : text.substring(ARN.length());
   }

@@ -91,7 +91,7 @@ final class PolicyCheck {
               .map(Map.Entry::getValue)
               .toList();
       if (kinds.isEmpty()) {
-        return Optional.of(name + " matches no action of S3");
+        return Optional.of(name + " matches no S3 action");
       }
       if (kinds.stream().noneMatch(onObject -> reaches(statement.resources(), onObject, bucket))) {
         return Optional.of(

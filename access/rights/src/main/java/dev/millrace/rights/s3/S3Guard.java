@@ -143,7 +143,7 @@ public final class S3Guard implements S3Access {
       audit.refused(caller, "configure", "mc admin");
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "mc admin: this key has limits, or is no administrator's: use the root key");
+          "mc admin: this key has limits, or does not belong to an administrator: use the root key");
     }
     return access.as(caller);
   }

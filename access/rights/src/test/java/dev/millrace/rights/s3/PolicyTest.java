@@ -165,13 +165,13 @@ final class PolicyTest {
           """
           Effect       | 'allow'                              | Effect
           NotPrincipal | {'AWS':'anna'}                       | NotPrincipal
-          Principal    | {'AWS':'arn:aws:iam:::user/carl'}    | no account
-          Principal    | {'AWS':'arn:aws:iam:::user/*'}       | no account
+          Principal    | {'AWS':'arn:aws:iam:::user/carl'}    | not an account
+          Principal    | {'AWS':'arn:aws:iam:::user/*'}       | not an account
           Principal    | {'Service':'s3.amazonaws.com'}       | Service
           Principal    | {}                                   | missing
           Action       | []                                   | empty
-          Action       | 'GetObject'                          | no action
-          Action       | 'ec2:*'                              | no action
+          Action       | 'GetObject'                          | not an S3 action
+          Action       | 'ec2:*'                              | not an S3 action
           Resource     | 'lab/*'                              | not in this bucket
           Resource     | 'arn:aws:s3:::other/*'               | not in this bucket
           Resource     | 'arn:aws:s3:::lab/${aws:userid}'     | variable

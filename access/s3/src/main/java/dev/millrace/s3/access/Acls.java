@@ -218,7 +218,7 @@ public final class Acls {
         };
     return found.orElseThrow(() ->
         S3Error.INVALID_ARGUMENT.exception(
-            "The grantee '" + Text.printable(name) + "' is no account and no group"));
+            "The grantee '" + Text.printable(name) + "' is not an account and no group"));
   }
 
   private static Acl canned(String name, Grantee owner, Grantee bucketOwner) {

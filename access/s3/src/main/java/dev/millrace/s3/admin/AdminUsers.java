@@ -184,7 +184,7 @@ record AdminUsers(AdminCall call) {
           .map(it -> OffsetDateTime.parse(it).toInstant().toEpochMilli())
           .filter(it -> it > 0);
     } catch (DateTimeException _) {
-      throw S3Error.INVALID_ARGUMENT.exception("The expiration is no time of RFC 3339");
+      throw S3Error.INVALID_ARGUMENT.exception("The expiration is not an RFC 3339 time");
     }
   }
 

@@ -61,7 +61,7 @@ public final class QueryHeaders {
       throw S3Error.INVALID_ARGUMENT.exception(
           "The parameter '"
               + Text.printable(name)
-              + "' is no valid header, or differs from the header");
+              + "' is not a valid header, or differs from the header");
     }
   }
 }

@@ -119,7 +119,7 @@ public final class FormUpload {
       } else if (name.equals("acl") || HEADER.matcher(name).matches()) {
         if (!HeaderText.valid(name, value)) {
           throw S3Error.INVALID_ARGUMENT.exception(
-              "The field '" + Text.printable(name) + "' is no valid header");
+              "The field '" + Text.printable(name) + "' is not a valid header");
         }
         headers.put(name.equals("acl") ? "x-amz-acl" : name, UriCoding.bytesOf(value));
       }

@@ -247,7 +247,7 @@ public final class Erasures implements AutoCloseable {
                     + Text.printable(move.from().toString())
                     + " was moved to "
                     + Text.printable(move.to().toString())
-                    + ": erase a moved file by its present name")
+                    + ": erase a moved file by its current name")
             .orElse(
                 ", or known to come from it: check it, end a folder with '/', or add --all to erase the name from backups");
     return new MillraceException(

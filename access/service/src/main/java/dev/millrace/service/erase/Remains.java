@@ -38,7 +38,7 @@ final class Remains {
       remains.add(
           new Remain(
               "moved",
-              "the files that were moved away from this name; erase them by their present names if you mean them too",
+              "the files that were moved away from this name; erase them by their current names if you mean them too",
               Optional.empty()));
     }
     round
@@ -54,7 +54,7 @@ final class Remains {
     remains.add(
         new Remain(
             "disks",
-            "encrypted chunks, which no name leads to; longer on a disk that is absent, or while a download or a backup runs",
+            "encrypted chunks, which no name refers to; longer on a disk that is absent, or while a download or a backup runs",
             Optional.of(now + CHUNKS.toMillis())));
     remains.add(
         new Remain(

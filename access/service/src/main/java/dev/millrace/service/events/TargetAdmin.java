@@ -76,7 +76,7 @@ public final class TargetAdmin {
             .orElseThrow(() ->
                 invalid(
                     name,
-                    "its address is not a URL without a user: write one such as https://example.org/hook, and percent-encode spaces and signs such as |"));
+                    "its address is not a URL without a user: write one such as https://example.org/hook, and percent-encode spaces and characters such as |"));
     if (!request.token().stream()
         .allMatch(it -> it.matches("[ -~]{1," + SECRET_CHARACTERS + "}"))) {
       throw invalid(name, "its token is not one line of ASCII: check it");

@@ -305,7 +305,7 @@ public final class Links {
     if (!seen.userId().equals(caller.id())) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "link " + request.id() + ": only its maker can change it: revoke it instead");
+          "link " + request.id() + ": only its creator can change it: revoke it instead");
     }
     requireRights(caller, seen.target().scope(), seen.rights());
     if (seen.recipient().isPresent()

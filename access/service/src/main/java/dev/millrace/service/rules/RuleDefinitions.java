@@ -161,7 +161,7 @@ record RuleDefinitions(RuleParts parts) {
     if (circle.isPresent()) {
       throw invalid(
           rule,
-          "it would read its own outputs, in the circle "
+          "it would read its own outputs, in the cycle "
               + String.join(" -> ", circle.get())
               + ": choose an output outside of the inputs");
     }

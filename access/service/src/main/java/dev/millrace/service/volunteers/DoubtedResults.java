@@ -104,7 +104,7 @@ public final class DoubtedResults {
       if (search.named.size() == NAMED_JOBS) {
         problems.add(
             new Problem(
-                "further results may have unchecked pieces of " + who(search),
+                "more results may have unchecked pieces of " + who(search),
                 "deal with those above, and run 'millrace health' again",
                 false));
       } else if (!search.complete) {

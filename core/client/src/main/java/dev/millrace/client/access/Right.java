@@ -33,7 +33,7 @@ public enum Right {
             ErrorCode.INVALID_ARGUMENT,
             "rights '"
                 + Text.printable(words)
-                + "': unknown: write some of read,write,delete,share, or all");
+                + "': unknown: write one or more of read,write,delete,share, or all");
       }
       rights.addAll(named);
     }

@@ -116,7 +116,7 @@ public final class AccessOperations {
           ADMINISTRATOR,
           ListAccess.class,
           AccessReport.class,
-          "Lists who can read, write or delete, and by what");
+          "Lists who can read, write or delete, and why");
   public static final Operation<None, AccessReport> LIST_PUBLIC =
       Operation.of(
           "list-public",

@@ -92,7 +92,7 @@ public final class AttentionOperations {
           SIGNED_IN,
           Marks.class,
           None.class,
-          "Marks items of that list as seen, or takes that back");
+          "Marks items of that list as seen, or undoes that");
 
   public static final Operation<OfJob, Finding> GET_FINDING =
       Operation.of(

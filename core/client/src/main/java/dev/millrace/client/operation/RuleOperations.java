@@ -234,7 +234,7 @@ public final class RuleOperations {
           RuleOrphans.class,
           "Deletes up to 1,000 outputs of a rule whose inputs are gone");
   public static final Operation<RuleName, RuleStatus> PAUSE_RULE =
-      action("pause", "Lets the arrivals of a rule wait");
+      action("pause", "Pauses a rule, so that new files wait");
   public static final Operation<RuleName, RuleStatus> RESUME_RULE =
       action("resume", "Ends the pause of a rule");
   public static final Operation<RuleName, RuleStatus> RETRY_RULE =

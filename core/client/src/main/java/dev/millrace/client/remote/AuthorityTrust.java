@@ -89,7 +89,7 @@ public final class AuthorityTrust implements TlsChoice {
       told.accept(
           "gateway "
               + gateway
-              + ": it does not speak HTTPS, so the token and the files travel in clear: upgrade it");
+              + ": it does not speak HTTPS, so the token and the files travel unencrypted: upgrade it");
       return PLAIN;
     }
     file.ifPresent(path -> keep(path, authority));

@@ -43,8 +43,8 @@ public enum Duty {
   BACKUPS(LEADER, ofSeconds(5), "takes over a silent backup, and starts due ones unless paused"),
 
   RULES(ONE_GATEWAY, ofSeconds(1), "advances the rules", WAITS_IN_PAUSE),
-  MOVES(ONE_GATEWAY, ofSeconds(2), "finishes the moves that no request advances", WAITS_IN_PAUSE),
-  FINDINGS(ONE_GATEWAY, ofSeconds(2), "notes which analyses need a person"),
+  MOVES(ONE_GATEWAY, ofSeconds(2), "finishes abandoned moves", WAITS_IN_PAUSE),
+  FINDINGS(ONE_GATEWAY, ofSeconds(2), "records which analyses need attention"),
   DEPARTURES(ONE_GATEWAY, ofSeconds(5), "suspends people who have left", WAITS_IN_PAUSE),
   SIGN_IN_SETTINGS(GATEWAY, ofSeconds(5), "stores the node's settings for signing in"),
   AUDIT(BUSY_GATEWAY, ofSeconds(1), "writes audit entries"),
@@ -56,7 +56,7 @@ public enum Duty {
       Limits.WORKER_COPIES_PERIOD,
       "removes unused copies of shipped files, of `--with` and of environments",
       CALLS_DISKS),
-  COMPACTION(NODE, ofMinutes(2), "takes the garbage out of volumes", CALLS_DISKS),
+  COMPACTION(NODE, ofMinutes(2), "removes garbage from volumes", CALLS_DISKS),
 
   /// Garbage is freed after its grace, at the second or third run.
   MACHINE_GARBAGE(MACHINE, ofSeconds(30), "frees the chunks of deleted files"),
@@ -64,7 +64,7 @@ public enum Duty {
   MACHINE_SCRUB(MACHINE, ofMinutes(10), "verifies the volumes that are due", CALLS_DISKS),
   ORPHANS(MACHINE, ofHours(1), "deletes the chunks of writers that died"),
 
-  NODES(CLUSTER_LEADER, ofMillis(100), "decides who is alive"),
+  NODES(CLUSTER_LEADER, ofMillis(100), "decides which nodes are alive"),
   REGISTRY(CLUSTER_LEADER, ofSeconds(1), "settles a change of members whose answer was lost"),
   /// Subscribers may miss a publication, and know by the repetition that they are connected.
   MAP_VERSION(CLUSTER_LEADER, ofSeconds(1), "announces the version of the cluster map"),
@@ -72,8 +72,8 @@ public enum Duty {
   CENSUS(CLUSTER_LEADER, ofMillis(500), "compares their chunks with the catalog"),
   LEDGER(CLUSTER_LEADER, ofSeconds(1), "counts the copies of versions"),
   REPAIRS(CLUSTER_LEADER, ofSeconds(1), "plans repairs"),
-  DRAINS(CLUSTER_LEADER, ofSeconds(1), "follows the nodes that are drained"),
-  GARBAGE(CLUSTER_LEADER, ofSeconds(10), "frees the chunks that nothing names"),
+  DRAINS(CLUSTER_LEADER, ofSeconds(1), "tracks the nodes that are being drained"),
+  GARBAGE(CLUSTER_LEADER, ofSeconds(10), "frees unreferenced chunks"),
   REWRITES(CLUSTER_LEADER, ofSeconds(2), "writes chunks again after a change of policy"),
   POPULAR_FILES(CLUSTER_LEADER, ofMillis(250), "chooses the nodes that cache a shared file"),
   OPEN_JOBS(CLUSTER_LEADER, ofSeconds(5), "drops the cached records of jobs"),

@@ -85,7 +85,7 @@ public enum S3Error {
   NO_SUCH_TAG_SET(404, "NoSuchTagSet", "The bucket has no tags"),
   NO_SUCH_UPLOAD(404, "NoSuchUpload", "The multipart upload does not exist"),
   NO_SUCH_VERSION(404, "NoSuchVersion", "The specified version does not exist"),
-  NO_SUCH_WEBSITE(404, "NoSuchWebsiteConfiguration", "The bucket is no website"),
+  NO_SUCH_WEBSITE(404, "NoSuchWebsiteConfiguration", "The bucket is not a website"),
   PRECONDITION_FAILED(412, "PreconditionFailed", "A condition of the request does not hold"),
   REQUEST_HEADER_SECTION_TOO_LARGE(
       400, "RequestHeaderSectionTooLarge", "The headers are too large"),

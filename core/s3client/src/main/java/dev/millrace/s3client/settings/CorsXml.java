@@ -34,7 +34,7 @@ public final class CorsXml {
     if (!METHODS.containsAll(rule.methods())
         || !rule.exposed().stream().allMatch(name -> HeaderText.valid(name, ""))) {
       throw S3Error.INVALID_REQUEST.exception(
-          "A CORSRule has an unknown method, or an ExposeHeader that is no name of a header");
+          "A CORSRule has an unknown method, or an ExposeHeader that is not a header name");
     }
     return rule;
   }

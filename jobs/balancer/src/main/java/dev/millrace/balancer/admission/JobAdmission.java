@@ -323,7 +323,7 @@ public final class JobAdmission {
       if (prefix.before() < from || prefix.before() > request.inputs().size()) {
         throw invalid(
             "prefix '" + Text.printable(prefix.prefix()) + "'",
-            "it can't stand before input " + prefix.before(),
+            "it can't come before input " + prefix.before(),
             "name prefixes in order");
       }
       from = prefix.before();

@@ -119,7 +119,7 @@ final class PrefixReuseTest {
         "mr://files/q/: no such objects, no key begins");
     PrefixInput nowhere = new PrefixInput(0, new BucketName("nowhere"), "", "");
     refused(request(nowhere), ErrorCode.NO_SUCH_BUCKET, "");
-    refused(request(prefix(1, "p/")), ErrorCode.INVALID_ARGUMENT, "can't stand before input 1");
+    refused(request(prefix(1, "p/")), ErrorCode.INVALID_ARGUMENT, "can't come before input 1");
     refused(
         request(new PrefixInput(0, JobHouse.BUCKET, "p/", "\0")),
         ErrorCode.INVALID_ARGUMENT,

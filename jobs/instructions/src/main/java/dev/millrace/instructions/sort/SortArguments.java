@@ -127,7 +127,7 @@ final class SortArguments {
   private Directed key(KeyText.Typed key, KeyOptions options) {
     if (!options.conflict().isEmpty()) {
       throw SortInstruction.INFO.invalid(
-          "options '-" + options.conflict() + "'", "they exclude each other");
+          "options '-" + options.conflict() + "'", "they can't be combined");
     }
     return new Directed(key(key.range(separator, options), options), options.descending());
   }

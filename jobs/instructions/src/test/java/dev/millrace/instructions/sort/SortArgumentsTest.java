@@ -70,8 +70,8 @@ final class SortArgumentsTest {
     assertRefused("argument '-': not known", "-");
     assertRefused("argument '--chick': not known", "--chick");
     assertRefused("option --r: it may be --random-sort or --random-source or --reverse", "--r");
-    assertRefused("options '-gn': they exclude each other", "-gn");
-    assertRefused("options '-dh': they exclude each other", "-hd", "-k1");
+    assertRefused("options '-gn': they can't be combined", "-gn");
+    assertRefused("options '-dh': they can't be combined", "-hd", "-k1");
     assertRefused("options '-in'", "-k1,1in");
     assertRefused(
         "--sort 'x': the value must be general-numeric, human-numeric or numeric", "--sort=x");

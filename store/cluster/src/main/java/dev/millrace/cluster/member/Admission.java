@@ -193,7 +193,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
           ErrorCode.CONFIGURATION,
           "its clock differs from the leading master's by "
               + ahead.abs().toSeconds()
-              + " s: set the clocks of both machines, best by NTP");
+              + " s: set the clocks of both machines, preferably with NTP");
     }
   }
 

@@ -30,7 +30,7 @@ final class ClockProblems {
                     + " differs from those of the other nodes by "
                     + own.minus(usual).abs().toSeconds()
                     + " s",
-                "set the clocks, best by NTP, or the next start of a node is refused",
+                "set the clocks, preferably with NTP, or the next start of a node is refused",
                 false));
       }
     });

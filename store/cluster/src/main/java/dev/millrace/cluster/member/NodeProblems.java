@@ -41,7 +41,7 @@ final class NodeProblems {
                   node + " is lost",
                   startOrRemove
                       + (member.has(Role.STORAGE)
-                          ? "; after cluster.repair-after, other machines make its copies again if they can"
+                          ? "; after cluster.repair-after, other machines rebuild its copies if they can"
                           : ""),
                   false));
       case SUSPECT ->
@@ -94,7 +94,7 @@ final class NodeProblems {
       if (partitions.isolates(member.id(), open)) {
         problems.add(
             new Problem(
-                describe(member) + " sends heartbeats, but its line takes no data from the others",
+                describe(member) + " sends heartbeats, but its network link accepts no data from the others",
                 "check that machine's cable or Wi-Fi, its MTU and its firewall; until then, writes leave it out and files may get fewer copies",
                 false));
       } else {

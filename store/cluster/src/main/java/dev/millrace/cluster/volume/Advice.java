@@ -42,8 +42,8 @@ final class Advice {
           new Problem(
               "copies of " + versions(chunked) + " are missing, and no repair runs now",
               sites.where(Site::lost).isEmpty()
-                  ? "if this stays so, free space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
-                  : "start the lost nodes; otherwise their copies are made again after cluster.repair-after, if other machines have the space",
+                  ? "if this persists, free space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
+                  : "start the lost nodes; otherwise their copies are rebuilt after cluster.repair-after, if other machines have the space",
               false));
     }
     if (figures.inlineShort() > 0 && !hasEnoughMasters(sites, masters)) {
@@ -129,10 +129,10 @@ final class Advice {
   /// Deleting is advised only when no disk that is known could bring the versions back.
   private static String remedyForLosses(Ledger.Reading reading, Sites sites) {
     if (sites.lackDisks()) {
-      return "mount the absent disks first: these versions may be whole on them, so keep them";
+      return "mount the absent disks first: these versions may be intact on them, so keep them";
     }
     if (!sites.where(Site::lost).isEmpty()) {
-      return "start the lost nodes with their disks first: these versions may be whole there, so keep them. If a node is gone for good, 'millrace remove NODE --force' gives its copies up";
+      return "start the lost nodes with their disks first: these versions may be intact there, so keep them. If a node is gone for good, 'millrace remove NODE --force' gives its copies up";
     }
     if (reading.counting()) {
       return "the count is not final: keep these versions, and see 'millrace health' again";
@@ -207,7 +207,7 @@ final class Advice {
       return Optional.of(
           new Problem(
               what + ", still to be moved out of volumes that other buckets share",
-              "wait: they are written again in the background, and stay readable; if this stays so, start the missing nodes or free space",
+              "wait: they are written again in the background, and stay readable; if this persists, start the missing nodes or free space",
               true));
     }
     return Optional.of(
@@ -218,7 +218,7 @@ final class Advice {
                 + " still to be converted",
             repairing
                 ? "wait: they are converted in the background, and stay readable"
-                : "if this stays so, start the missing nodes or free space; a policy that survives fewer losses also waits for unfinished uploads, for up to a day",
+                : "if this persists, start the missing nodes or free space; a policy that survives fewer losses also waits for unfinished uploads, for up to a day",
             true));
   }
 

@@ -50,9 +50,9 @@ final class Departures {
       if (obstacle.isPresent()) {
         throw refusal(
             node,
-            "its data fit nowhere else ("
+            "its data fits nowhere else ("
                 + obstacle.get()
-                + "): add a node or a disk first; or, to go on with fewer copies, stop the node and run 'millrace remove "
+                + "): add a node or a disk first; or, to continue with fewer copies, stop the node and run 'millrace remove "
                 + node.brief()
                 + " --lost'");
       }

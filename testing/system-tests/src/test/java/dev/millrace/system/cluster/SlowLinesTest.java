@@ -54,7 +54,7 @@ final class SlowLinesTest {
       assertNotLogged(machines, logged, "code=(TIMEOUT|UNAVAILABLE)");
       machines.network().limit(last.number(), 10);
       assertThat(cluster.ok("doctor", "--network").lines())
-          .filteredOn(line -> line.startsWith("The line of"))
+          .filteredOn(line -> line.startsWith("The network link of"))
           .singleElement()
           .asString()
           .contains(machines.network().host(last.number()), "all files with three copies");
@@ -73,7 +73,7 @@ final class SlowLinesTest {
           "a bad line", it -> it.nodes().stream().anyMatch(one -> one.contact().badLine()));
       String node = last.id().brief();
       assertThat(Cluster.ends(leader.cli(), 1, "health").lines())
-          .anyMatch(line -> line.contains(node) && line.contains("its line takes no data"));
+          .anyMatch(line -> line.contains(node) && line.contains("its network link accepts no data"));
       assertThat(Cluster.ends(leader.cli(), 0, "nodes").lines())
           .filteredOn(line -> line.contains("bad line"))
           .singleElement()

@@ -55,7 +55,7 @@ final class AdminInBrowserTest extends AbstractConsoleTest {
 
       window.follow("Settings");
       window.press("How long anna keeps files");
-      window.find(AriaRole.SPINBUTTON, "Days that an old version stays (optional)").fill("30");
+      window.find(AriaRole.SPINBUTTON, "Days to keep an old version (optional)").fill("30");
       window.check("keep");
       window.press("Save the rule");
       window.find(AriaRole.CELL, "30 days").waitFor();

@@ -38,7 +38,7 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     share(window, "bed-1");
     window.open("/files/admin");
     share(window, "both.txt");
-    window.see("The file ends before the link");
+    window.see("The file expires before the link");
     window.checkBothWidths("file-ends");
     renameAndDelete(window);
     useTheTrash(window);
@@ -84,7 +84,7 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     window.open("/links");
     window.see("Folder deleted");
     window.checkBothWidths("link-states");
-    window.press("Keep it until the link ends");
+    window.press("Keep it until the link expires");
     window.see("The file is kept until");
   }
 

@@ -45,7 +45,7 @@ final class FoldersInBrowserTest extends AbstractConsoleTest {
       window.select("bed2 (2).csv");
       window.press("Move");
       window.press("Discharged");
-      window.see("No further folders");
+      window.see("There are no more folders");
       window.checkBothWidths("move");
       window.press("Move here");
       window.see("Moved 1 file to Discharged");

@@ -35,7 +35,7 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
 
       jane.press("Save to Files");
       jane.press("Recordings");
-      jane.see("No further folders");
+      jane.see("There are no more folders");
       jane.checkBothWidths("save-result");
       jane.press("Save");
       jane.seePage("Recordings");
@@ -58,7 +58,7 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.open("/jobs/new?input=ward-3/letter.txt");
       jane.find(AriaRole.CHECKBOX, "Save the result to Files").check();
       jane.press("Recordings");
-      jane.see("No further folders");
+      jane.see("There are no more folders");
       jane.checkBothWidths("pick-output");
       jane.press("Start the job");
       jane.follow("Show in Files");

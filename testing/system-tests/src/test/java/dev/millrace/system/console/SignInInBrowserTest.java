@@ -52,7 +52,7 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
           .getByText("Your session has ended: reload")
           .waitFor(new Locator.WaitForOptions().setTimeout(150_000));
       anna.follow("Files");
-      anna.see("Sign in again to go on");
+      anna.see("Sign in again to continue");
       anna.fill("Password", PASSWORD);
       anna.press("Sign in");
       anna.fill("Code", "12345");

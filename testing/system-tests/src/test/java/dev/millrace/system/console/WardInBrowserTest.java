@@ -71,7 +71,7 @@ final class WardInBrowserTest extends AbstractConsoleTest {
                     .findAny()
                     .orElse(""),
             it -> !it.isEmpty());
-    assertThat(text).contains("no alarm system").doesNotContain("bed10", "SpO2");
+    assertThat(text).contains("not an alarm system").doesNotContain("bed10", "SpO2");
     return text.substring(text.indexOf("http"));
   }
 

@@ -23,7 +23,7 @@ final class WordingRule implements JavaRule {
           phrase("(?:is|are) none of", "not one of"),
           phrase("is no (?:job|bucket|key|file|version|number|place|normal)\\b", "is not a THING"),
           phrase("a word too many", "unexpected argument"),
-          phrase("\\bmend\\b", "correct, or repair"),
+          phrase("\\bmends?\\b", "correct, or repair"),
           phrase("\\bbehind\\b", "after"),
           phrase("\\banew\\b", "again"),
           phrase("\\b(?:nobody|somebody)\\b", "no one, another user"),
@@ -42,6 +42,14 @@ final class WordingRule implements JavaRule {
           phrase("sealed (?:with|under|chunks)|key that sealed", "encrypted"),
           phrase("pulses of\\b", "heartbeats"),
           phrase("(?:times|samples|rows) a second", "per second"),
+          phrase("\\blies? (?:in|on|beside|outside|encrypted)\\b", "is in, is stored in"),
+          phrase("' is no [a-zA-Z]", "is not a THING"),
+          phrase("so many (?:cores|days|hours|jobs|versions)|for so long", "this many, this long"),
+          phrase("\\bno seat\\b|\\btheir seats\\b", "join, or rejoin, the masters"),
+          phrase("\\bquick starts?\\b", "the JVM cache"),
+          phrase("\\bto go on\\b", "to continue"),
+          phrase("\\b(?:is|are|[Nn]ot) obeyed\\b", "honoured, ignored"),
+          phrase("exclude each other", "can't be combined"),
           phrase("use matching programs", "say what must be of one version"));
 
   /// Only a key of the log says so: `event=plugin-left-behind`.

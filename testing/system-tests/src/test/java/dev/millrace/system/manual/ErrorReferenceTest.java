@@ -13,7 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Makes `docs/reference/errors.md` from the comments of [ErrorCode] and the mappings of the front doors.
+/// Makes `docs/reference/errors.md` from the comments of [ErrorCode] and the mappings of the front
+/// doors.
 final class ErrorReferenceTest {
   private static final Path SOURCE =
       Path.of("../../core/base/src/main/java/dev/millrace/base/ErrorCode.java");
