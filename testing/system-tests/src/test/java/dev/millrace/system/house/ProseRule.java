@@ -27,6 +27,7 @@ final class ProseRule implements JavaRule {
   static final Map<Pattern, String> SEARCHED_WORDS =
       Map.of(
           Pattern.compile("(?i)\\bsealed (?:bytes|chunks?|frames?|under|with)\\b"), "encrypted",
+          Pattern.compile("(?i)\\b(?:lies?|lying) (?:in|on)\\b"), "is in, is stored in",
           Pattern.compile("(?i)\\bpulses\\b"), "heartbeats",
           Pattern.compile("(?i)\\bjob's answer|\\banswers? of (?:a |the )?jobs?\\b"), "result",
           Pattern.compile("(?i)\\b(?:times|samples|rows) a second\\b"), "per second");

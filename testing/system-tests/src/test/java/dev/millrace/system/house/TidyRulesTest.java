@@ -190,6 +190,8 @@ final class TidyRulesTest {
     assertThat(ProseRule.violations("a.md", "`behind` again\n```\nanew\n```\n")).isEmpty();
     assertThat(ProseRule.violations("a.md", "one\nafter the other, anew")).hasSize(1);
     assertThat(ProseRule.violations("a.md", "sealed chunks, five pulses")).hasSize(2);
+    assertThat(ProseRule.violations("a.md", "It lies in the home. They lie on disk.")).hasSize(2);
+    assertThat(found(new ProseRule(), MAIN, "/// It lies in the home.\nclass A {}")).isEmpty();
     assertThat(ProseRule.violations("a.md", "a sealed volume, a pulse rate, a second try"))
         .isEmpty();
   }
