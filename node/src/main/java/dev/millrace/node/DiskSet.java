@@ -223,8 +223,7 @@ final class DiskSet {
     Optional<DiskStore> back = reopen(folder, options());
     if (back.isPresent()) {
       back.get().close();
-      throw refusal(
-          folder, "it is back: add it with 'millrace disks add " + folder + "'");
+      throw refusal(folder, "it is back: add it with 'millrace disks add " + folder + "'");
     }
     if (folder.equals(home.firstDisk())) {
       use(disks, DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));

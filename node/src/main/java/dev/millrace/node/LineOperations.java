@@ -26,7 +26,8 @@ final class LineOperations {
         NetworkOperations.MEASURE_LINE,
         (_, _) -> {
           throw new MillraceException(
-              ErrorCode.UNSUPPORTED, "line: this store has one node: measure network links in a cluster");
+              ErrorCode.UNSUPPORTED,
+              "line: this store has one node: measure network links in a cluster");
         });
   }
 }

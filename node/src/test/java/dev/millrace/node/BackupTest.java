@@ -192,7 +192,8 @@ final class BackupTest {
     shell.ok("rm lab/derived/sorted");
     shell.ok("rm -r --old-versions lab/derived/");
     assertThat(shell.ok("erase lab/patients/meier --yes"))
-        .contains("the snapshots in " + temp.resolve("usb"), "it can still be restored from the backups");
+        .contains(
+            "the snapshots in " + temp.resolve("usb"), "it can still be restored from the backups");
     long erasedMillis = Clock.system().currentMillis();
     Supplier<List<BackupRemains>> remains =
         () -> withCatalog("home", it -> BackupRemains.of(it, erasedMillis));

@@ -319,7 +319,9 @@ public final class BackupAdmin {
         .filter(it -> which.test(it.task()))
         .ifPresent(it ->
             tasks.end(
-                it, BackupReport.failed("backup: it was cancelled: run it again to continue"), false));
+                it,
+                BackupReport.failed("backup: it was cancelled: run it again to continue"),
+                false));
   }
 
   private BackupReport resume(Caller caller, ResumeStore request) {

@@ -94,7 +94,9 @@ final class Commands {
                   new Summary(
                       "put", "FILE… BUCKET/KEY", "Store files, folders or standard input (-)"),
                   new Summary(
-                      "get", "BUCKET/KEY", "Download an object, or everything under BUCKET/PREFIX/"),
+                      "get",
+                      "BUCKET/KEY",
+                      "Download an object, or everything under BUCKET/PREFIX/"),
                   new Summary("cat", "BUCKET/KEY…", "Write objects to standard output"),
                   new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets, or objects"),
                   new Summary("stat", "BUCKET/KEY", "Show one object"),
@@ -217,8 +219,7 @@ final class Commands {
                   new Summary("balancers", "", "Show the primary and the auxiliary balancer"),
                   new Summary("drain", "NODE", "Move all data off a node"),
                   new Summary("remove", "NODE", "Take a node out of the cluster"),
-                  new Summary(
-                      "upgrade", "finish", "Use new formats once all nodes are upgraded"))),
+                  new Summary("upgrade", "finish", "Use new formats once all nodes are upgraded"))),
           new Subject(
               "Outside computers",
               List.of(

@@ -167,7 +167,9 @@ public record StartVariables(
     if (!policy.matches("none|private|download|upload|public")) {
       throw invalid(
           variable,
-          "'" + Text.printable(policy) + "' is not a policy: write none, download, upload or public");
+          "'"
+              + Text.printable(policy)
+              + "' is not a policy: write none, download, upload or public");
     }
     try {
       return new DefaultBucket(

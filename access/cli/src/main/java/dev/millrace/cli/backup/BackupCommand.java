@@ -56,7 +56,10 @@ public final class BackupCommand implements Command {
             "TIME",
             "With the recovery key: read a bucket with versions as it was at this time, such as 2026-11-21T08:30:00",
             "--as-of")
-        .value("SHARE", "verify: read this percentage of the data, such as 10% (default: all)", "--read")
+        .value(
+            "SHARE",
+            "verify: read this percentage of the data, such as 10% (default: all)",
+            "--read")
         .flag(
             "restore: for a new cluster, whose files 'fill' copies when its machines have joined",
             "--cluster")
@@ -64,7 +67,9 @@ public final class BackupCommand implements Command {
             "resume: let the accounts and bucket policies of the snapshot work again",
             "--restore-access")
         .value(
-            "NAME", "init, rm: one of several disks that are used in rotation at the path TARGET", "--disk")
+            "NAME",
+            "init, rm: one of several disks that are used in rotation at the path TARGET",
+            "--disk")
         .flag(
             "init: take over a target even though it records the erasure of files that this store has",
             "--keep-files")

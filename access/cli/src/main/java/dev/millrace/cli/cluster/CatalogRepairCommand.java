@@ -28,7 +28,8 @@ public final class CatalogRepairCommand implements Command {
             "restore: the state at this time, such as 2026-11-21T08:30:00 or"
                 + " 2026-11-21T07:30:00Z",
             "--to")
-        .flag("restore: at a master of a cluster, from all nodes, which must be running", "--cluster")
+        .flag(
+            "restore: at a master of a cluster, from all nodes, which must be running", "--cluster")
         .flag(
             "rebuild: even if the catalog is complete, or there is a copy of it"
                 + "; restore --cluster: even if nodes or disks are missing",

@@ -29,9 +29,7 @@ final class ClusterWait {
       }
       if (!what.get().equals(told) && clock.nanoTime() - nextNanos >= 0) {
         session.remark(
-            "waiting for "
-                + what.get()
-                + (told.isEmpty() ? " (Ctrl-C only stops waiting)" : ""));
+            "waiting for " + what.get() + (told.isEmpty() ? " (Ctrl-C only stops waiting)" : ""));
         told = what.get();
         nextNanos = clock.nanoTime() + TOLD_EVERY.toNanos();
       }

@@ -30,7 +30,8 @@ public final class RemoveCommand implements Command {
     SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
         .flag("Show what would be removed, and remove nothing", "-n", "--dry-run")
         .flag("With --recursive: permanently destroy every version", "--versions")
-        .flag("With --recursive: permanently destroy replaced and deleted versions", "--old-versions")
+        .flag(
+            "With --recursive: permanently destroy replaced and deleted versions", "--old-versions")
         .value("VERSION", "Permanently destroy this version", "--version")
         .words(
             "BUCKET/KEY…",

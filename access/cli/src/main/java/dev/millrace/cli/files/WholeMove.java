@@ -63,7 +63,9 @@ final class WholeMove {
         .flag(
             "With --whole: leave rights and the statements of policies at the old name",
             LEAVE_RIGHTS)
-        .flag("With --whole: move even if access changes, or something can't be moved with the files", YES)
+        .flag(
+            "With --whole: move even if access changes, or something can't be moved with the files",
+            YES)
         .flag("With --whole: only say what the move would do", DRY_RUN);
   }
 

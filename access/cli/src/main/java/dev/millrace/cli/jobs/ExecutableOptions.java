@@ -129,7 +129,8 @@ public final class ExecutableOptions {
             "SIZE",
             "Output limit for each run (default: 4GiB; for an instruction also up to 100 times its input)",
             MOST_OUTPUT)
-        .value("TIME", "Time limit for each run, such as 90s, 10min or 2h (default: 10min)", "--time")
+        .value(
+            "TIME", "Time limit for each run, such as 90s, 10min or 2h (default: 10min)", "--time")
         .flag("Run without the sandbox, with all your rights on the node", "--unsandboxed")
         .group("");
   }

@@ -54,7 +54,8 @@ final class RuleWords {
         .value("NAME|FILE", "The template for analyse (default: standard)", "--template")
         .values("SETTING=VALUE", "Change one setting of that template, or answer for sql", ANSWER)
         .flag("Make analyse omit cleaned.csv", "--no-cleaned")
-        .value("TIME", "Process a file once it has not changed for this long, such as 30s", QUIET_TIME)
+        .value(
+            "TIME", "Process a file once it has not changed for this long, such as 30s", QUIET_TIME)
         .flag("Give each version of a file an output of its own", "--each-version")
         .flag("Turn --each-version off", "--no-each-version")
         .flag("Delete an output when its input is deleted", "--prune")

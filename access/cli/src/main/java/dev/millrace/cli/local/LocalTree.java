@@ -264,8 +264,7 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
     if (Files.isSymbolicLink(child) && cause instanceof NoSuchFileException) {
       return new MillraceException(
           ErrorCode.NO_SUCH_FILE,
-          PathNames.shown(child)
-              + ": a broken symbolic link: correct or remove the link",
+          PathNames.shown(child) + ": a broken symbolic link: correct or remove the link",
           cause);
     }
     return LocalErrors.reading(child, cause);

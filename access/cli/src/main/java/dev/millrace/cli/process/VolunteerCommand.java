@@ -27,7 +27,10 @@ public final class VolunteerCommand implements Command {
         .value("TOKEN", "The token of this PC (default: " + TOKEN_VARIABLE + ")", "--token")
         .value("SHA256", "Accept the certificate with this fingerprint", "--fingerprint")
         .value("HOST:PORT", "Connect through this HTTP proxy (default: https_proxy)", "--proxy")
-        .value("N", "The maximum number of cores to use, such as 1.5 (default: half of them)", "--cores")
+        .value(
+            "N",
+            "The maximum number of cores to use, such as 1.5 (default: half of them)",
+            "--cores")
         .value("SIZE", "The maximum amount of memory to use (default: 1GiB)", "--memory")
         .value("FROM-TO", "Work only in these hours, such as 18-08", "--hours")
         .flag("Pause while other programs use the processors", "--only-when-idle")

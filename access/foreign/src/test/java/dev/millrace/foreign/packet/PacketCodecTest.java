@@ -9,6 +9,7 @@ final class PacketCodecTest {
   void aWrongFieldIsNamedWithTheRemedyOfTheProtocol() {
     String text = "{\"type\":\"cancel\",\"id\":1,\"attempt\":\"first\"}";
     assertThatThrownBy(() -> PacketCodec.read(PacketCodec.envelope(text).orElseThrow(), text))
-        .hasMessage("packet 'cancel': field 'attempt': missing or not valid: see docs/design/protocol.md");
+        .hasMessage(
+            "packet 'cancel': field 'attempt': missing or not valid: see docs/design/protocol.md");
   }
 }

@@ -80,7 +80,9 @@ public final class LinkMoves implements MoveParticipant {
             || rightsFollow(move, link)
         ? effect(Outcome.FOLLOWS, link, "follows")
         : effect(
-            Outcome.STAYS, link, "stops working, because its creator may not share at the new place");
+            Outcome.STAYS,
+            link,
+            "stops working, because its creator may not share at the new place");
   }
 
   private boolean rightsFollow(Move move, StoredLink link) {

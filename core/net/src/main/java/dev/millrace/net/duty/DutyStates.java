@@ -133,8 +133,8 @@ final class DutyStates {
         });
   }
 
-  /// Logs the failures 1, 2, 4, 8 and so on, so that a short period does not flood the log.
-  /// Log filters match the event and its first two fields, which are those of release 0.3.0.
+  /// Logs the failures 1, 2, 4, 8 and so on, so that a short period does not flood the log. Log
+  /// filters match the event and its first two fields, which are those of release 0.3.0.
   void failed(Duty duty, String subject, Throwable cause) {
     DutyState now =
         change(

@@ -125,7 +125,8 @@ public final class DataPort implements AutoCloseable {
       exchange.upgradeToCalls(CallCodec.CALL_BYTES, callsOf(peer));
     } else {
       throw new MillraceException(
-          ErrorCode.UNSUPPORTED, "request: not a call of the data port: see docs/design/protocol.md");
+          ErrorCode.UNSUPPORTED,
+          "request: not a call of the data port: see docs/design/protocol.md");
     }
   }
 

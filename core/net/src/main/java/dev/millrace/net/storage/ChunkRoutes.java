@@ -243,7 +243,8 @@ public final class ChunkRoutes implements HttpHandler {
           || plainBytes > Limits.CHUNK_BYTES
           || recoveryBytes < 0
           || recoveryBytes > RecordShape.MAX_RECOVERY_BYTES) {
-        throw failure(ErrorCode.INVALID_ARGUMENT, "its lengths do not match: see docs/design/protocol.md");
+        throw failure(
+            ErrorCode.INVALID_ARGUMENT, "its lengths do not match: see docs/design/protocol.md");
       }
       try (DiskShares.Loan loan = borrowForPut(SealedChunk.frameCount(plainBytes))) {
         byte[] buffer = loan.buffer;

@@ -107,7 +107,8 @@ final class Conversation {
         || status.taken() > batch
         || (isOpen() && status.process() != process)) {
       throw new MillraceException(
-          ErrorCode.BAD_INPUT, "answer: it does not continue its session: see docs/design/protocol.md");
+          ErrorCode.BAD_INPUT,
+          "answer: it does not continue its session: see docs/design/protocol.md");
     }
     process = status.process();
     if (status.taken() == batch) {

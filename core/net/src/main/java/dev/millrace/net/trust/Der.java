@@ -56,6 +56,8 @@ public final class Der {
 
   private static MillraceException unreadable(String what, GeneralSecurityException cause) {
     return new MillraceException(
-        ErrorCode.INVALID_ARGUMENT, what + ": it can't be read: see docs/design/protocol.md", cause);
+        ErrorCode.INVALID_ARGUMENT,
+        what + ": it can't be read: see docs/design/protocol.md",
+        cause);
   }
 }

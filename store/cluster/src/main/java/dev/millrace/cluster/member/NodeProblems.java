@@ -94,7 +94,8 @@ final class NodeProblems {
       if (partitions.isolates(member.id(), open)) {
         problems.add(
             new Problem(
-                describe(member) + " sends heartbeats, but its network link accepts no data from the others",
+                describe(member)
+                    + " sends heartbeats, but its network link accepts no data from the others",
                 "check that machine's cable or Wi-Fi, its MTU and its firewall; until then, writes leave it out and files may get fewer copies",
                 false));
       } else {

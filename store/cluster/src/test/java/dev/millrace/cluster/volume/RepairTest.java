@@ -250,11 +250,13 @@ final class RepairTest {
   void aDrainNeedsSpaceElsewhereAndThenEmptiesTheNode() {
     ChunkId chunk = world.put();
     NodeId node = World.id(1);
-    assertRefused(ErrorCode.PRECONDITION_FAILED, "fits nowhere", () -> world.controller.drain(node));
+    assertRefused(
+        ErrorCode.PRECONDITION_FAILED, "fits nowhere", () -> world.controller.drain(node));
     world.join('d');
     world.nodes.node(4).full(true);
     world.run(2);
-    assertRefused(ErrorCode.PRECONDITION_FAILED, "fits nowhere", () -> world.controller.drain(node));
+    assertRefused(
+        ErrorCode.PRECONDITION_FAILED, "fits nowhere", () -> world.controller.drain(node));
     assertRefused(
         ErrorCode.PRECONDITION_FAILED,
         "millrace drain",

@@ -73,7 +73,8 @@ final class SlowLinesTest {
           "a bad line", it -> it.nodes().stream().anyMatch(one -> one.contact().badLine()));
       String node = last.id().brief();
       assertThat(Cluster.ends(leader.cli(), 1, "health").lines())
-          .anyMatch(line -> line.contains(node) && line.contains("its network link accepts no data"));
+          .anyMatch(
+              line -> line.contains(node) && line.contains("its network link accepts no data"));
       assertThat(Cluster.ends(leader.cli(), 0, "nodes").lines())
           .filteredOn(line -> line.contains("bad line"))
           .singleElement()

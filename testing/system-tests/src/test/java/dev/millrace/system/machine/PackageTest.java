@@ -86,7 +86,8 @@ final class PackageTest {
     String commit = cli.shell("git -C \"${MILLRACE%/*}\" rev-parse --short=8 HEAD").out().strip();
     succeed(cli, UNPACK);
     assertThat(succeed(cli, INSTALL).out()).startsWith("millrace ");
-    assertThat(succeed(cli, "./user run compress in -o own/out").err()).contains("Building the JVM cache");
+    assertThat(succeed(cli, "./user run compress in -o own/out").err())
+        .contains("Building the JVM cache");
     succeed(cli, "zstd -dc own/out | cmp - in");
     assertThat(succeed(cli, "./user sql --unsandboxed --csv 'select 6 * 7 as n'").out())
         .isEqualTo("n\n42\n");
