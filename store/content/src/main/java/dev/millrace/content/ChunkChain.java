@@ -28,6 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// 2. along a chain, when the chunk is complete;
 /// 3. by the writer itself. So a failure is always that of the member which it names.
 final class ChunkChain {
+  /// A few chains run backwards, which tells a slow member from the one after it.
+  private static final int REVERSED_ONE_IN = 16;
+
   private final Members members;
   private final StorageNodes nodes;
   private final MemberTimes times;
@@ -61,13 +64,16 @@ final class ChunkChain {
   }
 
   /// The writer's machine comes first, and slow members last. The others form a ring that begins
-  /// after the writer, so that several writers load all lines evenly. Its direction varies, which
-  /// tells a slow member from the one after it.
+  /// after the writer, and is the same for all writers, so that they load all lines evenly. A
+  /// writer on another machine begins with each member in turn.
   private List<NodeId> order() {
     List<NodeId> ring = new ArrayList<>(volume.members());
-    if (Long.bitCount(chunk.id().local()) % 2 == 0) {
+    Collections.sort(ring);
+    int turn = members.nextTurn();
+    if (turn % REVERSED_ONE_IN == REVERSED_ONE_IN - 1) {
       Collections.reverse(ring);
     }
+    Collections.rotate(ring, turn);
     NodeId nearest = Collections.min(ring, Comparator.comparing(nodes::reach));
     Collections.rotate(ring, -ring.indexOf(nearest));
     Set<NodeId> slow = times.slow(Clock.system().nanoTime());

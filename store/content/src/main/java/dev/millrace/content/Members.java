@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -43,6 +44,7 @@ final class Members {
   private final StorageNodes nodes;
   private final ChunkBatcher batcher = new ChunkBatcher(this::putAll, BATCH_WAIT);
   private final MemberTimes times = new MemberTimes();
+  private final AtomicInteger turns = new AtomicInteger();
 
   Members(StorageNodes nodes) {
     this.nodes = nodes;
@@ -54,6 +56,11 @@ final class Members {
 
   MemberTimes times() {
     return times;
+  }
+
+  /// Counts the chains of this process. Not negative.
+  int nextTurn() {
+    return turns.getAndIncrement() & Integer.MAX_VALUE;
   }
 
   /// Stores a chunk at all members; returns when the chunk is complete, and each member has

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -151,6 +152,28 @@ final class ChunkChainTest {
     assertThat(requests("forward=.*")).isEqualTo(2);
     assertEachMemberHas(1);
     assertReads(version);
+  }
+
+  @Test
+  void aWriterWithoutACopyBeginsWithEachMemberInTurn() {
+    Set<NodeId> firsts = ConcurrentHashMap.newKeySet();
+    for (ChunkCluster.Store store : cluster.stores) {
+      serve(
+          store,
+          exchange -> {
+            if (detail(exchange).matches("stream=\\d+")) {
+              firsts.add(store.id());
+            }
+            store.routes().handle(exchange);
+          });
+    }
+    Volume volume = volume(THREE);
+    Members members = new Members(cluster.nodes);
+    for (int local = 1; local <= 3; local++) {
+      SealedChunk chunk = SampleChunks.of(new ChunkId(volume.id().value(), local), SIZE);
+      assertThat(members.put(volume, chunk, PATIENT)).isEmpty();
+    }
+    assertThat(firsts).hasSize(3);
   }
 
   @Test
