@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
@@ -24,11 +25,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +132,30 @@ final class FailoverTest {
     first.freezes = true;
     first.up.set(0);
     assertThat(client.files().buckets()).hasSize(1);
+  }
+
+  @Test
+  void anUploadThatMovesOutlastsAProbeThatGetsNoAnswer() {
+    first.dropsProbes = true;
+    var sent = new AtomicLong();
+    var trickle =
+        new InputStream() {
+          @Override
+          public int read() {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public int read(byte[] target, int offset, int length) {
+            if (first.droppedProbes.get() > 1) {
+              return -1;
+            }
+            Waits.pause("test", Duration.ofMillis(100));
+            sent.addAndGet(length);
+            return length;
+          }
+        };
+    assertThat(client.files().put(PUT, trickle).sizeBytes()).isEqualTo(sent.get());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.millrace.gateway;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.millrace.base.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +20,11 @@ final class Relay implements AutoCloseable {
 
   /// Whether it then falls silent instead of closing its connections.
   volatile boolean freezes;
+
+  /// Whether it drops the clients' questions whether the server is alive, and how many it has.
+  volatile boolean dropsProbes;
+
+  final AtomicLong droppedProbes = new AtomicLong();
 
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -50,7 +57,9 @@ final class Relay implements AutoCloseable {
     try (from;
         to) {
       for (int count; (count = from.getInputStream().read(block)) > 0; ) {
-        if (left.addAndGet(-count) >= 0) {
+        if (dropsProbes && new String(block, 0, count, ISO_8859_1).startsWith("HEAD /health/")) {
+          droppedProbes.incrementAndGet();
+        } else if (left.addAndGet(-count) >= 0) {
           to.getOutputStream().write(block, 0, count);
         } else if (!freezes) {
           close();

@@ -18,6 +18,10 @@ final class SilenceWatch {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration SILENCE = Duration.ofSeconds(5);
 
+  /// On a full line the question may be lost, so a node is also alive while a transfer moves. This
+  /// is shorter than [#SILENCE], because the sockets of a stopped node still take some bytes.
+  private static final Duration STANDSTILL = Duration.ofSeconds(3);
+
   /// Any answer will do, also a refusal.
   private static final Call PROBE = new Call("HEAD", "/health/live", Map.of());
 
@@ -34,7 +38,7 @@ final class SilenceWatch {
     try {
       while (!links.closed()) {
         Waits.pause("client", PAUSE);
-        if (links.inUse() && silent()) {
+        if (links.inUse() && silent() && !links.movedWithin(STANDSTILL)) {
           links.breakAll();
         }
       }

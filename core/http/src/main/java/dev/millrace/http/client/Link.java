@@ -3,6 +3,7 @@ package dev.millrace.http.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.http.CallHandler;
 import dev.millrace.http.client.Answer.AnswerBody;
 import java.io.EOFException;
@@ -34,6 +35,9 @@ public final class Link implements AutoCloseable {
   private boolean heard;
   private boolean ended;
   private boolean upgraded;
+
+  /// When bytes of a body were last sent or received; 0 before the first.
+  private volatile long movedNanos;
 
   /// @param local whether the transport is a socket of this machine
   Link(Transport transport, boolean local) {
@@ -74,6 +78,7 @@ public final class Link implements AutoCloseable {
   public void sendMore(byte[] data, int length) throws IOException {
     for (int at = 0; at < length; at += SLICE_BYTES) {
       transport.write(ByteBuffer.wrap(data, at, Math.min(SLICE_BYTES, length - at)));
+      noteMovement();
     }
   }
 
@@ -93,6 +98,7 @@ public final class Link implements AutoCloseable {
         ByteBuffer.wrap((Integer.toHexString(data.remaining()) + "\r\n").getBytes(ISO_8859_1)),
         data,
         ByteBuffer.wrap(CHUNK_END));
+    noteMovement();
   }
 
   public void endChunks() throws IOException {
@@ -201,7 +207,19 @@ public final class Link implements AutoCloseable {
       inputStart += count;
       return count;
     }
-    return transport.read(target, offset, Math.min(length, SLICE_BYTES));
+    int count = transport.read(target, offset, Math.min(length, SLICE_BYTES));
+    noteMovement();
+    return count;
+  }
+
+  private void noteMovement() {
+    movedNanos = Clock.system().nanoTime();
+  }
+
+  /// Whether bytes of a large body were sent or received within this time.
+  boolean movedWithin(Duration time) {
+    long lastNanos = movedNanos;
+    return lastNanos != 0 && Clock.system().nanoTime() - lastNanos < time.toNanos();
   }
 
   String readLine() throws IOException {

@@ -170,6 +170,11 @@ public final class Links implements AutoCloseable {
     return !lent.isEmpty();
   }
 
+  /// Whether a call has sent or received bytes of a large body within this time.
+  public synchronized boolean movedWithin(Duration time) {
+    return lent.stream().anyMatch(link -> link.movedWithin(time));
+  }
+
   /// Ends all connections. Running calls fail, and later ones connect again.
   public synchronized void breakAll() {
     restUntilNanos = Clock.system().nanoTime() + REST_NANOS;
