@@ -18,6 +18,7 @@ LINE_ROWS = ("put", "puts", "command", "get", "job", "put-2+1", "puts-2+1", "get
 ONLY_MILLRACE = ("command", "job")
 PUTS = 16
 READS_PER_SECOND = 5
+WARM_SECONDS = 2
 
 
 class LineLoad:
@@ -99,12 +100,12 @@ class LineLoad:
 
 
 def measure_lines(store: Store, lines: Lines, rows: list[str], sizes: tuple[int, int]) -> None:
-    """Starts a store, and prints its table. Each kind of put runs once before, to open volumes and compile."""
+    """Starts a store, and prints its table. Each kind of put runs before, to open volumes and compile."""
     store.start()
     store.await_put()
     load = LineLoad(store, lines, *sizes)
     for bucket in {store.erasure_bucket() if "-" in row else BUCKET for row in rows}:
-        for _ in range(3):
+        for _ in range(max(3, round(WARM_SECONDS * lines.payload_rate() / sizes[1]))):
             load.put(f"/{bucket}/warm", load.part)
     print(f"\n| {store.name}, {lines.mbit} Mbit/s | share of the line | sent by the client and by each PC | ", end="")
     print("small read, ms | failures |\n|---|---|---|---|---|")
