@@ -13,6 +13,8 @@ import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,15 +79,15 @@ final class Leasing implements VolumeLeases {
 
   @Override
   public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
-    return open(() -> Need.of(policy, avoid, fleet.sites()));
+    return open(() -> Need.of(policy, avoid, fleet.sites()), Optional.empty());
   }
 
   @Override
   public VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
-    return open(() -> Need.of(policy, avoid, fleet.sites().seenBy(writer)));
+    return open(() -> Need.of(policy, avoid, fleet.sites().seenBy(writer)), Optional.of(writer));
   }
 
-  private VolumeLease open(Supplier<Need> needs) {
+  private VolumeLease open(Supplier<Need> needs, Optional<NodeId> writer) {
     book.load();
     Need need = needs.get();
     List<Volume> offered = offered(need);
@@ -94,12 +96,12 @@ final class Leasing implements VolumeLeases {
       try {
         need = needs.get();
         offered = offered(need);
-        offered = offered.isEmpty() ? List.of(another(need, need.nodes())) : offered;
+        offered = offered.isEmpty() ? List.of(another(need, need.nodes(), writer)) : offered;
       } finally {
         opening.unlock();
       }
     } else if (offered.size() < MAX_SPREAD && !need.idle(offered).isEmpty()) {
-      widen(need);
+      widen(need, writer);
     }
     Volume row = offered.get(Math.floorMod(turn.getAndIncrement(), offered.size()));
     return new VolumeLease(row, clock.nanoTime() + LEASE.toNanos(), need.shortfall());
@@ -111,14 +113,14 @@ final class Leasing implements VolumeLeases {
   }
 
   /// Opens one more volume, so that all disks have work. No other writer waits for it.
-  private void widen(Need need) {
+  private void widen(Need need, Optional<NodeId> writer) {
     if (!opening.tryLock()) {
       return;
     }
     try {
       List<Site> idle = need.idle(offered(need));
       if (!idle.isEmpty()) {
-        another(need, idle);
+        another(need, idle, writer);
       }
     } catch (MillraceException e) {
       LOG.info("event=volume-not-opened reason=\"{}\"", e.getMessage());
@@ -129,7 +131,7 @@ final class Leasing implements VolumeLeases {
 
   /// Opens a volume on at least one of the idle nodes: an old one if possible, or else a new one.
   @GuardedBy("opening")
-  private Volume another(Need need, List<Site> idle) {
+  private Volume another(Need need, List<Site> idle, Optional<NodeId> writer) {
     // Not as the writer sees them: an old volume keeps the members that only this writer misses.
     Sites sites = need.sites().asLeaderSees();
     for (VolumeFacts facts : book.all()) {
@@ -146,7 +148,13 @@ final class Leasing implements VolumeLeases {
         }
       }
     }
-    List<Site> members = need.place(idle, random);
+    List<Site> members = new ArrayList<>(need.place(idle, random));
+    int own = writer.map(Sites.ids(members)::indexOf).orElse(-1);
+    if (own >= 0 && need.policy() instanceof StoragePolicy.Erasure erasure) {
+      // Parity is sent together with the last data shard. A writer that sent both would overfill
+      // its line for that time, and the acknowledgements for its own input would be late.
+      Collections.swap(members, own, erasure.data() - 1);
+    }
     return offer(() -> {
       Volume row = book.create(need.policy(), Sites.ids(members));
       book.counted(

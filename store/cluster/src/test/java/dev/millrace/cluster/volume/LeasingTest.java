@@ -64,6 +64,16 @@ final class LeasingTest {
   }
 
   @Test
+  void theWriterThatOpensAStripedVolumeKeepsItsLastDataShard() {
+    for (int writer = 1; writer <= 3; writer++) {
+      World world = new World("abc", 1);
+      VolumeLease lease =
+          world.controller.openFor(World.id(writer), new StoragePolicy.Erasure(2, 1), Set.of());
+      assertThat(lease.volume().members().get(1)).isEqualTo(World.id(writer));
+    }
+  }
+
+  @Test
   void aWriterThatCannotReachANodeDoesWithoutItUntilTheNetworkHeals() {
     World world = new World("abc", 1);
     ChunkId before = world.put();
