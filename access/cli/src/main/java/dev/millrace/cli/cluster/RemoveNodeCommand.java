@@ -48,7 +48,7 @@ public final class RemoveNodeCommand implements Command {
       session.remark(
           "node "
               + member.id().brief()
-              + ": it has the master key: if it was stolen, run 'millrace key rotate'");
+              + ": it has the master key: if it was stolen, run 'millrace key rotate --end-credentials'");
     }
   }
 
