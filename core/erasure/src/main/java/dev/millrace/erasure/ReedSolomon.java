@@ -8,7 +8,7 @@ import java.util.Arrays;
 /// shards contain the data unchanged. It restores only shards that are known to be missing. Damaged
 /// shards must be detected by other means and treated as missing. Immutable and thread-safe.
 ///
-/// Cost: k · m multiplications for each byte position. `docs/benchmarks.md` has the rates.
+/// Cost: k · m multiplications for each byte position. `ErasureBenchmark` measures the rates.
 public final class ReedSolomon {
   public static final int MOST_DATA = 16;
   public static final int MOST_PARITY = 4;

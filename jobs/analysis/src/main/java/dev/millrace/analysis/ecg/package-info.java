@@ -2,7 +2,7 @@
 /// a judgement of how far they can be trusted.
 ///
 /// Beats pass `Coverage`, `BeatLabeller` and `Rhythm`, which are pure. Time is linear and memory is
-/// bounded. `docs/analysis-signals.md` describes the methods.
+/// bounded. `docs/design/analysis.md` describes the methods.
 @NullMarked
 package dev.millrace.analysis.ecg;
 

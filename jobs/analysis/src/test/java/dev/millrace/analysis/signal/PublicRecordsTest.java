@@ -75,7 +75,7 @@ final class PublicRecordsTest {
     }
   }
 
-  /// Prints the rows of the table in `docs/analysis-signals.md`.
+  /// Prints the rows of the table in `docs/design/analysis.md`.
   @Test
   void findsTheBeatsOfTheArrhythmiaRecords() throws IOException {
     List<Variant> variants =
