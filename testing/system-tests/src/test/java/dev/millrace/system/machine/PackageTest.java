@@ -60,6 +60,7 @@ final class PackageTest {
       XDG_CACHE_HOME=/dev/null/none root/usr/bin/millrace version
       zgrep -q setup root/usr/share/man/man1/millrace.1.gz
       bash -n root/usr/share/bash-completion/completions/millrace
+      [ -s root/opt/millrace/clients/python/pyproject.toml ]
       $dpkg --purge millrace >&2
       [ ! -e root/opt/millrace ]
       grep -q data root/var/lib/millrace/home
@@ -77,6 +78,10 @@ final class PackageTest {
       END
       chmod +x reader/millrace
       """;
+
+  /// Lists the files of the Python package, without those of its tests.
+  private static final String PYTHON_SOURCES =
+      "git -C \"${MILLRACE%/*}\" ls-files clients/python | grep -v -e /tests/ -e /environment.yml";
 
   @TempDir Path temp;
 
@@ -98,6 +103,9 @@ final class PackageTest {
     succeed(cli, "grep -q 'DuckDB Foundation' 'un packed/THIRD-PARTY-NOTICES.txt'");
     succeed(cli, "grep -q '^runtime/legal/java.base/' 'un packed/THIRD-PARTY-NOTICES.txt'");
     succeed(cli, "grep -q pkg:maven/org.rocksdb/ 'un packed/sbom.cdx.json'");
+    assertThat(succeed(cli, "cd 'un packed' && find clients -type f").out().lines())
+        .containsExactlyInAnyOrderElementsOf(succeed(cli, PYTHON_SOURCES).out().lines().toList())
+        .contains("clients/python/pyproject.toml", "clients/python/src/millrace/__init__.py");
 
     // This mode fails unless the JVM can use its cache.
     Cli.Result version = succeed(cli, "VARIABLE=MILLRACE_JAVA_OPTS=-XX:AOTMode=on ./user version");
