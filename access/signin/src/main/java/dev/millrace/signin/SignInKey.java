@@ -48,7 +48,7 @@ public enum SignInKey {
       Type.LIST,
       "",
       "Groups that may sign in",
-      "Groups of the directory, by name or DN; empty for everyone in it."),
+      "Groups of the directory, by name or DN; empty for everyone in it. The groups of administrators are always admitted."),
   LDAP_ADMINISTRATORS(
       "ldap.administrators",
       Type.LIST,
@@ -120,7 +120,7 @@ public enum SignInKey {
       Type.LIST,
       "",
       "Groups that may sign in",
-      "Values of the claim with the groups; empty for everyone whom the provider lets in."),
+      "Values of the claim with the groups; empty for everyone whom the provider lets in. The groups of administrators are always admitted."),
   OIDC_ADMINISTRATORS(
       "oidc.administrators",
       Type.LIST,

@@ -15,6 +15,8 @@ import dev.millrace.signin.SignInSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// One test of settings for signing in, which says what works and what is wrong.
 final class SignInTrial {
@@ -113,10 +115,11 @@ final class SignInTrial {
   }
 
   private void noteAudience(GroupRules rules, String everyone) {
-    note(
-        true,
-        (rules.users().isEmpty() ? everyone : "members of " + String.join("; ", rules.users()))
-            + " may sign in");
+    String groups =
+        Stream.concat(rules.users().stream(), rules.administrators().stream())
+            .distinct()
+            .collect(Collectors.joining("; "));
+    note(true, (rules.users().isEmpty() ? everyone : "members of " + groups) + " may sign in");
   }
 
   private void attempt(Runnable step) {

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.SignInAdminOperations;
+import dev.millrace.client.operation.SignInAdminOperations.SignInFinding;
+import dev.millrace.client.operation.SignInAdminOperations.TestSignIn;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.operation.SignInOperations.BeginOpenId;
 import dev.millrace.client.operation.SignInOperations.FinishOpenId;
@@ -158,6 +161,16 @@ final class OpenIdProfilesTest extends AbstractSignInTest {
     store.clock.advanceMillis(MemoryStore.DAY);
     check();
     assertEnded(token);
+  }
+
+  @Test
+  void theTestNamesTheAdministratorsAmongThoseWhoMaySignIn() throws IOException {
+    start(OpenIdProfile.KEYCLOAK);
+    set("oidc.users", "ward", "oidc.administrators", "it");
+    var report = store.call(SignInAdminOperations.TEST, new TestSignIn(values(), Optional.empty()));
+    assertThat(report.findings())
+        .extracting(SignInFinding::text)
+        .contains("members of ward; it may sign in");
   }
 
   @Test
