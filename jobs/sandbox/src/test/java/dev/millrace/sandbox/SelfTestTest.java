@@ -74,15 +74,15 @@ final class SelfTestTest {
     "--clearenv, --clearenv --setenv MASTER_KEY x, ENVIRONMENT",
     "--seccomp 9, , SYSTEM_CALLS",
     "--size 1048576 --tmpfs /tmp, --tmpfs /tmp, SCRATCH",
-    "--size 67108864 --tmpfs /dev/shm, --tmpfs /dev/shm, SCRATCH",
+    "--size [0-9]+ --tmpfs /dev/shm, --tmpfs /dev/shm, SCRATCH",
     "--cap-drop ALL, --cap-add ALL, PRIVILEGES"
   })
   void aSandboxThatIsWeakerIsFoundOut(String part, String instead, Trait trait) {
     UnaryOperator<List<String>> weakened =
         options -> {
           String all = String.join(" ", options);
-          assertThat(all).contains(part);
-          String changed = all.replace(part, instead == null ? "" : instead).strip();
+          assertThat(all).containsPattern(part);
+          String changed = all.replaceAll(part, instead == null ? "" : instead).strip();
           return new ArrayList<>(List.of(changed.split(" +")));
         };
     try (BubblewrapSandbox sandbox = sandbox(new Facts(), weakened)) {
