@@ -135,10 +135,20 @@ final class FailoverTest {
   }
 
   @Test
-  void anUploadThatMovesOutlastsAProbeThatGetsNoAnswer() {
+  void anUploadThatSeemsToStandStillOutlastsALostProbe() {
+    uploadWhileProbesAreLost(1, false);
+  }
+
+  @Test
+  @Tag("full")
+  void anUploadThatMovesOutlastsAllLostProbes() {
+    uploadWhileProbesAreLost(3, true);
+  }
+
+  private void uploadWhileProbesAreLost(int probes, boolean moves) {
     first.dropsProbes = true;
     var sent = new AtomicLong();
-    var trickle =
+    var body =
         new InputStream() {
           @Override
           public int read() {
@@ -147,15 +157,19 @@ final class FailoverTest {
 
           @Override
           public int read(byte[] target, int offset, int length) {
-            if (first.droppedProbes.get() > 1) {
-              return -1;
+            while (first.droppedProbes.get() <= probes) {
+              if (sent.get() >= large.length) {
+                Waits.pause("test", Duration.ofMillis(200));
+              }
+              if (moves || sent.get() < large.length) {
+                sent.addAndGet(length);
+                return length;
+              }
             }
-            Waits.pause("test", Duration.ofMillis(100));
-            sent.addAndGet(length);
-            return length;
+            return -1;
           }
         };
-    assertThat(client.files().put(PUT, trickle).sizeBytes()).isEqualTo(sent.get());
+    assertThat(client.files().put(PUT, body).sizeBytes()).isEqualTo(sent.get());
   }
 
   @Test

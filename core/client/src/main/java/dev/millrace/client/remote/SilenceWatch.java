@@ -18,9 +18,9 @@ final class SilenceWatch {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration SILENCE = Duration.ofSeconds(5);
 
-  /// On a full line the question may be lost, so a node is also alive while a transfer moves. This
-  /// is shorter than [#SILENCE], because the sockets of a stopped node still take some bytes.
-  private static final Duration STANDSTILL = Duration.ofSeconds(3);
+  /// A transfer may fill the line, which then loses probes. It is never broken off while it moves,
+  /// and otherwise only after so many probes, because the buffers of a socket hide its movement.
+  private static final int PROBES_IN_A_TRANSFER = 3;
 
   /// Any answer will do, also a refusal.
   private static final Call PROBE = new Call("HEAD", "/health/live", Map.of());
@@ -36,10 +36,14 @@ final class SilenceWatch {
   /// Watches until the links are closed.
   void run() {
     try {
+      int unanswered = 0;
       while (!links.closed()) {
         Waits.pause("client", PAUSE);
-        if (links.inUse() && silent() && !links.movedWithin(STANDSTILL)) {
+        unanswered = links.inUse() && silent() ? unanswered + 1 : 0;
+        if (unanswered >= (links.transfers() ? PROBES_IN_A_TRANSFER : 1)
+            && !links.movedWithin(SILENCE)) {
           links.breakAll();
+          unanswered = 0;
         }
       }
     } catch (MillraceException _) {

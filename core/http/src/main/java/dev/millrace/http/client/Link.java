@@ -36,7 +36,7 @@ public final class Link implements AutoCloseable {
   private boolean ended;
   private boolean upgraded;
 
-  /// When bytes of a body were last sent or received; 0 before the first.
+  /// When bytes of a large body were last sent or received in this call; 0 before the first.
   private volatile long movedNanos;
 
   /// @param local whether the transport is a socket of this machine
@@ -63,6 +63,7 @@ public final class Link implements AutoCloseable {
   /// Sends the head of a request and, in the same packet, a body that is already complete.
   public void send(Call call, String common, byte[] body, int bodyLength) throws IOException {
     heard = false;
+    movedNanos = 0;
     StringBuilder head = new StringBuilder(512);
     head.append(call.method()).append(' ').append(call.target()).append(" HTTP/1.1\r\n");
     head.append(common);
@@ -214,6 +215,11 @@ public final class Link implements AutoCloseable {
 
   private void noteMovement() {
     movedNanos = Clock.system().nanoTime();
+  }
+
+  /// Whether the present call has a large body.
+  boolean transfers() {
+    return movedNanos != 0;
   }
 
   /// Whether bytes of a large body were sent or received within this time.

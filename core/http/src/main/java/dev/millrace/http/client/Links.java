@@ -170,6 +170,11 @@ public final class Links implements AutoCloseable {
     return !lent.isEmpty();
   }
 
+  /// Whether a call with a large body is under way.
+  public synchronized boolean transfers() {
+    return lent.stream().anyMatch(Link::transfers);
+  }
+
   /// Whether a call has sent or received bytes of a large body within this time.
   public synchronized boolean movedWithin(Duration time) {
     return lent.stream().anyMatch(link -> link.movedWithin(time));
