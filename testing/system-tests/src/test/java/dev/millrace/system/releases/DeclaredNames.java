@@ -1,5 +1,7 @@
 package dev.millrace.system.releases;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Reads the names that a build declares: commands, programs, options, settings, error codes,
-/// public classes and the fields of files.
+/// public classes, the fields of files, and the names of the Python package.
 final class DeclaredNames {
   /// A `case` of the completion script: `ls)`, or `run:*:--split)` for the value of an option.
   private static final Pattern CASE =
@@ -40,6 +42,13 @@ final class DeclaredNames {
       PublicClasses.addTo(offer, cli.launcher(), "dev/millrace/" + module);
     }
     FileFields.addTo(offer, cli.launcher());
+    Path python = root.resolve("clients/python/src/millrace");
+    if (Files.exists(python)) {
+      Path script = OfferTest.RESOURCES.resolve("python_names.py").toAbsolutePath();
+      Cli.Result names = cli.shell("python3 '%s' '%s'".formatted(script, python));
+      assertThat(names.status()).as(names.err()).isZero();
+      offer.addAll(names.out());
+    }
   }
 
   private static void addCommands(Offer offer, String script) {

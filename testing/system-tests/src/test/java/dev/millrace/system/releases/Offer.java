@@ -17,15 +17,19 @@ final class Offer {
 
   static Offer parse(String text) {
     Offer offer = new Offer();
+    offer.addAll(text);
+    return offer;
+  }
+
+  void addAll(String text) {
     String subject = "";
     for (String line : text.lines().toList()) {
       if (line.startsWith(INDENT)) {
-        offer.add(subject, line.strip());
+        add(subject, line.strip());
       } else {
         subject = line;
       }
     }
-    return offer;
   }
 
   void add(String subject, String entry) {

@@ -28,6 +28,7 @@ final class OfferTest {
           "(?m)^(?:# not called:|(?:until |status |\\w+=\\S+ )*millrace(?: --home \\w+)?(?: --json)?) ([\\w-]+)");
 
   @Test
+  @Tag("needs:python3")
   void nothingThatTheLastReleaseOfferedIsGone(@TempDir Path work) throws Exception {
     Cli own = Cli.of(work.resolve("home"), work);
     Cli cli =
@@ -47,7 +48,8 @@ final class OfferTest {
     Files.writeString(Path.of("target/offer.txt"), heading(version) + found.text());
 
     Offer released = Offer.parse(Files.readString(RESOURCES.resolve("offer.txt")));
-    assertThat(released.text()).contains("command put\n", "class dev.millrace.plugin.Call\n");
+    assertThat(released.text())
+        .contains("command put\n", "class dev.millrace.plugin.Call\n", "python millrace.Client\n");
     assertThat(released.missingFrom(found)).isEmpty();
   }
 
