@@ -9,6 +9,7 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.system.process.Cli;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Stored data opens: this build verifies, restores and continues the backup of an [OldHome]. Its
-/// second snapshot is incremental, and follows a new master key and an erasure.
+/// second snapshot is incremental, and follows a new master key and an erasure. From release 0.4.0
+/// on it also follows a new recovery key, and the target is a named disk.
 @Tag("full")
 @Tag("needs:root")
 final class OldBackupsTest {
@@ -84,6 +86,22 @@ final class OldBackupsTest {
 
     assertThat(withKey(old, "verify")).contains("3 snapshots", "no damage");
     // The run has given the old rows a second copy too, so the first copies can go.
+    restoreBothFromSecondCopies(old);
+  }
+
+  static Stream<OldHome> withSecondCopies() throws IOException {
+    return OldHome.withBackups().stream().filter(OldHome.withMoves()::contains);
+  }
+
+  @ParameterizedTest
+  @MethodSource("withSecondCopies")
+  void theSecondCopiesOfTheEarlierBuildSuffice(OldHome old) throws Exception {
+    old.unpackBackup(work);
+    restoreBothFromSecondCopies(old);
+  }
+
+  /// Restores the first snapshot and the newest one.
+  private void restoreBothFromSecondCopies(OldHome old) throws Exception {
     Path copies = work.resolve(TARGET).resolve("copies");
     try (Stream<Path> files = Files.walk(copies)) {
       for (Path copy : files.filter(Files::isRegularFile).toList()) {

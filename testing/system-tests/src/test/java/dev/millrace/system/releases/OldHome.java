@@ -39,6 +39,11 @@ record OldHome(String name) {
     return withAccounts().stream().filter(home -> !home.name.startsWith("0.2.")).toList();
   }
 
+  /// The homes of release 0.4.0 and later.
+  static List<OldHome> withMoves() throws IOException {
+    return withRules().stream().filter(home -> !home.name.startsWith("0.3.")).toList();
+  }
+
   /// The homes whose backup target is kept too.
   static List<OldHome> withBackups() throws IOException {
     return having(BACKUP);

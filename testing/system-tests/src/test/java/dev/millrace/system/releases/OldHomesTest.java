@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Stored data opens: this build reads every version in the homes that earlier builds wrote.
-/// [OldAccessTest], [OldLimitsTest] and [OldServicesTest] use what else they hold.
+/// Stored data opens: this build reads every version in the homes that earlier builds wrote. The
+/// other tests of an [OldHome] use what else they hold.
 @Tag("slow")
 final class OldHomesTest {
   @TempDir Path work;

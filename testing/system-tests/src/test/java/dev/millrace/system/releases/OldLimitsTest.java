@@ -167,7 +167,7 @@ final class OldLimitsTest {
     return node.call(AccountOperations.SIGN_IN, request).credential();
   }
 
-  private static void put(Millrace caller, String bucket, String key, int sizeBytes) {
+  static void put(Millrace caller, String bucket, String key, int sizeBytes) {
     var request = PutRequest.of(new BucketName(bucket), new ObjectKey(key));
     var _ = caller.files().put(request, new ByteArrayInputStream(new byte[sizeBytes]));
   }
@@ -178,7 +178,7 @@ final class OldLimitsTest {
     return out.toString(UTF_8);
   }
 
-  private static void assertRefused(ErrorCode code, ThrowingCallable call) {
+  static void assertRefused(ErrorCode code, ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.code()).as(e.toString()).isEqualTo(code));

@@ -2,6 +2,7 @@ package dev.millrace.system.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
@@ -15,12 +16,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Stored data opens: a running node goes on with the rule, events, import, upload link and limited
-/// keys of an [OldHome].
+/// Stored data opens: a running node goes on with the rules, events, import, links, limited keys
+/// and environment of an [OldHome].
 @Tag("full")
 @Tag("needs:curl")
 final class OldServicesTest {
   private static final String HOMES = "dev.millrace.system.releases.OldHome#withRules";
+
+  /// The rule `sums` prunes, and the rule `versions` has an output for each version.
+  private static final String CHANGE_INPUTS =
+      """
+      set -e
+      "$MILLRACE" rm study/in/deleted.csv
+      printf 'n\\n5\\n6\\n' | "$MILLRACE" put - study/in/new.csv
+      printf 'n\\n7\\n8\\n' | "$MILLRACE" put - study/in/new.csv
+      for rule in sums versions; do
+        "$MILLRACE" rules resume $rule
+        "$MILLRACE" rules wait $rule
+      done
+      """;
 
   @TempDir Path work;
 
@@ -45,7 +59,40 @@ final class OldServicesTest {
           Await.until(
               "the events", () -> webhook.values("Key"), keys -> keys.contains("ward/in/new"));
       assertThat(sent.stream().distinct()).containsExactly("ward/in/waiting", "ward/in/new");
+      // The target has MinIO's ARN, which selects MinIO's form unless release 0.3.0 added it.
+      String prefix = OldHome.withMoves().contains(old) ? "s3:" : "";
+      assertThat(webhook.values("eventName")).containsOnly(prefix + "ObjectCreated:Put");
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.millrace.system.releases.OldHome#withMoves")
+  @Tag("needs:sandbox")
+  void aMovedLinkAnEnvironmentAndRulesWithOptionsWork(OldHome old) throws Exception {
+    Cli cli = Cli.of(old.unpack(work), work);
+    int s3Port = FreePorts.next();
+    Files.writeString(cli.home().resolve("millrace.toml"), "[s3]\nport = " + s3Port + "\n");
+    try (var webhook = new FakeWebhook();
+        UpNode node = old.start(cli, webhook)) {
+      var curl = new Curl(cli, old, node.firstRunLink().getPort(), s3Port);
+      assertThat(curl.api(200, old.fact("movedLink"))).isEqualTo("second");
+      String run = "\"$MILLRACE\" run --environment study/tools --exec 'twice 3' mr://study/doses";
+      assertThat(succeed(cli, run)).isEqualTo("33\n");
+
+      succeed(cli, CHANGE_INPUTS);
+      assertThat(keys(cli, "study/sums/")).containsExactly("sums/kept.csv", "sums/new.csv");
+      assertThat(keys(cli, "--versions study/sums/kept.csv")).as("not computed again").hasSize(1);
+      assertThat(succeed(cli, "\"$MILLRACE\" cat study/sums/new.csv")).isEqualTo("n\n15\n");
+      assertThat(keys(cli, "--versions study/versions/"))
+          .as("one for each version of an input")
+          .hasSize(4)
+          .doesNotHaveDuplicates();
+    }
+  }
+
+  private static List<String> keys(Cli cli, String words) throws Exception {
+    String listing = succeed(cli, "\"$MILLRACE\" ls --json -r " + words);
+    return new ObjectMapper().readTree(listing).findValuesAsText("key");
   }
 
   /// The volumes still have the chunk of the erased file.

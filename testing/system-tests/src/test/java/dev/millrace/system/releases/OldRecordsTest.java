@@ -1,0 +1,123 @@
+package dev.millrace.system.releases;
+
+import static dev.millrace.system.releases.OldLimitsTest.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.client.Explanation;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.AttentionOperations;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.PolicyOperations;
+import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ParameterRows;
+import dev.millrace.node.EmbeddedNode;
+import dev.millrace.service.Service;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Stored data opens: the former names, named policies, marks, approved login and job with rows of
+/// an [OldHome] mean what they did in the build that wrote them.
+@Tag("slow")
+final class OldRecordsTest {
+  private static final BucketName STUDY = new BucketName("study");
+
+  @TempDir Path work;
+
+  @ParameterizedTest
+  @MethodSource("dev.millrace.system.releases.OldHome#withMoves")
+  void everyRecordKeepsItsMeaning(OldHome old) throws IOException {
+    try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
+      Service service = node.service();
+      Millrace reader = service.as(service.authenticate(old.fact("readersToken"), "127.0.0.1"));
+      useFormerName(node);
+      usePolicies(node, reader);
+      useMarks(node, reader, old);
+      useApproval(node, old);
+      readJobWithRows(node, old);
+    }
+  }
+
+  private static void useFormerName(Millrace node) {
+    var request =
+        new EraseOperations.Erase(
+            new KeyScope(STUDY, "beds/pulse"),
+            EraseOperations.Group.OWN,
+            List.of(),
+            false,
+            Optional.empty(),
+            Optional.empty());
+    assertThatThrownBy(() -> node.erase(request, () -> {}))
+        .hasMessageContaining("moved to study/discharged/pulse");
+  }
+
+  /// Only its policy lets the account read `study`, and it may destroy nothing.
+  private static void usePolicies(Millrace node, Millrace reader) {
+    assertThat(node.call(PolicyOperations.LIST, Operation.NONE).policies())
+        .filteredOn(policy -> policy.name().equals("studying"))
+        .flatExtracting(PolicyOperations.NamedPolicy::users)
+        .containsExactly("reader");
+    assertThat(reader.files().stat(ObjectRef.current(STUDY, new ObjectKey("doses"))).sizeBytes())
+        .isEqualTo("11\n22\n".length());
+    assertRefused(ErrorCode.ACCESS_DENIED, () -> OldLimitsTest.put(reader, "study", "new", 1));
+    assertThat(node.call(PolicyOperations.DIALECT, new PolicyOperations.OfBucket(STUDY)).dialect())
+        .isEqualTo(PolicyOperations.Dialect.MINIO);
+
+    OldLimitsTest.put(reader, "reader", "own", 1);
+    var name = ObjectRef.current(new BucketName("reader"), new ObjectKey("own"));
+    ObjectRef version = reader.files().stat(name).ref();
+    assertThatThrownBy(() -> reader.files().destroy(version)).hasMessageContaining("withheld");
+  }
+
+  private static void useMarks(Millrace node, Millrace reader, OldHome old) throws IOException {
+    var seen = new AttentionOperations.OfJob(JobId.parse(old.fact("seenAnalysis")));
+    assertThat(reader.call(AttentionOperations.GET_FINDING, seen).seen()).isPresent();
+    assertThat(needingALook(reader)).isEmpty();
+    List<AttentionOperations.Item> open = needingALook(node);
+    assertThat(open)
+        .extracting(AttentionOperations.Item::reference)
+        .containsExactly(old.fact("openAnalysis"));
+    reader.call(
+        AttentionOperations.MARK_SEEN,
+        new AttentionOperations.Marks(List.of(open.getFirst().id()), true));
+    assertThat(needingALook(reader)).isEqualTo(open);
+  }
+
+  private static List<AttentionOperations.Item> needingALook(Millrace caller) {
+    return caller.call(AttentionOperations.LIST, Operation.NONE).items().stream()
+        .filter(item -> item.topic() == AttentionOperations.Topic.NEEDS_LOOK)
+        .toList();
+  }
+
+  private static void useApproval(Millrace node, OldHome old) throws IOException {
+    var poll = new SignInOperations.PollApproval(old.fact("approval"));
+    assertThat(node.call(SignInOperations.POLL_APPROVAL, poll).session())
+        .map(session -> session.credential().user())
+        .contains("writer");
+  }
+
+  private static void readJobWithRows(Millrace node, OldHome old) throws IOException {
+    Explanation origin = node.jobs().explain(JobId.parse(old.fact("jobWithRows")), 3);
+    JobSpec job = origin.job().spec();
+    assertThat(job.program().settings().rows()).isTrue();
+    assertThat(origin.inputs().stream().map(Explanation.Input::label).map(ParameterRows::cells))
+        .isEqualTo(List.of(Map.of("dose", "1"), Map.of("dose", "2")));
+    assertThat(job.program().settings().environmentArchive())
+        .contains(node.files().stat(ObjectRef.current(STUDY, new ObjectKey("tools"))).ref());
+  }
+}
