@@ -8,7 +8,9 @@ import dev.millrace.system.s3.MinioServer;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("needs:dpkg-deb")
 @Tag("needs:micromamba")
+@Tag("needs:python3")
 @Tag("needs:root")
+@Tag("needs:sandbox")
 @Tag("needs:zstd")
 final class PackageTest {
   /// `user` runs the package with a `PATH` on which every Java tool and git fail.
@@ -42,7 +46,8 @@ final class PackageTest {
       fi
       cat > user << END
       #!/bin/sh
-      exec $become env -i HOME="$PWD/own" PATH="$PWD/absent:/usr/bin:/bin" \\\\
+      [ -n "\\${AS_ROOT:-}" ] || become='$become'
+      exec \\${become:-} env -i HOME="$PWD/own" PATH="$PWD/absent:/usr/bin:/bin" \\\\
         \\$VARIABLE "$PWD/un packed/bin/millrace" "\\$@"
       END
       chmod +x user
@@ -149,8 +154,13 @@ final class PackageTest {
       for (String page : pages) {
         Path folder = Files.createTempDirectory(temp, "page");
         try (var reader = new PageCommands(folder, temp.resolve("reader"))) {
-          succeed(cli, "chown -hR --reference=own " + folder.getFileName());
-          reader.follow(page, minio.tutorialVariables());
+          Map<String, String> variables = new HashMap<>(minio.tutorialVariables());
+          if (page.endsWith("start-script.md")) {
+            variables.put("AS_ROOT", "yes"); // The sandbox needs a control group of its user.
+          } else {
+            succeed(cli, "chown -hR --reference=own " + folder.getFileName());
+          }
+          reader.follow(page, variables);
         }
       }
     }
