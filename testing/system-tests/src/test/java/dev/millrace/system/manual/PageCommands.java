@@ -18,6 +18,7 @@ public final class PageCommands implements AutoCloseable {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
   private final Cli cli;
+  private Map<String, String> lastVariables = Map.of();
 
   public PageCommands(Path folder) throws IOException {
     this(folder, ROOT);
@@ -63,6 +64,7 @@ public final class PageCommands implements AutoCloseable {
   /// Runs commands that must all succeed, and returns their standard output.
   public String run(String commands, Map<String, String> variables)
       throws IOException, InterruptedException {
+    lastVariables = variables;
     Cli.Result result = cli.shell(variables, "set -eu\n" + commands);
     assertThat(result.status()).as("%s%s%s", commands, result.out(), result.err()).isZero();
     return result.out();
@@ -71,7 +73,7 @@ public final class PageCommands implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      var _ = cli.run("down");
+      var _ = cli.shell(lastVariables, "./millrace down");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
