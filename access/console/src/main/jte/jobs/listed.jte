@@ -13,7 +13,7 @@
       @endfor
     </ul>
   @endif
-  @if(view.total() > view.jobs().size())
-    <p class="small muted">These are ${view.jobs().size()} of ${visit.formats().number(view.total())} jobs. <code>millrace jobs --all</code> lists the older ones.</p>
+  @if(view.counts().total() > view.jobs().size())
+    <p class="small muted">These are ${view.jobs().size()} of ${visit.formats().number(view.counts().total())} jobs. <code>millrace jobs --all</code> lists the older ones.</p>
   @endif
 </div>

@@ -3,6 +3,7 @@ package dev.millrace.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Clock;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Route;
@@ -11,6 +12,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
 import dev.millrace.node.ConsoleUser.Answer;
+import dev.millrace.testkit.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -160,6 +162,22 @@ class ConsoleJobsTest {
         .contains("may not run commands");
     assertThat(ada.get("/jobs/new").text()).doesNotContain("A shell command");
     assertThat(console.node().jobs().list()).hasSize(before);
+  }
+
+  @Test
+  void anOpenOverviewShowsANewJobAtItsNextUpdate(@TempDir Path home) {
+    var clock = new SettableClock(System.currentTimeMillis());
+    try (var fresh = new ConsoleNode(home, Clock.system(), clock)) {
+      ConsoleUser eva = fresh.add("eva", Role.USER);
+      fresh.put("eva", "a.txt", "x\n");
+      assertThat(eva.get("/live/overview").text()).contains("No jobs yet");
+
+      Answer started = eva.post("/jobs", "program", "count", "path", "eva/a.txt");
+      assertThat(started.status()).as(started.text()).isEqualTo(303);
+      clock.advanceMillis(2000);
+
+      assertThat(eva.get("/live/overview").text()).contains("a.txt").doesNotContain("No jobs yet");
+    }
   }
 
   @Test

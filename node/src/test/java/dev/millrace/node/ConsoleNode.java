@@ -36,12 +36,16 @@ final class ConsoleNode implements AutoCloseable {
   }
 
   ConsoleNode(Path home, Clock clock) {
+    this(home, clock, Clock.system());
+  }
+
+  ConsoleNode(Path home, Clock clock, Clock clockOfPages) {
     node = closing.add(EmbeddedNode.open(home, clock));
     BearerToken token = BearerToken.readOrCreate(home.resolve("token"));
     var config =
         new ApiConfig(
             "127.0.0.1", 0, Optional.empty(), () -> token, List.of(), HttpLimits.standard());
-    routes = Console.routes(node.service(), Clock.system());
+    routes = Console.routes(node.service(), clockOfPages);
     port = closing.add(ApiServer.start(config, node.service(), routes, Optional::empty)).port();
     client = closing.add(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
   }

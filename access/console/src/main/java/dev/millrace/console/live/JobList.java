@@ -6,6 +6,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.client.operation.AttentionOperations;
 import dev.millrace.console.frame.JobFindings;
+import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
@@ -24,27 +25,27 @@ import java.util.stream.Collectors;
 /// @param jobs those that have not ended, and then the others, each newest first. At most [#MOST]
 /// @param inputs the files of each job, in words
 /// @param analyses the states of the analyses whose jobs have succeeded. Each is read only once
-/// @param total all jobs, also those that are left out
-/// @param listAgainNanos when all jobs are listed the next time
+/// @param counts of all jobs, also of those that are left out
+/// @param listedNanos when the jobs were last listed
 public record JobList(
     List<JobProgress> jobs,
     Map<JobId, String> inputs,
     Map<JobId, Optional<AnalysisOperations.State>> analyses,
-    long total,
-    long listAgainNanos) {
+    JobCounts counts,
+    long listedNanos) {
   public static final int MOST = 100;
 
-  /// Until the catalog has its index of jobs, a list costs time in proportion to all jobs. So it is
-  /// followed by a pause that is this many times as long, in which only the jobs that have not
-  /// ended are asked for.
-  private static final int PAUSE_FACTOR = 200;
-
+  /// While the counts stay the same, only the jobs that have not ended are asked for. Changes can
+  /// cancel out in the counts, so all jobs are listed again after this time.
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
 
   static JobList read(Millrace millrace, Clock clock, Optional<JobList> previous) {
     Jobs source = millrace.jobs();
     long begunNanos = clock.nanoTime();
-    if (previous.isPresent() && begunNanos - previous.get().listAgainNanos < 0) {
+    JobCounts counts = source.count(Optional.empty());
+    if (previous.isPresent()
+        && previous.get().counts.equals(counts)
+        && begunNanos - previous.get().listedNanos < LONGEST_PAUSE.toNanos()) {
       JobList old = previous.get();
       List<JobProgress> jobs =
           old.jobs.stream().map(it -> ended(it) ? it : source.progress(it.job().id())).toList();
@@ -52,8 +53,8 @@ public record JobList(
           shown(source, jobs),
           old.inputs,
           analyses(millrace, jobs, previous),
-          old.total,
-          old.listAgainNanos);
+          counts,
+          old.listedNanos);
     }
     Map<JobId, JobProgress> newest = new LinkedHashMap<>();
     for (JobFilter filter : List.of(JobFilter.UNFINISHED, JobFilter.ALL)) {
@@ -62,14 +63,10 @@ public record JobList(
           .entries()
           .forEach(it -> newest.put(it.job().id(), it));
     }
-    long total = source.count(Optional.empty()).total();
-    long pauseNanos =
-        Math.min(PAUSE_FACTOR * (clock.nanoTime() - begunNanos), LONGEST_PAUSE.toNanos());
     List<JobProgress> jobs = shown(source, List.copyOf(newest.values()));
     Map<JobId, String> inputs =
         InputNames.of(source, jobs, previous.map(JobList::inputs).orElse(Map.of()));
-    return new JobList(
-        jobs, inputs, analyses(millrace, jobs, previous), total, begunNanos + pauseNanos);
+    return new JobList(jobs, inputs, analyses(millrace, jobs, previous), counts, begunNanos);
   }
 
   private static Map<JobId, Optional<AnalysisOperations.State>> analyses(
@@ -113,6 +110,6 @@ public record JobList(
 
   /// Changes when a page would change.
   int digest() {
-    return List.of(jobs, total).hashCode();
+    return List.of(jobs, counts.total()).hashCode();
   }
 }
