@@ -326,6 +326,9 @@ final class CommandLineTest {
     assertThat(node.get("volumes").asLong()).isOne();
     assertThat(shell.run("disks", "add", "more").out()).contains(folder.resolve("more").toString());
     assertThat(shell.run("disks", "--json").json()).hasSize(2);
+    Outcome refused = shell.run("disks", "add", "more");
+    assertThat(refused.status()).isOne();
+    assertThat(refused.out()).isEmpty();
   }
 
   @Test

@@ -1,8 +1,10 @@
 package dev.millrace.cli;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.KeyRotation;
@@ -158,6 +160,9 @@ public final class MemoryMillrace implements Millrace {
 
       @Override
       public DiskInfo addDisk(String path) {
+        if (disks.stream().anyMatch(disk -> disk.path().equals(path))) {
+          throw new MillraceException(ErrorCode.INVALID_ARGUMENT, path + ": it is a disk already");
+        }
         disks.add(disk(path));
         return disks.getLast();
       }

@@ -66,7 +66,9 @@ public final class DisksCommand implements Command {
     }
     List<DiskInfo> added = new ArrayList<>();
     session.each(paths, path -> added.add(session.atOwnNode(node -> node.addDisk(path))));
-    show(added, session);
+    if (session.json() || !added.isEmpty()) {
+      show(added, session);
+    }
   }
 
   private static void remove(List<String> paths, Session session) {
