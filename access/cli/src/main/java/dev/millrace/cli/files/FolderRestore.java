@@ -69,7 +69,11 @@ final class FolderRestore {
   void run(Optional<Instant> at) {
     Iterator<Listed> listing = selected.list(files);
     if (!listing.hasNext()) {
-      throw selected.nothing(files);
+      MillraceException missing = selected.nothing(files);
+      throw new MillraceException(
+          missing.code(),
+          missing.getMessage() + "; if its versions were destroyed, " + FROM_BACKUP,
+          missing);
     }
     Predicate<Listed> wanted =
         version ->
