@@ -3,7 +3,11 @@
 @template.frame.dialog(title = view.ok() ? "The test has passed" : "Something is wrong", content = @`
   <ul class="stack findings">
     @for(var finding : view.findings())
-      <li><span class="badge badge--${finding.ok() ? "ok" : "bad"}">${finding.ok() ? "Good" : "Wrong"}</span> ${finding.text()}</li>
+      @if(finding.warning().orElse(false))
+        <li><span class="badge badge--warn">Warning</span> ${finding.text()}</li>
+      @else
+        <li><span class="badge badge--${finding.ok() ? "ok" : "bad"}">${finding.ok() ? "Good" : "Wrong"}</span> ${finding.text()}</li>
+      @endif
     @endfor
   </ul>
   <p class="muted small">A test saves nothing.</p>

@@ -24,6 +24,7 @@ import dev.millrace.client.operation.SignInAdminOperations;
 import dev.millrace.client.operation.SignInAdminOperations.ChangeSignIn;
 import dev.millrace.client.operation.SignInAdminOperations.LinkAccount;
 import dev.millrace.client.operation.SignInAdminOperations.MoveIssuer;
+import dev.millrace.client.operation.SignInAdminOperations.SignInFinding;
 import dev.millrace.client.operation.SignInAdminOperations.SignInReport;
 import dev.millrace.client.operation.SignInAdminOperations.SignInState;
 import dev.millrace.client.operation.SignInAdminOperations.TestSignIn;
@@ -150,11 +151,15 @@ public final class SignInCommand implements Command {
     session.answer(
         RecordJson.fields(report),
         report.findings().stream()
-            .map(it -> (it.ok() ? "ok     " : "WRONG  ") + Printable.of(it.text()))
+            .map(it -> mark(it) + Printable.of(it.text()))
             .collect(Collectors.joining("\n")));
     if (!report.ok()) {
       session.status(ExitStatus.FAILED);
     }
+  }
+
+  private static String mark(SignInFinding finding) {
+    return finding.warning().orElse(false) ? "WARN   " : finding.ok() ? "ok     " : "WRONG  ";
   }
 
   private static void list(List<User> users, Session session) {

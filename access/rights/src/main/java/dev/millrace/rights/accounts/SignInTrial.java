@@ -42,9 +42,11 @@ final class SignInTrial {
     if (findings.isEmpty()) {
       note(false, "company sign-in: not set up: set ldap.url or oidc.issuer");
     } else if (accounts.stream().noneMatch(Account::localAdministrator)) {
-      note(
-          true,
-          "no local administrator has a password, so only the home's token works during an outage");
+      findings.add(
+          new SignInFinding(
+              true,
+              "no local administrator has a password, so only the home's token works during an outage: add one with 'millrace users add NAME --role administrator --password-stdin'",
+              Optional.of(true)));
     }
     return new SignInReport(findings.stream().allMatch(SignInFinding::ok), findings);
   }

@@ -50,7 +50,14 @@ public final class SignInAdminOperations {
     }
   }
 
-  public record SignInFinding(boolean ok, String text) {}
+  /// One line of a report.
+  ///
+  /// @param warning true for a risk that does not keep people from signing in. `ok` is true then
+  public record SignInFinding(boolean ok, String text, Optional<Boolean> warning) {
+    public SignInFinding(boolean ok, String text) {
+      this(ok, text, Optional.empty());
+    }
+  }
 
   public record SignInReport(boolean ok, List<SignInFinding> findings) {}
 

@@ -100,7 +100,7 @@ final class LdapStoryTest {
       try (var _ = UpNode.start(cli, port);
           Millrace stranger = RemoteMillrace.anonymous(url, new KnownServers(pc.home()).tls(url))) {
         assertThat(run(cli, 0, "$MILLRACE sign-in test --user anna"))
-            .contains(", encrypted", "joins nurses");
+            .contains(", encrypted", "joins nurses", "WARN   no local administrator");
         assertThat(run(cli, 1, "$MILLRACE sign-in test ldap.authority="))
             .contains("certificate is not accepted");
         assertThat(run(cli, 1, "$MILLRACE sign-in test ldap.url=ldap://localhost:" + ldapPort))
