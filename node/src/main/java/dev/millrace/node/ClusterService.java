@@ -48,7 +48,7 @@ final class ClusterService {
     enlisting.run(line -> UpService.say(terminal, line));
     LogSetup.toTerminal(terminal.surroundings()::variable);
     LogSetup.silenceJdkLogging();
-    try (var _ = terminal.interrupts().on(this::stop);
+    try (var _ = terminal.interrupts().onStopOfNode(this::stop);
         ClusterNode node = ClusterNode.open(enlisting.basis(), enlisting.settings(), this::refuse);
         var _ = node.membership().onChange(news::release)) {
       start(node, provisioning);

@@ -38,7 +38,7 @@ final class UpService {
             config.web(),
             Optional.empty());
     CountDownLatch asked = new CountDownLatch(1);
-    try (var _ = terminal.interrupts().on(asked::countDown);
+    try (var _ = terminal.interrupts().onStopOfNode(asked::countDown);
         VolunteerEndpoint volunteers = node.openVolunteerEndpoint();
         var _ = node.startDuties();
         var _ = node.service().runRules();

@@ -34,6 +34,7 @@ final class SystemTerminal implements Terminal.Interrupts {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile int status = ExitStatus.FAILED;
   private volatile boolean stopping;
+  private volatile boolean runsNode;
 
   /// Runs a command line and returns its exit status. It handles interrupts while the command runs.
   /// After an interrupt it does not return, because the JVM is already ending with the signal's
@@ -77,6 +78,12 @@ final class SystemTerminal implements Terminal.Interrupts {
     return () -> actions.remove(action);
   }
 
+  @Override
+  public Terminal.Registration onStopOfNode(Runnable action) {
+    runsNode = true;
+    return on(action);
+  }
+
   // The shutdown hook. It also runs when the command has ended normally, and then does nothing.
   private void interrupted() {
     if (ended.getCount() == 0) {
@@ -87,8 +94,9 @@ final class SystemTerminal implements Terminal.Interrupts {
       action.run();
     }
     try {
-      boolean cleaned = ended.await(GRACE_MILLIS, TimeUnit.MILLISECONDS);
-      if (!cleaned || status == ExitStatus.DONE) {
+      if (!ended.await(GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
+        Runtime.getRuntime().halt(runsNode ? ExitStatus.DONE : ExitStatus.FAILED);
+      } else if (status == ExitStatus.DONE) {
         Runtime.getRuntime().halt(status);
       }
     } catch (InterruptedException e) {

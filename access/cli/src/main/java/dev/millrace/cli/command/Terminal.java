@@ -51,6 +51,12 @@ public record Terminal(
     /// command then has `SystemTerminal.GRACE_MILLIS` to end.
     Registration on(Runnable action);
 
+    /// As [#on], for a node, which normally ends in this way. It does not fail when the time runs
+    /// out, because its next start does the remaining upkeep.
+    default Registration onStopOfNode(Runnable action) {
+      return on(action);
+    }
+
     /// Lets the next Ctrl-C run `action` on another thread, instead of stopping the command.
     default Registration insteadOfNext(Runnable action) {
       return () -> {};

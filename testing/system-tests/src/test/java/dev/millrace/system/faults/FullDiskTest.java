@@ -114,7 +114,7 @@ final class FullDiskTest {
             .contains("before", "after", "job")
             .doesNotContain("first", "second", "during", "tiny", "count");
         assertThat(node.process().isAlive()).isTrue();
-        assertThat(node.stop()).isZero();
+        assertThat(node.stop()).as("%s", node.said()).isZero();
       }
       assertThatItComesBack(cli, "lab/after", large);
     }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,6 +135,23 @@ final class InterruptTest {
       assertThat(node.process().exitValue()).isZero();
     }
     assertThat(cli.home().resolve("node")).doesNotExist();
+    assertThat(cli.run("ls").out()).contains("lab");
+  }
+
+  @Test
+  void aNodeThatHasNoTimeForItsLastUpkeepDoesNotFail() throws Exception {
+    Cli cli = Cli.of(temp.resolve("home"), temp);
+    try (UpNode node = UpNode.start(cli)) {
+      assertThat(cli.run("mb", "lab").status()).isZero();
+      String frozenWhileStopping =
+          """
+          kill -TERM $NODE
+          while [ -e home/node ]; do :; done
+          kill -STOP $NODE && sleep 2.5 && kill -CONT $NODE
+          """;
+      var _ = cli.shell(Map.of("NODE", Long.toString(node.process().pid())), frozenWhileStopping);
+      assertThat(node.stop()).isZero();
+    }
     assertThat(cli.run("ls").out()).contains("lab");
   }
 
