@@ -117,7 +117,8 @@ public final class LocalWorker implements Worker {
             equipment.get(),
             scratchBytes.getAsLong(),
             Optional.empty(),
-            parts.reservations().capacity()));
+            parts.reservations().capacity(),
+            0));
   }
 
   @Override

@@ -281,9 +281,9 @@ final class RemoteWorkersTest {
 
   @Test
   void offersFollowTheWorkerAndTheMap() {
-    assertThat(remote.offer()).isEqualTo(worker.offer());
+    assertThat(remote.offer()).isEqualTo(worker.offer().servingSince(EPOCH));
     worker.changeOffer(new WorkerOffer(NODE, NODE, 3, 9, Equipment.UNKNOWN, 0));
-    assertThat(news.next(Worker.class).offer()).isEqualTo(worker.offer());
+    assertThat(news.next(Worker.class).offer()).isEqualTo(worker.offer().servingSince(EPOCH));
     network.members().put(MEMBER.with(Standing.DRAINING));
     assertThat(news.next(Worker.class).offer().places()).isZero();
     network.members().put(MEMBER.with(Standing.DRAINING).with(Liveness.SUSPECT));

@@ -18,6 +18,7 @@ import java.util.Optional;
 /// @param scratchBytes free on the disk where its programs write
 /// @param volunteer present when a volunteer computes its tasks
 /// @param capacity what the commands on its machine may reserve together
+/// @param firstEpoch of the first balancer that the process of its host has served; 0 if unknown
 public record WorkerOffer(
     NodeId node,
     NodeId host,
@@ -26,7 +27,8 @@ public record WorkerOffer(
     Equipment equipment,
     long scratchBytes,
     Optional<VolunteerId> volunteer,
-    Resources capacity) {
+    Resources capacity,
+    long firstEpoch) {
   /// The most slots and the most places of a worker.
   public static final int PLACES = 1 << 14;
 
@@ -48,7 +50,7 @@ public record WorkerOffer(
       Equipment equipment,
       long scratchBytes,
       Optional<VolunteerId> volunteer) {
-    this(node, host, slots, places, equipment, scratchBytes, volunteer, Resources.UNLIMITED);
+    this(node, host, slots, places, equipment, scratchBytes, volunteer, Resources.UNLIMITED, 0);
   }
 
   /// The offer of a worker that is no volunteer.
@@ -94,11 +96,23 @@ public record WorkerOffer(
 
   public WorkerOffer hostedBy(NodeId member) {
     return new WorkerOffer(
-        node, member, slots, places, equipment, scratchBytes, volunteer, capacity);
+        node, member, slots, places, equipment, scratchBytes, volunteer, capacity, firstEpoch);
+  }
+
+  public WorkerOffer servingSince(long epoch) {
+    return new WorkerOffer(
+        node, host, slots, places, equipment, scratchBytes, volunteer, capacity, epoch);
+  }
+
+  /// Whether the worker's process has run since the epoch of an attempt. A foreign worker has a
+  /// process of its own, of which that is not known.
+  public boolean hasOutlived(AttemptId attempt) {
+    return !foreign() && firstEpoch > 0 && firstEpoch <= attempt.epoch();
   }
 
   /// The offer of the same worker while its node is drained.
   public WorkerOffer withoutPlaces() {
-    return new WorkerOffer(node, host, slots, 0, equipment, scratchBytes, volunteer, capacity);
+    return new WorkerOffer(
+        node, host, slots, 0, equipment, scratchBytes, volunteer, capacity, firstEpoch);
   }
 }

@@ -64,6 +64,9 @@ public final class WorkerHost implements Registration {
   @GuardedBy("lock")
   private int waitingBatches;
 
+  @GuardedBy("lock")
+  private long firstEpoch;
+
   /// Begins to answer, with no worker yet.
   public WorkerHost(NodeId self, Procedures procedures, RandomGenerator random) {
     this.self = self;
@@ -203,6 +206,7 @@ public final class WorkerHost implements Registration {
     }
     if (place > 0) {
       session = new HostSession(request.epoch(), request.session());
+      firstEpoch = firstEpoch == 0 ? request.epoch() : firstEpoch;
       LOG.info(
           "event=balancer-accepted node={} epoch={} session={}",
           caller,
@@ -260,9 +264,10 @@ public final class WorkerHost implements Registration {
     }
   }
 
+  @GuardedBy("lock")
   private void offerAll(HostSession current) {
     for (Worker worker : workers.values()) {
-      current.offer(worker.offer().hostedBy(self), worker::held);
+      current.offer(worker.offer().hostedBy(self).servingSince(firstEpoch), worker::held);
     }
   }
 

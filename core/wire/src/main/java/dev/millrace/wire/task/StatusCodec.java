@@ -93,6 +93,7 @@ final class StatusCodec {
         .setSlots(offer.slots())
         .setPlaces(offer.places())
         .setScratchBytes(offer.scratchBytes())
+        .setFirstEpoch(offer.firstEpoch())
         .setCores(equipment.cores())
         .setMemoryBytes(equipment.memoryBytes())
         .putAllPrograms(equipment.programs())
@@ -169,6 +170,7 @@ final class StatusCodec {
             : Optional.empty(),
         message.getCapacityBytes() == 0
             ? Resources.UNLIMITED
-            : new Resources(message.getCapacityBytes(), message.getCapacityMilliCores()));
+            : new Resources(message.getCapacityBytes(), message.getCapacityMilliCores()),
+        message.getFirstEpoch());
   }
 }

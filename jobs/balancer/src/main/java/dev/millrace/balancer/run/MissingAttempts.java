@@ -11,10 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// Carries the blame for dead workers across a takeover, for one job. An attempt that runs or is
 /// blamed according to the job's history, and that no worker holds, counts as having ended its
-/// worker. Not thread-safe.
+/// worker, unless that worker has run all the time. Not thread-safe.
 public final class MissingAttempts {
   /// How long a slow worker has to show that it still holds an attempt.
   public static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -79,6 +80,17 @@ public final class MissingAttempts {
       blamed.stage().note(blamed.attempt().task().task(), past -> past.plusDeaths(-1));
       run.attempts().amend(blamed.attempt(), TaskAttempt.Outcome.ABANDONED);
     }
+  }
+
+  /// Pardons the attempts whose workers have outlived them. An attempt is saved before it is
+  /// ordered, so a worker may never have got it.
+  public void pardonOutlived(JobRun run, Predicate<TaskAttempt> outlived) {
+    missing.values().stream()
+        .map(Blamed::attempt)
+        .filter(attempt -> attempt.outcome() == TaskAttempt.Outcome.RUNNING)
+        .filter(outlived)
+        .toList()
+        .forEach(attempt -> pardon(run, attempt.id()));
   }
 
   /// Sets the tasks aside that have ended too many workers, once the grace is over.

@@ -245,6 +245,9 @@ final class JobTable {
             one.held().job().equals(live.job.id())
                 && (one.held().task().stage() <= stage.stage() || live.run.ended()));
     live.missing.blame(live.run, held, now);
+    live.missing.pardonOutlived(
+        live.run,
+        one -> pool.find(one.node()).filter(it -> it.offer.hasOutlived(one.id())).isPresent());
     for (Inheritance.Item item : held) {
       if (item.held().task().stage() == stage.stage() && stage.waits(item.piece())) {
         WorkerLoad worker = pool.find(item.worker()).orElseThrow();

@@ -11,6 +11,7 @@ import dev.millrace.balancer.run.MissingAttempts;
 import dev.millrace.balancer.run.Unrecorded;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
@@ -117,6 +118,26 @@ final class InheritanceTest {
     assertThat(job.end.orElseThrow().failures())
         .extracting(TaskFailure::inputOffset)
         .containsExactly(0L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "9, 1"})
+  void anOrderThatNeverArrivedIsBlamedOnlyIfItsWorkerHasStartedAgain(long since, int setAside) {
+    cluster.workers.forEach(worker -> cluster.offer(worker, worker.offer.servingSince(since)));
+    SimulatedJob job = cluster.submit(PLUG_IN, 1);
+    for (int takeover = 0; takeover < 2; takeover++) {
+      cluster.runUntil(() -> cluster.workers.stream().anyMatch(it -> !it.held().isEmpty()));
+      for (SimulatedWorker worker : cluster.workers) {
+        worker
+            .held()
+            .forEach(it -> worker.inbox.add(new Directive.Discard(worker.node, it.attempt())));
+        var _ = worker.step(0);
+      }
+      cluster.takeOver(0);
+    }
+    cluster.runUntil(job::ended);
+
+    assertThat(job.end.stream().flatMap(end -> end.failures().stream())).hasSize(setAside);
   }
 
   private long dead() {
