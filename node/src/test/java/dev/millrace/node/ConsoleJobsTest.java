@@ -166,7 +166,7 @@ class ConsoleJobsTest {
 
   @Test
   void anOpenOverviewShowsANewJobAtItsNextUpdate(@TempDir Path home) {
-    var clock = new SettableClock(System.currentTimeMillis());
+    var clock = new SettableClock(Clock.system().currentMillis());
     try (var fresh = new ConsoleNode(home, Clock.system(), clock)) {
       ConsoleUser eva = fresh.add("eva", Role.USER);
       fresh.put("eva", "a.txt", "x\n");
