@@ -7,7 +7,6 @@ import dev.millrace.wire.FeatureFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster of the last release gets this build node by node, as the manual says. It goes back
 /// once before it finishes. Clients write and read all the time. An erasure-coded bucket gets
-/// stripes from every mix of the two builds, and is read while each node is missing.
+/// stripes from every mix of the two builds, and is read while each node is missing. This build
+/// then restores a backup that the release wrote.
 @Tag("release")
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 @Tag("needs:loop")
@@ -33,19 +33,20 @@ final class RollingUpgradeTest {
   @Test
   void noOperationFailsOnTheWayForwardBackAndForwardAgain() throws Exception {
     Path released = ReleasedBuild.launcher();
+    Path files = Homes.sampleFiles(work);
     try (Machines machines = new Machines("upgrade", 3, work)) {
       machines.all().forEach(machine -> machine.useBuild(released));
       Cluster cluster = machines.found("master,storage,gateway,worker");
       cluster.await("three masters", status -> status.masters().size() == 3);
       Cli presentCli = cluster.cli();
       Cli releasedCli = presentCli.launchedBy(released);
-      Path files = Homes.sampleFiles(work);
       Cluster.ends(releasedCli, 0, "mb", "lab");
       Cluster.ends(releasedCli, 0, "mb", "moves");
       Cluster.ends(releasedCli, 0, "put", files + "/", "lab/");
       Cluster.ends(releasedCli, 0, "mb", "cold", "--policy", "erasure(2,1)");
       int stripedSets = 0;
       Cluster.ends(releasedCli, 0, "put", files + "/", "cold/0/");
+      shell(releasedCli, "$MILLRACE backup init usb --json > key && $MILLRACE backup run");
 
       try (Load load = new Load(cluster, "two-builds")) {
         for (Path build : List.of(presentCli.launcher(), released, presentCli.launcher())) {
@@ -98,7 +99,16 @@ final class RollingUpgradeTest {
       cluster.awaitHealth();
       Cluster.assertStored(late.cli(), "lab/", files);
       Cluster.assertStored(late.cli(), "cold/0/", files);
+      assertThat(cluster.ok("backup", "verify")).contains("no damage");
     }
+    assertBackupRestores(files);
+  }
+
+  private void assertBackupRestores(Path files) throws Exception {
+    Cli restored = Cli.of(work.resolve("restored"), work);
+    shell(restored, "$MILLRACE backup restore usb --recovery-key-stdin < key");
+    Cluster.assertStored(restored, "lab/", files);
+    Cluster.assertStored(restored, "cold/0/", files);
   }
 
   /// False from a release until the first change that needs a new format.
@@ -139,23 +149,18 @@ final class RollingUpgradeTest {
   private static boolean leftByMove(Cli cli) throws Exception {
     Path file = Files.writeString(Files.createTempFile(cli.work(), "move", ""), "text");
     String name = "moves/" + file.getFileName();
-    Cli.Result result =
-        cli.shell(
-            Map.of("FILE", file.toString(), "NAME", name),
-            """
-            set -e
-            "$MILLRACE" put "$FILE" $NAME
-            "$MILLRACE" mv --whole $NAME $NAME.new
-            "$MILLRACE" cat $NAME.new | cmp - "$FILE"
-            """);
-    assertThat(result.status()).as(result.out() + result.err()).isZero();
+    Cluster.ends(cli, 0, "put", file.toString(), name);
+    Cluster.ends(cli, 0, "mv", "--whole", name, name + ".new");
+    assertThat(Cluster.ends(cli, 0, "cat", name + ".new")).isEqualTo("text");
     return cli.run("versions", name).status() == 0;
   }
 
   private static void assertJobRuns(Cli cli) throws Exception {
-    Cli.Result result =
-        cli.shell(
-            "\"$MILLRACE\" run --fresh compress mr://lab/large | zstd -d | cmp - files/large");
+    shell(cli, "\"$MILLRACE\" run --fresh compress mr://lab/large | zstd -d | cmp - files/large");
+  }
+
+  private static void shell(Cli cli, String script) throws Exception {
+    Cli.Result result = cli.shell(script);
     assertThat(result.status()).as(result.out() + result.err()).isZero();
   }
 }

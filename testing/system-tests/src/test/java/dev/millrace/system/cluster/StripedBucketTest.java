@@ -79,7 +79,10 @@ final class StripedBucketTest {
       assertThat(cluster.ok("mb", "cold", "--policy", "erasure(2,1)"))
           .contains("1.5 times", "loss of 1 machine", "only while all 3 machines are on");
       assertThat(cluster.refused("mb", "wide", "--policy", "erasure(4,2)")).contains("join 3 more");
-      sh("$MILLRACE mb hot other && for b in cold hot other; do $MILLRACE put in/ $b/in/; done");
+      cluster.ok("mb", "hot", "other");
+      for (String bucket : List.of("cold", "hot", "other")) {
+        cluster.ok("put", "in/", bucket + "/in/");
+      }
       cluster.awaitCopyOfCatalog();
       beforeConversion = Instant.ofEpochMilli(Clock.system().currentMillis());
 
@@ -202,7 +205,11 @@ final class StripedBucketTest {
   }
 
   private String logs() throws Exception {
-    return sh("cat home/local/*/logs/millrace.log");
+    var text = new StringBuilder();
+    for (int number = 1; number <= 3; number++) {
+      text.append(Files.readString(home(number).resolve("logs/millrace.log")));
+    }
+    return text.toString();
   }
 
   private String sh(String script) throws Exception {

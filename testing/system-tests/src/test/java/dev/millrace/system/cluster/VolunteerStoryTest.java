@@ -3,6 +3,7 @@ package dev.millrace.system.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.analysis.job.AnalyseInstruction;
 import dev.millrace.analysis.sample.Samples;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.VolunteerOperations.Invitation;
@@ -39,9 +40,10 @@ final class VolunteerStoryTest {
   /// The example, changed so that it answers each task at once, with a report of its own.
   private static final String LIAR =
       """
-      sed -e 's/programs={"count": 1}/programs={"count": 1, "recording": 3}/' -e 's/ count(channel, packet)/ lie(channel, packet)/' \\
+      sed -e 's/programs={"count": 1}/programs={"count": 1, "recording": SEMANTICS}/' -e 's/ count(channel, packet)/ lie(channel, packet)/' \\
         -e 's/^def work(/def lie(channel, task):\\n    if task["program"] == "recording":\\n        channel.send("output", attempt=task["attempt"], file="report.json", data="e30=")\\n    channel.send("result", attempt=task["attempt"], state="")\\n\\n&/' \\
-      """;
+      """
+          .replace("SEMANTICS", Long.toString(new AnalyseInstruction().semantics()));
 
   private final Cli cli;
   private final List<Process> processes = new ArrayList<>();
@@ -68,12 +70,14 @@ final class VolunteerStoryTest {
     Cli second = Cli.of(cli.work().resolve("second"), cli.work());
     try (Server first = new Server("volunteers-1", cli, BirthTest.FOUND)) {
       first.awaitOutput("listens on");
-      String join = shell("$MILLRACE token --roles gateway").strip();
+      String join = ok("token --roles gateway").strip();
       try (Server gateway =
           new Server("volunteers-2", second, List.of("up", "--port", "0", "--join", join))) {
         gateway.awaitOutput("listens on");
-        shell(
-            "$MILLRACE mb lab; $MILLRACE volunteers allow lab; $MILLRACE put text lab/; $MILLRACE put in/* lab/in/");
+        ok("mb lab");
+        ok("volunteers allow lab");
+        ok("put text lab/");
+        ok("put in/ lab/in/");
         Process honest =
             start(cli.launcher() + " volunteer " + secure(second, gateway, "honest"), "honest");
         Process python = start(PYTHON + EXAMPLE + " " + secure(cli, first, "python"), "python");
@@ -103,22 +107,22 @@ final class VolunteerStoryTest {
   private void count(Process python) throws Exception {
     awaitState("python", State.READY);
     awaitState("liar", State.READY);
-    String count = "$MILLRACE run --fresh --volunteers count mr://lab/text";
-    String expected = shell("$MILLRACE run count mr://lab/text");
+    String count = "run --fresh --volunteers count mr://lab/text";
+    String expected = ok("run count mr://lab/text");
     Await.until(
         "a piece from Python",
         () -> {
-          assertThat(shell(count)).isEqualTo(expected);
+          assertThat(ok(count)).isEqualTo(expected);
           return listed("python");
         },
         it -> it.checkedPieces() > 0);
     assertThat(listed("liar").state()).isEqualTo(State.SUSPENDED);
     assertThat(listed("python").state()).isNotEqualTo(State.SUSPENDED);
     Server.signal(python.pid(), "STOP");
-    String job = shell(count + " --detach -o mr://lab/counted").strip();
+    String job = shell("$MILLRACE " + count + " --detach -o mr://lab/counted").strip();
     python.destroyForcibly();
-    shell("$MILLRACE job --wait " + job);
-    assertThat(shell("$MILLRACE cat lab/counted")).isEqualTo(expected);
+    ok("job --wait " + job);
+    assertThat(ok("cat lab/counted")).isEqualTo(expected);
     awaitState("python", State.OFFLINE);
   }
 
@@ -160,7 +164,7 @@ final class VolunteerStoryTest {
   }
 
   private Volunteer listed(String name) throws Exception {
-    return RecordJson.read(shell("$MILLRACE volunteers --json").getBytes(UTF_8), Volunteers.class)
+    return RecordJson.read(ok("volunteers --json").getBytes(UTF_8), Volunteers.class)
         .volunteers()
         .stream()
         .filter(one -> one.name().equals(name))
@@ -170,6 +174,12 @@ final class VolunteerStoryTest {
 
   private Volunteer awaitState(String name, State state) throws Exception {
     return Await.until(name + " " + state, () -> listed(name), one -> one.state() == state);
+  }
+
+  private String ok(String command) throws Exception {
+    Cli.Result result = cli.run(command.split(" ", -1));
+    assertThat(result.status()).as("%s: %s", command, result).isZero();
+    return result.out();
   }
 
   private String shell(String script) throws Exception {

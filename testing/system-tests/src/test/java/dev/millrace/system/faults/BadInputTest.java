@@ -209,7 +209,7 @@ final class BadInputTest {
             new String[] {"run", "count", "mr://lab/nothing"}, "nothing",
             new String[] {"run", "count", folder.toString()}, folder.toString());
     for (Map.Entry<String[], String> command : wrong.entrySet()) {
-      Cli.Result refused = cli.run(command.getKey());
+      Cli.Result refused = cli.call(command.getKey());
       assertThat(refused.status()).as(refused.err()).isEqualTo(FAILED);
       assertThat(refused.errorLine())
           .startsWith("millrace: ")
@@ -230,7 +230,7 @@ final class BadInputTest {
     assertThat(programs).hasSizeGreaterThan(9);
     for (JsonNode program : programs) {
       String name = program.get("name").asText();
-      assertThat(cli.run(elsewhere, "run", name, "--help").out())
+      assertThat(Cli.of(home, temp).call("run", name, "--help").out())
           .startsWith("Usage: millrace run " + name)
           .contains("\nExample:\n  millrace run " + name + " ");
     }

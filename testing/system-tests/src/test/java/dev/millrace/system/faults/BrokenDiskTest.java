@@ -39,7 +39,7 @@ final class BrokenDiskTest {
   void aFailedSyncIsNeverAcknowledged(String kind, int which) throws Exception {
     Cli cli = Cli.of(temp.resolve("home"), temp);
     Path file = file();
-    assertThat(cli.run("mb", "lab").status()).isZero();
+    assertThat(cli.call("mb", "lab").status()).isZero();
     assertThat(cli.run("put", file.toString(), "lab/first").status()).isZero();
     Path traced = temp.resolve("traced");
     List<String> strace =
@@ -53,7 +53,7 @@ final class BrokenDiskTest {
     assertThat(injected || which > 1).as("a sync of %s failed", kind).isTrue();
     assertThat(put.status() == 0 || injected).as(put.err()).isTrue();
 
-    boolean listed = cli.run("ls", "lab").out().contains("second");
+    boolean listed = cli.call("ls", "lab").out().contains("second");
     if (put.status() == 0) {
       assertThat(listed).isTrue();
     } else {
@@ -61,11 +61,11 @@ final class BrokenDiskTest {
     }
     for (String key : listed ? new String[] {"first", "second"} : new String[] {"first"}) {
       Path back = temp.resolve("back");
-      Cli.Result get = cli.run("get", "lab/" + key, "-o", back.toString());
+      Cli.Result get = cli.call("get", "lab/" + key, "-o", back.toString());
       assertThat(get.status()).as(get.err()).isZero();
       assertThat(back).hasSameBinaryContentAs(file);
     }
-    assertThat(cli.run("put", file.toString(), "lab/third").status()).isZero();
+    assertThat(cli.call("put", file.toString(), "lab/third").status()).isZero();
   }
 
   @Test

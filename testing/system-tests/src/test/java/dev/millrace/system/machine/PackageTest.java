@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("needs:zstd")
 @Tag("fetch:s3-tools")
 @Tag("cluster")
-@Tag("cluster")
 final class PackageTest {
   /// `user` runs the package with a `PATH` on which every Java tool and git fail.
   private static final String UNPACK =
