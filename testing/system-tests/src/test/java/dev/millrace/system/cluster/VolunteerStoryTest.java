@@ -91,7 +91,7 @@ final class VolunteerStoryTest {
         Await.until(
             "the other gateway",
             () -> listed("honest"),
-            it -> !it.connection().orElseThrow().worker().equals(worker));
+            it -> it.connection().filter(now -> !now.worker().equals(worker)).isPresent());
         honest.destroy();
         assertThat(honest.waitFor()).isZero();
         assertThat(cli.work().resolve("honest.log"))
@@ -116,7 +116,7 @@ final class VolunteerStoryTest {
           return listed("python");
         },
         it -> it.checkedPieces() > 0);
-    assertThat(listed("liar").state()).isEqualTo(State.SUSPENDED);
+    awaitState("liar", State.SUSPENDED);
     assertThat(listed("python").state()).isNotEqualTo(State.SUSPENDED);
     Server.signal(python.pid(), "STOP");
     String job = shell("$MILLRACE " + count + " --detach -o mr://lab/counted").strip();
