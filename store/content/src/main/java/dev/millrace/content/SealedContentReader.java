@@ -60,6 +60,12 @@ final class SealedContentReader implements ContentReader {
   /// One opened frame, for reads of parts of it.
   private byte @Nullable [] frame;
 
+  /// The part of the content that the last read has left in [#frame]. A search makes several reads
+  /// in one frame, which is then fetched only once.
+  private long heldFrom;
+
+  private long heldTo;
+
   /// @param ciphers makes the cipher of a chunk of this size
   SealedContentReader(
       ChunkReads reads,
@@ -109,6 +115,10 @@ final class SealedContentReader implements ContentReader {
     }
     if (content instanceof Content.Inline inline) {
       System.arraycopy(open(inline), (int) position, target, offset, length);
+      return;
+    }
+    if (frame != null && position >= heldFrom && position + length <= heldTo) {
+      System.arraycopy(frame, (int) (position - heldFrom), target, offset, length);
       return;
     }
     byte[] sealed = pool.acquire(framesSpanned(position, length));
@@ -365,7 +375,9 @@ final class SealedContentReader implements ContentReader {
     return last;
   }
 
+  /// Returns [#frame] for other bytes.
   private byte[] frame() {
+    heldTo = heldFrom;
     byte[] there = frame;
     if (there == null) {
       there = new byte[(int) Math.min(Limits.FRAME_BYTES, sizeBytes)];
@@ -389,8 +401,11 @@ final class SealedContentReader implements ContentReader {
       if (from == start && to == start + size) {
         opener.openFrame(number, sealed, sealedAt, target, targetAt);
       } else {
-        opener.openFrame(number, sealed, sealedAt, frame(), 0);
-        System.arraycopy(frame(), from - start, target, targetAt, to - from);
+        byte[] plain = frame();
+        opener.openFrame(number, sealed, sealedAt, plain, 0);
+        System.arraycopy(plain, from - start, target, targetAt, to - from);
+        heldFrom = starts[piece.index()] + start;
+        heldTo = heldFrom + size;
       }
     }
   }

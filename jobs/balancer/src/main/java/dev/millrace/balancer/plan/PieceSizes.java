@@ -13,6 +13,7 @@ import dev.millrace.base.Check;
 public record PieceSizes(
     long shortBytes, long leastBytes, long mostBytes, long firstBytes, boolean probe) {
   private static final double ALIKE = 1.5;
+  private static final int COARSER = 4;
 
   public PieceSizes {
     Check.that(
@@ -27,6 +28,15 @@ public record PieceSizes(
   /// Returns these sizes without a least size, as if starts cost nothing.
   public PieceSizes anyLeast() {
     return new PieceSizes(shortBytes, 1, mostBytes, firstBytes, probe);
+  }
+
+  /// Returns sizes for fewer pieces, of which the smallest are like the largest of these. A probe
+  /// stays as it is, because nothing is known of its times.
+  public PieceSizes coarser() {
+    return probe
+        ? this
+        : new PieceSizes(
+            shortBytes, Math.max(leastBytes, mostBytes), COARSER * mostBytes, firstBytes, false);
   }
 
   /// Returns the sizes for the rest of a job that has begun.

@@ -449,6 +449,8 @@ final class JobTable {
     PieceSizes sizes = costs.sizes(program.costName());
     return switch (program.program()) {
       case Program.Instruction _ -> sizes.anyLeast();
+      // Each piece makes a run with most of the keys, and each reducer reads from every run.
+      case Program.Executable command when command.settings().byKey() -> sizes.coarser();
       case Program.Executable _ -> sizes;
     };
   }

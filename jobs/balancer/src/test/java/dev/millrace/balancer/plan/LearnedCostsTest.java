@@ -90,4 +90,14 @@ final class LearnedCostsTest {
     }
     assertThat(costs.sizes("changing").mostBytes()).isBetween(19 * MIB, 21 * MIB);
   }
+
+  @Test
+  void coarserPiecesTakeTwoToEightSecondsOnceTheirTimeIsKnown() {
+    var learned = new LearnedCosts();
+    assertThat(learned.sizes("map").coarser()).isEqualTo(learned.sizes("map"));
+    learned.learn("map", 4_000_000, 1_000_000_000);
+    PieceSizes sizes = learned.sizes("map").coarser();
+    assertThat(sizes.leastBytes()).isEqualTo(8_000_000);
+    assertThat(sizes.mostBytes()).isEqualTo(32_000_000);
+  }
 }

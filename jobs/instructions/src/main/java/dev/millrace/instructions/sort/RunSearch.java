@@ -72,11 +72,13 @@ final class RunSearch {
         to = edge;
       }
     }
-    return from < to ? edgeInWindow(place, prefix, from, to).orElse(edge) : edge;
+    return from < to
+        ? edgeInWindow(place, prefix, slice(place, from, edge), to).orElse(edge)
+        : edge;
   }
 
-  private Optional<Long> edgeInWindow(Place place, LinePrefix prefix, long from, long to) {
-    reader.begin(List.of(slice(place, from, place.part().sizeBytes())), windowBytes);
+  private Optional<Long> edgeInWindow(Place place, LinePrefix prefix, Slice lines, long to) {
+    reader.begin(List.of(lines), windowBytes);
     while (reader.next() && offset(place) < to) {
       if (!order.isBefore(memory, reader.start(), prefix)) {
         return Optional.of(offset(place));

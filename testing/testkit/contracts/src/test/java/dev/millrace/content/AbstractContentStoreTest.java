@@ -88,7 +88,7 @@ abstract class AbstractContentStoreTest {
   }
 
   /// Stores bytes as chunks.
-  private Stored store(byte[] bytes) {
+  Stored store(byte[] bytes) {
     WrappedKey key = store.newDataKey();
     Written written = write(order(key, 0, false), bytes, new SplittableRandom(1));
     return stored(written.content(), bytes.length, key);
@@ -109,6 +109,28 @@ abstract class AbstractContentStoreTest {
   private static void assertFails(ErrorCode code, ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+
+  @Test
+  void shortReadsAndTransfersInAnyOrderGetTheirOwnBytes() {
+    long seed = Seeds.seed("shortReadsAndTransfersInAnyOrderGetTheirOwnBytes");
+    var random = new SplittableRandom(seed);
+    byte[] bytes = bytes(seed, CHUNK + FRAME + 5000);
+    ContentReader reader = store.open(store(bytes));
+    for (int round = 0; round < Seeds.rounds(300); round++) {
+      int from = random.nextInt(CHUNK - 2 * FRAME, bytes.length);
+      byte[] part = new byte[Math.min(bytes.length - from, random.nextInt(FRAME / 2))];
+      if (random.nextInt(4) == 0) {
+        var out = new ByteArrayOutputStream();
+        reader.transferTo(from, part.length, out);
+        part = out.toByteArray();
+      } else {
+        reader.read(from, part, 0, part.length);
+      }
+      assertThat(Arrays.mismatch(part, 0, part.length, bytes, from, from + part.length))
+          .as("%d from %d, seed %d", part.length, from, seed)
+          .isNegative();
+    }
   }
 
   @ParameterizedTest
