@@ -37,14 +37,6 @@ public record OutputMark(int input, int files) {
   /// Returns the file with this mark as its metadata.
   public Stored applyTo(Stored file) {
     Map<String, String> metadata = Map.of(NAME, "input=" + input + ",files=" + files);
-    return new Stored(
-        file.sizeBytes(),
-        file.etag(),
-        file.content(),
-        file.key(),
-        metadata,
-        file.producer(),
-        FileAttributes.NONE,
-        ObjectDetails.NONE);
+    return file.withMetadata(metadata).with(FileAttributes.NONE).with(ObjectDetails.NONE);
   }
 }

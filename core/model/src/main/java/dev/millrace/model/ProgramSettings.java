@@ -146,7 +146,7 @@ public record ProgramSettings(
   }
 
   private ProgramSettings changed(Consumer<Draft> change) {
-    Draft draft = new Draft(this);
+    Draft draft = new Draft();
     change.accept(draft);
     return new ProgramSettings(
         draft.each,
@@ -165,36 +165,20 @@ public record ProgramSettings(
   }
 
   /// A copy whose fields can be changed.
-  private static final class Draft {
-    boolean each;
-    Map<String, String> environment;
-    List<Integer> okStatuses;
-    boolean unpack;
-    boolean keepHeader;
-    boolean asFile;
-    List<WithFiles> with;
-    String headerPrefix;
-    boolean keepBraces;
-    CompanionRule companions;
-    Optional<ObjectRef> environmentArchive;
-    boolean rows;
-    boolean byKey;
-
-    Draft(ProgramSettings from) {
-      each = from.each;
-      environment = from.environment;
-      okStatuses = from.okStatuses;
-      unpack = from.unpack;
-      keepHeader = from.keepHeader;
-      asFile = from.asFile;
-      with = from.with;
-      headerPrefix = from.headerPrefix;
-      keepBraces = from.keepBraces;
-      companions = from.companions;
-      environmentArchive = from.environmentArchive;
-      rows = from.rows;
-      byKey = from.byKey;
-    }
+  private final class Draft {
+    boolean each = each();
+    Map<String, String> environment = environment();
+    List<Integer> okStatuses = okStatuses();
+    boolean unpack = unpack();
+    boolean keepHeader = keepHeader();
+    boolean asFile = asFile();
+    List<WithFiles> with = with();
+    String headerPrefix = headerPrefix();
+    boolean keepBraces = keepBraces();
+    CompanionRule companions = companions();
+    Optional<ObjectRef> environmentArchive = environmentArchive();
+    boolean rows = rows();
+    boolean byKey = byKey();
   }
 
   /// Whether any setting is used that release 0.4 lacks.

@@ -69,6 +69,10 @@ public record Stored(
     return new Stored(sizeBytes, etag, content, key, metadata, producer, file, other);
   }
 
+  public Stored withMetadata(Map<String, String> other) {
+    return new Stored(sizeBytes, etag, content, key, other, producer, file, details);
+  }
+
   /// Returns a copy with another wrapping of its data key.
   public Stored with(WrappedKey other) {
     return new Stored(sizeBytes, etag, content, other, metadata, producer, file, details);

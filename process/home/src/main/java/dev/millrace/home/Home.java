@@ -1,6 +1,7 @@
 package dev.millrace.home;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -208,14 +209,8 @@ public final class Home implements AutoCloseable {
   /// Notes that the catalog has this feature format, so that older versions refuse the home. On a
   /// full disk that is left to a later call: deletes must work there.
   public synchronized void raiseFormat(int featureFormat) {
-    try {
-      if (featureFormat >= FIRST_FEATURE_FORMAT && featureFormat > format) {
-        write(featureFormat, inCluster);
-      }
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.DISK_FULL) {
-        throw e;
-      }
+    if (featureFormat >= FIRST_FEATURE_FORMAT && featureFormat > format) {
+      Failures.tolerating(ErrorCode.DISK_FULL, () -> write(featureFormat, inCluster));
     }
   }
 

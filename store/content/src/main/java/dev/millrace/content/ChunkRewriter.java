@@ -148,10 +148,7 @@ public final class ChunkRewriter {
     int found = 0;
     Optional<ObjectRef> after = Optional.empty();
     do {
-      // Every master key is older than the last possible one, so these are all versions.
-      Page<StoredVersion> page =
-          catalog.query(
-              new CatalogQuery.VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES));
+      Page<StoredVersion> page = catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(after));
       for (StoredVersion version : page.entries()) {
         StoragePolicy policy = policies.get(version.bucket());
         // No node has the key of a version that a customer's key encrypts.

@@ -65,16 +65,12 @@ public final class CopySources {
 
   /// Only the catalog knows the chunk of a version, which may have been deleted meanwhile.
   private static Source source(Catalog catalog, ObjectInfo version) {
-    try {
-      ObjectRef ref = version.ref();
-      return Source.of(
-          LocalFiles.requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref))));
-    } catch (MillraceException e) {
-      if (e.code().kind() != ErrorCode.Kind.USER) {
-        throw e;
-      }
-      return Source.of(version);
-    }
+    ObjectRef ref = version.ref();
+    return Failures.emptyOn(
+            Failures.USER_ERRORS,
+            () -> LocalFiles.requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref))))
+        .map(Source::of)
+        .orElseGet(() -> Source.of(version));
   }
 
   /// The metadata of a part, with the source of its body.

@@ -109,15 +109,10 @@ record LocalObjects(
             .customerKey()
             .map(key -> object.details().with(Encryption.ofCustomer(key, ids.random64())))
             .orElse(object.details());
-    return new Stored(
-        0,
-        "",
-        new Content.Chunked(Manifest.EMPTY),
-        content.newDataKey(),
-        object.metadata(),
-        Optional.empty(),
-        FileAttributes.NONE,
-        details);
+    return Stored.plain(
+            0, "", new Content.Chunked(Manifest.EMPTY), content.newDataKey(), Optional.empty())
+        .withMetadata(object.metadata())
+        .with(details);
   }
 
   /// Writes a body, and commits it with the metadata and details of `empty`. Its chunks are freed
@@ -165,15 +160,9 @@ record LocalObjects(
     VersionId id = newId();
     Stored shared = copies.share(from, object.bucket(), object.key(), id);
     var stored =
-        new Stored(
-            shared.sizeBytes(),
-            shared.etag(),
-            shared.content(),
-            shared.key(),
-            OutputMark.ofCopy(from.stored(), object.metadata()),
-            shared.producer(),
-            shared.file(),
-            object.details().withContent(before.checksum(), before.parts()));
+        shared
+            .withMetadata(OutputMark.ofCopy(from.stored(), object.metadata()))
+            .with(object.details().withContent(before.checksum(), before.parts()));
     return ObjectInfo.of(
         catalog.execute(
             new ObjectCommand.Put(

@@ -52,15 +52,9 @@ record OpenMultipart(
     VersionId id = objects.newId();
     Stored head = upload.head();
     var empty =
-        new Stored(
-            0,
-            "",
-            head.content(),
-            head.key(),
-            CopySources.partMetadata(objects.catalog(), bucket, body),
-            Optional.empty(),
-            FileAttributes.NONE,
-            ObjectDetails.NONE.with(details().encryption()));
+        Stored.plain(0, "", head.content(), head.key(), Optional.empty())
+            .withMetadata(CopySources.partMetadata(objects.catalog(), bucket, body))
+            .with(ObjectDetails.NONE.with(details().encryption()));
     var order = new WriteOrder(bucket, recoveryName(number), id, head.key(), 0, false, true, false);
     try {
       return part(

@@ -137,15 +137,7 @@ final class VersionCopies {
     shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
     Content shared =
         new Content.Chunked(new Manifest(manifest.extents(), shortfall, OptionalLong.empty()));
-    return new Stored(
-        source.sizeBytes(),
-        source.etag(),
-        shared,
-        source.key(),
-        Map.of(),
-        source.producer(),
-        source.file(),
-        ObjectDetails.NONE);
+    return source.with(shared).withMetadata(Map.of()).with(ObjectDetails.NONE);
   }
 
   /// A part of some content, as the body of other content. It must be closed.

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
@@ -217,14 +218,10 @@ public final class DiskStore implements ChunkStore {
   }
 
   boolean isIntact(ChunkId id) {
-    try {
-      return call(volumeOf(id), it -> it.damaged.isIntact(id)).orElse(false);
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.IO_ERROR) {
-        throw e;
-      }
-      return false;
-    }
+    return Failures.emptyOn(
+            ErrorCode.IO_ERROR,
+            () -> call(volumeOf(id), it -> it.damaged.isIntact(id)).orElse(false))
+        .orElse(false);
   }
 
   long chunkCount(VolumeId id) {

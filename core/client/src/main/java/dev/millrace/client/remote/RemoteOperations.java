@@ -1,7 +1,6 @@
 package dev.millrace.client.remote;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.Operation;
@@ -42,14 +41,11 @@ final class RemoteOperations {
   static boolean hasUses(Dispatch dispatch, KeyScope scope) {
     Call call =
         Call.of("GET", Api.path("uses").segment(scope.bucket().value()).with("path", scope.path()));
-    try {
-      return dispatch.attempt(call::repeatable, api -> api.json(call)).flag("any");
-    } catch (MillraceException e) {
-      if (e.code().kind() != ErrorCode.Kind.USER) {
-        throw e;
-      }
-      return false; // The caller has no right there, or the node is of release 0.2.
-    }
+    // The caller may have no right there, or the node may be of release 0.2.
+    return Failures.emptyOn(
+            Failures.USER_ERRORS,
+            () -> dispatch.attempt(call::repeatable, api -> api.json(call)).flag("any"))
+        .orElse(false);
   }
 
   private static JsonObject post(Api api, Call call, byte[] body) {

@@ -113,6 +113,14 @@ public sealed interface CatalogQuery<R> {
     public FindJobs {
       checkPage(limit);
     }
+
+    /// All jobs that have not ended.
+    public static Stream<Job> unfinished(Function<FindJobs, Page<Job>> catalog) {
+      return Page.<Job>stream(last ->
+              catalog.apply(
+                  new FindJobs(JobFilter.UNFINISHED, last.map(Job::id), Limits.PAGE_ENTRIES)))
+          .filter(job -> !job.state().ended());
+    }
   }
 
   /// Lists the ended jobs to which nothing refers, newest first. The answer can have others too, so
@@ -188,6 +196,11 @@ public sealed interface CatalogQuery<R> {
       implements CatalogQuery<Page<StoredVersion>> {
     public VersionsToRewrap {
       checkPage(limit);
+    }
+
+    /// Asks for all versions: every master key is older than the last possible one.
+    public static VersionsToRewrap ofAnyKey(Optional<ObjectRef> after) {
+      return new VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES);
     }
   }
 

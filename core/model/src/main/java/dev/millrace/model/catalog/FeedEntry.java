@@ -83,23 +83,15 @@ public record FeedEntry(
       ObjectVersion version,
       boolean added,
       FeedOrigin origin) {
-    if (added && version instanceof StoredVersion file) {
-      Type type =
-          file.stored().details().parts().isEmpty() ? Type.CREATED : Type.CREATED_FROM_PARTS;
-      return new FeedEntry(
-          position,
-          origin.creation().orElse(type),
-          timeMillis,
-          file.key(),
-          file.id(),
-          file.nullVersion(),
-          file.sizeBytes(),
-          file.etag(),
-          bucketId,
-          origin.principal(),
-          origin.address());
-    }
     Type type = added ? Type.DELETE_MARKER_CREATED : Type.REMOVED;
+    long sizeBytes = 0;
+    String etag = "";
+    if (added && version instanceof StoredVersion file) {
+      boolean whole = file.stored().details().parts().isEmpty();
+      type = origin.creation().orElse(whole ? Type.CREATED : Type.CREATED_FROM_PARTS);
+      sizeBytes = file.sizeBytes();
+      etag = file.etag();
+    }
     return new FeedEntry(
         position,
         type,
@@ -107,8 +99,8 @@ public record FeedEntry(
         version.key(),
         version.id(),
         version.nullVersion(),
-        0,
-        "",
+        sizeBytes,
+        etag,
         bucketId,
         origin.principal(),
         origin.address());

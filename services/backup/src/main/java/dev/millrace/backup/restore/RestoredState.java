@@ -3,16 +3,13 @@ package dev.millrace.backup.restore;
 import dev.millrace.backup.format.TargetSecrets;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
-import dev.millrace.base.Limits;
 import dev.millrace.client.access.Caller;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.model.Job;
-import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobState;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorePause;
@@ -28,7 +25,6 @@ import dev.millrace.service.erase.RestoredErasures;
 import dev.millrace.wire.seal.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Changes a restored catalog before anyone can use it, so that it neither acts on an old state nor
 /// gives back what was revoked or erased.
@@ -92,28 +88,18 @@ final class RestoredState {
   }
 
   private long stopJobs() {
-    long stopped = 0;
-    Optional<JobId> before = Optional.empty();
-    do {
-      Page<Job> page =
-          catalog.query(
-              new CatalogQuery.FindJobs(JobFilter.UNFINISHED, before, Limits.PAGE_ENTRIES));
-      for (Job job : page.entries()) {
-        if (!job.state().ended()) {
-          catalog.execute(
-              new CatalogCommand.EndJob(
-                  job.id(),
-                  JobState.FAILED,
-                  "job: it was running when the backup was made from which this store was restored: run it again with 'millrace retry %s'"
-                      .formatted(job.id()),
-                  List.of(),
-                  false,
-                  JobHistory.NONE));
-          stopped++;
-        }
-      }
-      before = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().id());
-    } while (before.isPresent());
-    return stopped;
+    List<JobId> unfinished = CatalogQuery.FindJobs.unfinished(catalog::query).map(Job::id).toList();
+    for (JobId job : unfinished) {
+      catalog.execute(
+          new CatalogCommand.EndJob(
+              job,
+              JobState.FAILED,
+              "job: it was running when the backup was made from which this store was restored: run it again with 'millrace retry %s'"
+                  .formatted(job),
+              List.of(),
+              false,
+              JobHistory.NONE));
+    }
+    return unfinished.size();
   }
 }

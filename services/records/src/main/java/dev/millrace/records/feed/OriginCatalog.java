@@ -2,7 +2,7 @@ package dev.millrace.records.feed;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
@@ -34,14 +34,9 @@ public final class OriginCatalog implements Catalog {
   }
 
   private boolean hasFeed() {
-    try {
-      return anyFeed.get(catalog, Feed::anyIn);
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
-        throw e;
-      }
-      return false; // The masters are too old for general records.
-    }
+    // The masters may be too old for general records.
+    return Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> anyFeed.get(catalog, Feed::anyIn))
+        .orElse(false);
   }
 
   @Override

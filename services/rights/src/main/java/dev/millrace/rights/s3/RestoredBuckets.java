@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.millrace.base.Limits;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.BucketAccess;
@@ -100,11 +99,8 @@ public final class RestoredBuckets {
   }
 
   private static Set<BucketName> withPublicFiles(Catalog catalog) {
-    // Every master key is older than the last possible one, so these are all versions.
-    return Page.<StoredVersion>stream(last ->
-            catalog.query(
-                new CatalogQuery.VersionsToRewrap(
-                    Integer.MAX_VALUE, last.map(ObjectRef::of), Limits.PAGE_ENTRIES)))
+    return Page.<StoredVersion>stream(
+            last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
         .filter(it -> Acl.parse(it.stored().details().acl()).filter(Acl::grantsToGroup).isPresent())
         .map(StoredVersion::bucket)
         .collect(Collectors.toSet());

@@ -1,7 +1,6 @@
 package dev.millrace.service.analyses;
 
 import dev.millrace.analysis.report.Report;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Jobs;
@@ -13,13 +12,11 @@ import dev.millrace.client.operation.MoveOperations.Outcome;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.model.AnalysisResults;
 import dev.millrace.model.Job;
-import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
@@ -157,11 +154,8 @@ public final class AnalysisMoves implements MoveParticipant {
         move.sources().stream()
             .map(source -> source.folder() ? source : resultBeside(source))
             .toList();
-    return Page.<Job>stream(last ->
-            catalog.query(
-                new CatalogQuery.FindJobs(
-                    JobFilter.UNFINISHED, last.map(Job::id), Limits.PAGE_ENTRIES)))
-        .filter(job -> !job.state().ended() && job.spec().program().isAnalysis())
+    return CatalogQuery.FindJobs.unfinished(catalog::query)
+        .filter(job -> job.spec().program().isAnalysis())
         .filter(job -> sources.stream().anyMatch(source -> source.covers(resultOf(job))));
   }
 

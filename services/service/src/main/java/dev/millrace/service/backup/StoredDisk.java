@@ -2,6 +2,7 @@ package dev.millrace.service.backup;
 
 import dev.millrace.content.erased.ErasedList;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// What the store knows of one disk of a target. A bucket counts as a disk. A target has several
 /// when they take turns at its path.
@@ -36,52 +37,26 @@ public record StoredDisk(
   }
 
   public StoredDisk with(SnapshotIds ids, Optional<Long> goodMillis) {
-    return new StoredDisk(
-        target, name, addedMillis, goodMillis, cleanMillis, ids, readBack, earlierKey, erasures);
+    return edit(it -> {
+      it.lastGoodMillis = goodMillis;
+      it.snapshots = ids;
+    });
   }
 
   public StoredDisk with(ReadBack next) {
-    return new StoredDisk(
-        target,
-        name,
-        addedMillis,
-        lastGoodMillis,
-        cleanMillis,
-        snapshots,
-        next,
-        earlierKey,
-        erasures);
+    return edit(it -> it.readBack = next);
   }
 
   public StoredDisk cleaned(long millis) {
-    return new StoredDisk(
-        target,
-        name,
-        addedMillis,
-        lastGoodMillis,
-        millis,
-        snapshots,
-        readBack,
-        earlierKey,
-        erasures);
+    return edit(it -> it.cleanMillis = millis);
   }
 
   public StoredDisk withEarlierKey(boolean has) {
-    return new StoredDisk(
-        target, name, addedMillis, lastGoodMillis, cleanMillis, snapshots, readBack, has, erasures);
+    return edit(it -> it.earlierKey = has);
   }
 
   public StoredDisk withErasures(long fingerprint) {
-    return new StoredDisk(
-        target,
-        name,
-        addedMillis,
-        lastGoodMillis,
-        cleanMillis,
-        snapshots,
-        readBack,
-        earlierKey,
-        Optional.of(fingerprint));
+    return edit(it -> it.erasures = Optional.of(fingerprint));
   }
 
   /// Whether its snapshots may still give files that the store has erased.
@@ -91,5 +66,29 @@ public record StoredDisk(
         && erasures
             .map(known -> known != erased.fingerprint())
             .orElseGet(() -> !erased.notBefore(lastGoodMillis.orElse(0L)).isEmpty());
+  }
+
+  private StoredDisk edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
+    return new StoredDisk(
+        target,
+        name,
+        addedMillis,
+        it.lastGoodMillis,
+        it.cleanMillis,
+        it.snapshots,
+        it.readBack,
+        it.earlierKey,
+        it.erasures);
+  }
+
+  private final class Builder {
+    Optional<Long> lastGoodMillis = lastGoodMillis();
+    long cleanMillis = cleanMillis();
+    SnapshotIds snapshots = snapshots();
+    ReadBack readBack = readBack();
+    boolean earlierKey = earlierKey();
+    Optional<Long> erasures = erasures();
   }
 }

@@ -1,6 +1,5 @@
 package dev.millrace.service.erase;
 
-import dev.millrace.base.Limits;
 import dev.millrace.content.CopySources;
 import dev.millrace.content.erased.Marks;
 import dev.millrace.model.BucketName;
@@ -27,10 +26,8 @@ record VersionScan(
 
   /// The versions of all buckets but that of the catalog's copies.
   static Stream<StoredVersion> all(Catalog catalog) {
-    return Page.<StoredVersion>stream(last ->
-            catalog.query(
-                new CatalogQuery.VersionsToRewrap(
-                    Integer.MAX_VALUE, last.map(ObjectRef::of), Limits.PAGE_ENTRIES)))
+    return Page.<StoredVersion>stream(
+            last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
         .filter(version -> !version.bucket().equals(BucketName.CATALOG));
   }
 

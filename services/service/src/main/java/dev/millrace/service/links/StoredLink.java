@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// The record of a link, under its id.
 ///
@@ -143,35 +144,11 @@ record StoredLink(
   }
 
   StoredLink with(Allowance other) {
-    return new StoredLink(
-        secret,
-        userId,
-        userName,
-        target,
-        createdMillis,
-        terms,
-        usage,
-        recipient,
-        Optional.of(other),
-        role,
-        arrivals,
-        refusedMillis);
+    return edit(it -> it.uploads = Optional.of(other));
   }
 
   StoredLink with(Target other) {
-    return new StoredLink(
-        secret,
-        userId,
-        userName,
-        other,
-        createdMillis,
-        terms,
-        usage,
-        recipient,
-        uploads,
-        role,
-        arrivals,
-        refusedMillis);
+    return edit(it -> it.target = other);
   }
 
   /// Returns this member with the terms and the usage of its bundle.
@@ -184,83 +161,23 @@ record StoredLink(
   }
 
   StoredLink with(BundleRole other) {
-    return new StoredLink(
-        secret,
-        userId,
-        userName,
-        target,
-        createdMillis,
-        terms,
-        usage,
-        recipient,
-        uploads,
-        Optional.of(other),
-        arrivals,
-        refusedMillis);
+    return edit(it -> it.role = Optional.of(other));
   }
 
   StoredLink with(Arrivals other) {
-    return new StoredLink(
-        secret,
-        userId,
-        userName,
-        target,
-        createdMillis,
-        terms,
-        usage,
-        recipient,
-        uploads,
-        role,
-        Optional.of(other),
-        refusedMillis);
+    return edit(it -> it.arrivals = Optional.of(other));
   }
 
   StoredLink with(Terms other) {
-    return new StoredLink(
-        secret,
-        userId,
-        userName,
-        target,
-        createdMillis,
-        other,
-        usage,
-        recipient,
-        uploads,
-        role,
-        arrivals,
-        refusedMillis);
+    return edit(it -> it.terms = other);
   }
 
   StoredLink with(Usage other) {
-    return new StoredLink(
-        secret,
-        userId,
-        userName,
-        target,
-        createdMillis,
-        terms,
-        other,
-        recipient,
-        uploads,
-        role,
-        arrivals,
-        refusedMillis);
+    return edit(it -> it.usage = other);
   }
 
   StoredLink refusedAt(long millis) {
-    return new StoredLink(
-        secret,
-        userId,
-        userName,
-        target,
-        createdMillis,
-        terms,
-        usage,
-        recipient,
-        uploads,
-        role,
-        arrivals,
-        Optional.of(millis));
+    return edit(it -> it.refusedMillis = Optional.of(millis));
   }
 
   /// Describes the link for a person, without an article.
@@ -274,5 +191,33 @@ record StoredLink(
   /// Describes the link for the audit log.
   String subject(String id, String below) {
     return id + " " + target.bucket + "/" + target.path + below;
+  }
+
+  private StoredLink edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
+    return new StoredLink(
+        secret,
+        userId,
+        userName,
+        it.target,
+        createdMillis,
+        it.terms,
+        it.usage,
+        recipient,
+        it.uploads,
+        it.role,
+        it.arrivals,
+        it.refusedMillis);
+  }
+
+  private final class Builder {
+    Target target = target();
+    Terms terms = terms();
+    Usage usage = usage();
+    Optional<Allowance> uploads = uploads();
+    Optional<BundleRole> role = role();
+    Optional<Arrivals> arrivals = arrivals();
+    Optional<Long> refusedMillis = refusedMillis();
   }
 }

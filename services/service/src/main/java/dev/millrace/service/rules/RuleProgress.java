@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// How far a rule has come. It is stored under the rule's id, and each commit of [RuleLedger]
@@ -74,41 +75,24 @@ record RuleProgress(
       next.merge(NO_ROOM, (long) files, Long::sum);
     }
     boolean outcome = state == TrackedFile.State.DONE || state == TrackedFile.State.FAILED;
-    return new RuleProgress(
-        writer,
-        next,
-        outcomes + (outcome ? 1 : 0),
-        jobs,
-        scanAfter,
-        problem,
-        quietMillis,
-        leavesResults,
-        software);
+    return edit(it -> {
+      it.counts = next;
+      it.outcomes = outcomes + (outcome ? 1 : 0);
+    });
   }
 
   RuleProgress with(Batch batch) {
     List<Batch> next = Stream.concat(without(batch.job()).jobs.stream(), Stream.of(batch)).toList();
-    return new RuleProgress(
-        writer, counts, outcomes, next, scanAfter, problem, quietMillis, leavesResults, software);
+    return edit(it -> it.jobs = next);
   }
 
   RuleProgress without(JobId job) {
     List<Batch> next = jobs.stream().filter(batch -> !batch.job().equals(job)).toList();
-    return new RuleProgress(
-        writer, counts, outcomes, next, scanAfter, problem, quietMillis, leavesResults, software);
+    return edit(it -> it.jobs = next);
   }
 
   RuleProgress withCohortDue() {
-    return new RuleProgress(
-        writer,
-        counts,
-        outcomes + 1,
-        jobs,
-        scanAfter,
-        problem,
-        quietMillis,
-        leavesResults,
-        software);
+    return edit(it -> it.outcomes = outcomes + 1);
   }
 
   RuleProgress rescanning() {
@@ -116,32 +100,53 @@ record RuleProgress(
   }
 
   RuleProgress withScan(Optional<String> after) {
-    return new RuleProgress(
-        writer, counts, outcomes, jobs, after, problem, quietMillis, leavesResults, software);
+    return edit(it -> it.scanAfter = after);
   }
 
   RuleProgress withProblem(Optional<String> other) {
-    return new RuleProgress(
-        writer, counts, outcomes, jobs, scanAfter, other, quietMillis, leavesResults, software);
+    return edit(it -> it.problem = other);
   }
 
   RuleProgress withQuiet(Optional<Long> millis) {
-    return new RuleProgress(
-        writer, counts, outcomes, jobs, scanAfter, problem, millis, leavesResults, software);
+    return edit(it -> it.quietMillis = millis);
   }
 
   RuleProgress leavingResults(boolean leaves) {
-    return new RuleProgress(
-        writer, counts, outcomes, jobs, scanAfter, problem, quietMillis, leaves, software);
+    return edit(it -> it.leavesResults = leaves);
   }
 
   RuleProgress withSoftware(Optional<String> versions) {
-    return new RuleProgress(
-        writer, counts, outcomes, jobs, scanAfter, problem, quietMillis, leavesResults, versions);
+    return edit(it -> it.software = versions);
   }
 
   RuleProgress writtenBy(String other) {
+    return edit(it -> it.writer = other);
+  }
+
+  private RuleProgress edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
     return new RuleProgress(
-        other, counts, outcomes, jobs, scanAfter, problem, quietMillis, leavesResults, software);
+        it.writer,
+        it.counts,
+        it.outcomes,
+        it.jobs,
+        it.scanAfter,
+        it.problem,
+        it.quietMillis,
+        it.leavesResults,
+        it.software);
+  }
+
+  private final class Builder {
+    String writer = writer();
+    Map<String, Long> counts = counts();
+    long outcomes = outcomes();
+    List<Batch> jobs = jobs();
+    Optional<String> scanAfter = scanAfter();
+    Optional<String> problem = problem();
+    Optional<Long> quietMillis = quietMillis();
+    boolean leavesResults = leavesResults();
+    Optional<String> software = software();
   }
 }

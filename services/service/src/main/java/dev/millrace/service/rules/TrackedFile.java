@@ -13,6 +13,7 @@ import dev.millrace.records.DeltaTables;
 import dev.millrace.service.analyses.AnalysedFiles;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// What a rule knows about one input.
 ///
@@ -124,51 +125,21 @@ record TrackedFile(
   }
 
   TrackedFile planned(List<ObjectKey> newCompanions, String newOutput) {
-    return new TrackedFile(
-        key,
-        state,
-        newCompanions,
-        newOutput,
-        job,
-        reason,
-        setbacks,
-        version,
-        versionOf,
-        producer,
-        quietMillis,
-        seenMillis);
+    return edit(it -> {
+      it.companions = newCompanions;
+      it.output = newOutput;
+    });
   }
 
   TrackedFile seen(Optional<VersionId> newVersion, Optional<JobId> newProducer) {
-    return new TrackedFile(
-        key,
-        state,
-        companions,
-        output,
-        job,
-        reason,
-        setbacks,
-        newVersion,
-        versionOf,
-        newProducer,
-        quietMillis,
-        seenMillis);
+    return edit(it -> {
+      it.version = newVersion;
+      it.producer = newProducer;
+    });
   }
 
   TrackedFile seenAt(Optional<Long> millis) {
-    return new TrackedFile(
-        key,
-        state,
-        companions,
-        output,
-        job,
-        reason,
-        setbacks,
-        version,
-        versionOf,
-        producer,
-        quietMillis,
-        millis);
+    return edit(it -> it.seenMillis = millis);
   }
 
   TrackedFile waitingFor(ObjectKey missing) {
@@ -188,19 +159,11 @@ record TrackedFile(
   }
 
   TrackedFile waitingUntil(long millis) {
-    return new TrackedFile(
-        key,
-        State.INCOMPLETE,
-        companions,
-        output,
-        job,
-        "it may still be growing",
-        setbacks,
-        version,
-        versionOf,
-        producer,
-        Optional.of(millis),
-        seenMillis);
+    return edit(it -> {
+      it.state = State.INCOMPLETE;
+      it.reason = "it may still be growing";
+      it.quietMillis = Optional.of(millis);
+    });
   }
 
   TrackedFile running(JobId id) {
@@ -216,18 +179,43 @@ record TrackedFile(
   }
 
   private TrackedFile to(State next, Optional<JobId> nextJob, String why, int nextSetbacks) {
+    return edit(it -> {
+      it.state = next;
+      it.job = nextJob;
+      it.reason = why;
+      it.setbacks = nextSetbacks;
+      it.quietMillis = Optional.empty();
+    });
+  }
+
+  private TrackedFile edit(Consumer<Builder> change) {
+    var it = new Builder();
+    change.accept(it);
     return new TrackedFile(
         key,
-        next,
-        companions,
-        output,
-        nextJob,
-        why,
-        nextSetbacks,
-        version,
+        it.state,
+        it.companions,
+        it.output,
+        it.job,
+        it.reason,
+        it.setbacks,
+        it.version,
         versionOf,
-        producer,
-        Optional.empty(),
-        seenMillis);
+        it.producer,
+        it.quietMillis,
+        it.seenMillis);
+  }
+
+  private final class Builder {
+    State state = state();
+    List<ObjectKey> companions = companions();
+    String output = output();
+    Optional<JobId> job = job();
+    String reason = reason();
+    int setbacks = setbacks();
+    Optional<VersionId> version = version();
+    Optional<JobId> producer = producer();
+    Optional<Long> quietMillis = quietMillis();
+    Optional<Long> seenMillis = seenMillis();
   }
 }

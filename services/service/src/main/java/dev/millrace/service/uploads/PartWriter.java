@@ -122,15 +122,8 @@ record PartWriter(
             after, open.modified(), open.parts() + 1, SealedState.of(key, md5, keys, ids));
     VersionId id = new VersionId(ids.timeOrdered());
     var part =
-        new Stored(
-            written.sizeBytes(),
-            id.toString(),
-            written.content(),
-            key,
-            UploadPart.metadata(after.bucket()),
-            Optional.empty(),
-            FileAttributes.NONE,
-            ObjectDetails.NONE);
+        Stored.plain(written.sizeBytes(), id.toString(), written.content(), key, Optional.empty())
+            .withMetadata(UploadPart.metadata(after.bucket()));
     records.change(
         List.of(OPEN.replace(row, next)),
         new CatalogCommand.CommitVersion(

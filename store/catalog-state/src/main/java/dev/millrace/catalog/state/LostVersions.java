@@ -2,7 +2,6 @@ package dev.millrace.catalog.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -10,7 +9,6 @@ import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,13 +59,7 @@ public final class LostVersions {
   }
 
   private static void forEach(CatalogView view, Consumer<ObjectVersion> action) {
-    Map<Long, BucketName> names = new HashMap<>();
-    try (CatalogView.RowCursor rows = view.rows(Table.BUCKETS)) {
-      for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
-        Bucket bucket = RowCodec.bucket(rows.value());
-        names.put(bucket.id(), bucket.name());
-      }
-    }
+    Map<Long, BucketName> names = new Rows(view).bucketNames();
     try (CatalogView.RowCursor rows = view.rows(Table.VERSIONS)) {
       for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
         BucketName bucket = names.get(Keys.bucketOf(rows.key()));

@@ -20,11 +20,11 @@ import dev.millrace.wire.catalog.ProvenanceCodec;
 import dev.millrace.wire.catalog.RowCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Answers queries from a view.
 public final class Queries {
@@ -124,13 +124,9 @@ public final class Queries {
   }
 
   private Set<ChunkId> known(List<ChunkId> chunks) {
-    Set<ChunkId> known = new HashSet<>();
-    for (ChunkId chunk : chunks) {
-      if (rows.count(chunk) > 0 || rows.garbage(chunk)) {
-        known.add(chunk);
-      }
-    }
-    return Set.copyOf(known);
+    return chunks.stream()
+        .filter(chunk -> rows.count(chunk) > 0 || rows.garbage(chunk))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private Page<Job> jobs(Optional<JobId> before, int limit) {
@@ -190,13 +186,7 @@ public final class Queries {
   }
 
   private Set<JobId> used(List<JobId> jobs) {
-    Set<JobId> used = new HashSet<>();
-    for (JobId job : jobs) {
-      if (rows.inUse(job)) {
-        used.add(job);
-      }
-    }
-    return Set.copyOf(used);
+    return jobs.stream().filter(rows::inUse).collect(Collectors.toUnmodifiableSet());
   }
 
   private Page<StoredVersion> fileOf(JobId job) {

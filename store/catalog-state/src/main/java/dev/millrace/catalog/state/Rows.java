@@ -33,7 +33,9 @@ import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.proto.VersionPlace;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -95,6 +97,18 @@ final class Rows {
 
   Optional<Bucket> bucket(BucketName name) {
     return Optional.ofNullable(view.get(Table.BUCKETS, Keys.bucket(name))).map(RowCodec::bucket);
+  }
+
+  /// The names of all buckets, by their ids.
+  Map<Long, BucketName> bucketNames() {
+    Map<Long, BucketName> names = new HashMap<>();
+    try (CatalogView.RowCursor rows = view.rows(Table.BUCKETS)) {
+      for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
+        Bucket bucket = RowCodec.bucket(rows.value());
+        names.put(bucket.id(), bucket.name());
+      }
+    }
+    return names;
   }
 
   /// @throws MillraceException NO_SUCH_BUCKET

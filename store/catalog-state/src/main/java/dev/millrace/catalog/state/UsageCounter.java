@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
-import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
 import dev.millrace.model.ObjectKey;
@@ -18,7 +17,6 @@ import dev.millrace.wire.catalog.QuotaRecords;
 import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -141,7 +139,7 @@ final class UsageCounter {
 
   /// Counts the rows after a cursor, and returns the next cursor.
   private byte[] countAfter(byte[] from) {
-    Map<Long, BucketName> names = bucketNames();
+    Map<Long, BucketName> names = new Rows(tables).bucketNames();
     byte[] first = Keys.after(Arrays.copyOfRange(from, 1, from.length));
     int rowsLeft = STEP_ROWS;
     long bytesLeft = STEP_BYTES;
@@ -192,16 +190,5 @@ final class UsageCounter {
 
   private static byte[] position(Table table, byte[] key) {
     return Keys.join(new byte[] {(byte) TABLES.indexOf(table)}, key);
-  }
-
-  private Map<Long, BucketName> bucketNames() {
-    Map<Long, BucketName> names = new HashMap<>();
-    try (CatalogView.RowCursor rows = tables.rows(Table.BUCKETS)) {
-      for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
-        Bucket bucket = RowCodec.bucket(rows.value());
-        names.put(bucket.id(), bucket.name());
-      }
-    }
-    return names;
   }
 }

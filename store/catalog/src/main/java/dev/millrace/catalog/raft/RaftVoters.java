@@ -2,6 +2,7 @@ package dev.millrace.catalog.raft;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.catalog.state.EntryCodec;
@@ -196,14 +197,12 @@ final class RaftVoters implements Voters {
   }
 
   private boolean lastChangeEndsInTime() {
-    try {
-      return MasterPeers.await("the change of voters", lastChangeEnded, clock.stretch(CHANGE_WAIT));
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNAVAILABLE) {
-        throw e;
-      }
-      return false;
-    }
+    return Failures.emptyOn(
+            ErrorCode.UNAVAILABLE,
+            () ->
+                MasterPeers.await(
+                    "the change of voters", lastChangeEnded, clock.stretch(CHANGE_WAIT)))
+        .orElse(false);
   }
 
   private void change(VoterSet voters, List<Master> next) {

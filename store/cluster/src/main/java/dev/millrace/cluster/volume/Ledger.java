@@ -2,7 +2,6 @@ package dev.millrace.cluster.volume;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -251,10 +250,8 @@ final class Ledger {
     return known == null ? versionsAfter(Optional.empty()).last() : known.quick();
   }
 
-  /// Every master key is older than the last possible one, so these are all versions.
   private Page<StoredVersion> versionsAfter(Optional<ObjectRef> after) {
-    return catalog.query(
-        new CatalogQuery.VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES));
+    return catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(after));
   }
 
   private void refresh(Predicate<Last> due) {
