@@ -107,10 +107,6 @@ final class CompletionCommand implements Command {
         new ListRequest(
             bucket, beginning.substring(slash + 1), "/", false, Optional.empty(), MAX_NAMES);
     StoredListing listing = new StoredListing(files, request);
-    List<String> names = new ArrayList<>();
-    while (names.size() < MAX_NAMES && listing.hasNext()) {
-      names.add(bucket + "/" + listing.next().name());
-    }
-    return names;
+    return listing.stream().limit(MAX_NAMES).map(item -> bucket + "/" + item.name()).toList();
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.gateway;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
@@ -215,16 +216,8 @@ final class ObjectRoutes {
       throw MillraceException.invalid(
           ApiNames.PLAN_FROM_BYTES + ": not a positive number of up to 18 digits: send one");
     }
-    Plans planner;
-    try {
-      planner = plans.get();
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
-        throw e;
-      }
-      return Optional.empty();
-    }
-    return Optional.of(planner.open(ref, range, Long.parseLong(leastBytes.get())));
+    return Failures.emptyOn(ErrorCode.UNSUPPORTED, plans)
+        .map(planner -> planner.open(ref, range, Long.parseLong(leastBytes.get())));
   }
 
   private void delete(Exchange exchange, Map<String, String> path) {

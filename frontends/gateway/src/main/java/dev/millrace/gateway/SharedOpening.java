@@ -1,7 +1,7 @@
 package dev.millrace.gateway;
 
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.client.api.SharedFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -52,10 +52,8 @@ final class SharedOpening {
           ? failure
           : new IllegalStateException("opening a shared file", e.getCause());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
       opened.cancel(false);
-      throw new MillraceException(
-          ErrorCode.INTERRUPTED, "shared file: opening it was interrupted: try again", e);
+      throw Waits.interrupted("shared file: opening it was interrupted: try again", e);
     }
   }
 

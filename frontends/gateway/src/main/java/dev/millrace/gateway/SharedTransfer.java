@@ -2,6 +2,7 @@ package dev.millrace.gateway;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.millrace.base.BlockOutput;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -236,7 +237,7 @@ final class SharedTransfer {
   }
 
   /// The file, written from its beginning.
-  private static final class Sink extends OutputStream {
+  private static final class Sink extends BlockOutput {
     private final FileChannel channel;
     private final Optional<SparseFiles.Writer> sparse;
     private final ProgressWriter progress;
@@ -247,11 +248,6 @@ final class SharedTransfer {
       this.channel = channel;
       this.sparse = holes ? Optional.of(new SparseFiles.Writer(channel)) : Optional.empty();
       this.progress = progress;
-    }
-
-    @Override
-    public void write(int value) throws IOException {
-      write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override

@@ -48,20 +48,10 @@ public final class CountInstruction implements Instruction {
     return new CountCall(new WcTable(all || lines, all || words, all || bytes));
   }
 
-  private record CountCall(WcTable table) implements Call {
+  private record CountCall(WcTable table) implements SummaryCall {
     @Override
     public Split split() {
       return new Split.Bytes(ByteUnits.MIB);
-    }
-
-    @Override
-    public Combine combine() {
-      return new Combine.Aggregate(this::reduce);
-    }
-
-    @Override
-    public boolean tellsOneInputFromSeveral() {
-      return false;
     }
 
     @Override
@@ -103,7 +93,8 @@ public final class CountInstruction implements Instruction {
       return Bytes.copyOf(state.array(), 0, state.position());
     }
 
-    private void reduce(
+    @Override
+    public void reduce(
         List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
         throws IOException {
       long[] lines = new long[inputs.size()];

@@ -4,7 +4,6 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.TaskResult;
 import dev.millrace.plugin.Split;
-import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
@@ -18,23 +17,13 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /// Computes the CRC32C of each input from those of its pieces.
-record Crc32cCall() implements Call {
+record Crc32cCall() implements SummaryCall {
   /// The size of a segment's record in the state of a piece: input (4), CRC32C (4), length (8).
   private static final int SEGMENT_BYTES = 16;
 
   @Override
   public Split split() {
     return new Split.Bytes(ByteUnits.MIB);
-  }
-
-  @Override
-  public Combine combine() {
-    return new Combine.Aggregate(this::reduce);
-  }
-
-  @Override
-  public boolean tellsOneInputFromSeveral() {
-    return false;
   }
 
   @Override
@@ -63,7 +52,8 @@ record Crc32cCall() implements Call {
     return Bytes.copyOf(state.array(), 0, state.position());
   }
 
-  private void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+  @Override
+  public void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
       throws IOException {
     int[] crcs = new int[inputs.size()]; // the CRC32C of no bytes is 0
     for (TaskResult result : results) {

@@ -4,7 +4,6 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Digests;
 import dev.millrace.base.Text;
 import dev.millrace.model.TaskResult;
-import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
@@ -20,16 +19,7 @@ import java.util.Optional;
 /// Computes a digest that can't be computed from parts, so each input is a single piece.
 ///
 /// @param algorithm the name in the JDK
-record DigestCall(String algorithm) implements Call {
-  @Override
-  public Combine combine() {
-    return new Combine.Aggregate(this::reduce);
-  }
-
-  @Override
-  public boolean tellsOneInputFromSeveral() {
-    return false;
-  }
+record DigestCall(String algorithm) implements SummaryCall {
 
   @Override
   public Optional<Bytes> moved(Bytes state, int by) {
@@ -63,7 +53,8 @@ record DigestCall(String algorithm) implements Call {
     return Bytes.copyOf(state.array(), 0, state.position());
   }
 
-  private void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
+  @Override
+  public void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream answer)
       throws IOException {
     byte[] ofNothing = Digests.named(algorithm).digest();
     byte[][] digests = new byte[inputs.size()][];

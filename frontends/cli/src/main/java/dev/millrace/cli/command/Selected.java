@@ -2,6 +2,7 @@ package dev.millrace.cli.command;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cli.local.LookaheadIterator;
 import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyFilter;
@@ -49,7 +50,7 @@ public record Selected(BucketName bucket, KeySelection selection, boolean allVer
   }
 
   /// All selected objects, in the order of keys. Fails with NO_SUCH_BUCKET.
-  public Iterator<Listed> list(Files files) {
+  public LookaheadIterator<Listed> list(Files files) {
     return new StoredSelection(files, bucket, selection, allVersions);
   }
 

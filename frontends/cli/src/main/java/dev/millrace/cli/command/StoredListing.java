@@ -1,20 +1,20 @@
 package dev.millrace.cli.command;
 
 import dev.millrace.cli.local.KeyOrder;
+import dev.millrace.cli.local.LookaheadIterator;
 import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// A listing of any length, in order. It holds one page in memory at a time. Not thread-safe.
-public final class StoredListing implements Iterator<StoredListing.Item> {
+public final class StoredListing extends LookaheadIterator<StoredListing.Item> {
   /// An object or version, or a common prefix.
   ///
   /// @param name the key or the prefix
@@ -65,23 +65,15 @@ public final class StoredListing implements Iterator<StoredListing.Item> {
   }
 
   @Override
-  public boolean hasNext() {
+  protected @Nullable Item findNext() {
     while (nextEntry == page.entries().size() && nextPrefix == page.commonPrefixes().size()) {
       if (page.next().isEmpty()) {
-        return false;
+        return null;
       }
       request = request.from(page.next().get());
       page = pages.apply(request);
       nextEntry = 0;
       nextPrefix = 0;
-    }
-    return true;
-  }
-
-  @Override
-  public Item next() {
-    if (!hasNext()) {
-      throw new NoSuchElementException();
     }
     boolean entry = nextEntry < page.entries().size();
     boolean prefix = nextPrefix < page.commonPrefixes().size();

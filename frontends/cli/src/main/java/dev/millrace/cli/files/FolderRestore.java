@@ -41,14 +41,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `restore` over many objects. It only adds versions and delete markers, so it can be
@@ -198,7 +195,7 @@ final class FolderRestore {
             return steps;
           });
       inBatches(
-          KeyHistory.of(list(selected)).filter(it -> !done.contains(it.key())),
+          KeyHistory.of(selected.list(files).stream()).filter(it -> !done.contains(it.key())),
           histories -> {
             Map<ObjectKey, Past> pasts =
                 pasts(
@@ -220,14 +217,8 @@ final class FolderRestore {
 
   private List<Listed> history(ObjectKey key) {
     var exactly = KeySelection.literal(key.value(), KeySelection.Reach.OBJECT, KeyFilter.ALL);
-    return list(new Selected(selected.bucket(), exactly, true))
-        .takeWhile(it -> it.key().equals(key))
-        .toList();
-  }
-
-  private Stream<Listed> list(Selected which) {
-    return StreamSupport.stream(
-        Spliterators.spliteratorUnknownSize(which.list(files), Spliterator.ORDERED), false);
+    var versions = new Selected(selected.bucket(), exactly, true);
+    return versions.list(files).stream().takeWhile(it -> it.key().equals(key)).toList();
   }
 
   private Map<ObjectKey, Past> pasts(List<ObjectKey> keys, long millis) {

@@ -1,6 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -22,6 +23,7 @@ import dev.millrace.model.VersionId;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Removes objects as the versioning of their bucket says, or versions for good.
 public final class RemoveCommand implements Command {
@@ -160,18 +162,9 @@ public final class RemoveCommand implements Command {
 
     // Another command has removed it already, which is fine.
     private void listed(ObjectName name, Listed listed) {
-      try {
-        ObjectRef ref = listed.in(name.bucket());
-        if (versions) {
-          destroy(ref);
-        } else {
-          delete(ref);
-        }
-      } catch (MillraceException e) {
-        if (e.code() != ErrorCode.NO_SUCH_KEY && e.code() != ErrorCode.NO_SUCH_VERSION) {
-          throw e;
-        }
-      }
+      ObjectRef ref = listed.in(name.bucket());
+      Runnable removal = versions ? () -> destroy(ref) : () -> delete(ref);
+      Failures.tolerating(Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION), removal);
     }
 
     private void delete(ObjectRef ref) {

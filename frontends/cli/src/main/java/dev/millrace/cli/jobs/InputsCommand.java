@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Lists the copies of local files that jobs read or that were shipped with them, or deletes them
@@ -70,8 +69,8 @@ public final class InputsCommand implements Command {
   /// All versions, because each counts for a quota.
   private static Stream<Copy> copies(Session session, BucketName bucket) {
     var request = new ListRequest(bucket, "", "", true, Optional.empty(), Limits.PAGE_ENTRIES);
-    Iterable<StoredListing.Item> items = () -> new StoredListing(session.files(), request);
-    return StreamSupport.stream(items.spliterator(), false)
+    var listing = new StoredListing(session.files(), request);
+    return listing.stream()
         .map(item -> item.listed().orElseThrow())
         .filter(listed -> !listed.deleteMarker() && !ProgramFiles.isPermanent(bucket, listed.key()))
         .map(listed -> new Copy(bucket, listed));

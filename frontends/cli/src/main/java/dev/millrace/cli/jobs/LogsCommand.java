@@ -15,7 +15,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.TaskId;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,12 +53,11 @@ public final class LogsCommand implements Command {
   /// Lists the attempts that have logs. They are sorted by number, because in the text order of
   /// their keys 10 comes before 2.
   private static List<Attempt> attempts(Files files, JobId id, Optional<TaskId> task) {
-    List<Attempt> attempts = new ArrayList<>();
-    StoredListing.all(files, BucketName.LOGS, id + "/")
-        .forEachRemaining(item -> attempts.add(Attempt.parse(item.name())));
-    attempts.removeIf(attempt -> task.isPresent() && !task.get().equals(attempt.task()));
-    attempts.sort(Comparator.comparing(Attempt::task).thenComparingInt(Attempt::number));
-    return attempts;
+    return StoredListing.all(files, BucketName.LOGS, id + "/").stream()
+        .map(item -> Attempt.parse(item.name()))
+        .filter(attempt -> task.isEmpty() || task.get().equals(attempt.task()))
+        .sorted(Comparator.comparing(Attempt::task).thenComparingInt(Attempt::number))
+        .toList();
   }
 
   /// The parts of a log's key.

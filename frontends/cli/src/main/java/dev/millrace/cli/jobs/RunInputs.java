@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.RawText;
 import dev.millrace.base.SpellingSuggestion;
@@ -49,7 +50,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Makes the inputs of a job from the arguments. It looks up objects, passes prefixes on, and
 /// stores local files. The key of a stored file is made from its path, size and times, so that an
@@ -329,22 +329,17 @@ public final class RunInputs {
 
   private ObjectInfo store(LocalFile file, LongConsumer sent) {
     ObjectKey key = key(file);
-    ObjectInfo known = file.regular() ? known(key) : null;
+    ObjectInfo known = file.regular() ? known(key).orElse(null) : null;
     if (known != null && known.sizeBytes() == file.sizeBytes() && !files.isLost(known.ref())) {
       return known;
     }
     return new Uploads(session, false).fileOrFail(file, BucketName.INPUTS, key, sent);
   }
 
-  private @Nullable ObjectInfo known(ObjectKey key) {
-    try {
-      return files.stat(ObjectRef.current(BucketName.INPUTS, key));
-    } catch (MillraceException e) {
-      if (e.code() == ErrorCode.NO_SUCH_KEY || e.code() == ErrorCode.NO_SUCH_BUCKET) {
-        return null;
-      }
-      throw e;
-    }
+  private Optional<ObjectInfo> known(ObjectKey key) {
+    return Failures.emptyOn(
+        Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_BUCKET),
+        () -> files.stat(ObjectRef.current(BucketName.INPUTS, key)));
   }
 
   private ObjectKey key(LocalFile file) {

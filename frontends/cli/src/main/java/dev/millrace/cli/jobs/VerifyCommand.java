@@ -30,7 +30,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,10 +166,9 @@ public final class VerifyCommand implements Command {
 
   private static List<ObjectRef> filesOf(JobInfo again, Files files) {
     BucketName bucket = again.spec().outputBucket();
-    List<ObjectRef> made = new ArrayList<>();
-    StoredListing.all(files, bucket, again.spec().outputKey() + "/")
-        .forEachRemaining(item -> made.add(item.listed().orElseThrow().in(bucket)));
-    return made;
+    return StoredListing.all(files, bucket, again.spec().outputKey() + "/").stream()
+        .map(item -> item.listed().orElseThrow().in(bucket))
+        .toList();
   }
 
   private static JobInfo runAgain(Answer answer, Session session) {

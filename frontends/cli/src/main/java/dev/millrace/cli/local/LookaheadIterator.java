@@ -2,6 +2,10 @@ package dev.millrace.cli.local;
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// An iterator that must find its next element to know whether it has one. Not thread-safe.
@@ -27,5 +31,11 @@ public abstract class LookaheadIterator<T> implements Iterator<T> {
     }
     next = null;
     return found;
+  }
+
+  /// The remaining elements, which are found as the stream needs them.
+  public final Stream<T> stream() {
+    return StreamSupport.stream(
+        Spliterators.spliteratorUnknownSize(this, Spliterator.ORDERED), false);
   }
 }

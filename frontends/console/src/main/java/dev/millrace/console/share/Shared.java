@@ -3,6 +3,7 @@ package dev.millrace.console.share;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.console.frame.Url;
+import dev.millrace.model.KeyPaths;
 import java.util.Optional;
 
 /// What the page of a link shows: a file, or a page of a folder.
@@ -36,7 +37,7 @@ public record Shared(
 
   /// The last part of a path. That of a folder has no `/` at its end, unless it is empty.
   public static String nameOf(String entry) {
-    String name = entry.substring(parentOf(entry).length());
+    String name = entry.substring(KeyPaths.parent(entry).length());
     return name.length() > 1 && name.endsWith("/") ? name.substring(0, name.length() - 1) : name;
   }
 
@@ -49,16 +50,12 @@ public record Shared(
   }
 
   public String parentPage() {
-    return pageOf(parentOf(path));
+    return pageOf(KeyPaths.parent(path));
   }
 
   public Optional<String> nextPage() {
     return listing
         .flatMap(PublicLinks.Listing::next)
         .map(next -> Url.of(url, "path", path, "after", next));
-  }
-
-  private static String parentOf(String entry) {
-    return entry.substring(0, entry.lastIndexOf('/', entry.length() - 2) + 1);
   }
 }

@@ -26,11 +26,13 @@ public final class Tags {
 
   /// Reads `x-amz-tagging`.
   public static Map<String, String> ofHeader(String header) {
-    return TagXml.check(
-        S3Request.parameters(UriCoding.textOf(header)).entrySet().stream()
-            .map(tag -> new BucketRules.Tag(tag.getKey(), tag.getValue()))
-            .toList(),
-        OF_OBJECT);
+    return TagXml.check(asList(S3Request.parameters(UriCoding.textOf(header))), OF_OBJECT);
+  }
+
+  private static List<BucketRules.Tag> asList(Map<String, String> tags) {
+    return tags.entrySet().stream()
+        .map(tag -> new BucketRules.Tag(tag.getKey(), tag.getValue()))
+        .toList();
   }
 
   static void write(XmlWriter xml, List<BucketRules.Tag> tags) {
@@ -48,12 +50,7 @@ public final class Tags {
   }
 
   public static void get(S3Call call) {
-    answer(
-        call,
-        new TreeMap<>(Versions.stat(call).details().tags())
-            .entrySet().stream()
-                .map(tag -> new BucketRules.Tag(tag.getKey(), tag.getValue()))
-                .toList());
+    answer(call, asList(new TreeMap<>(Versions.stat(call).details().tags())));
   }
 
   /// Shows policies the tags that a version gets, where they are not those of `x-amz-tagging`.
@@ -72,8 +69,7 @@ public final class Tags {
   static List<BucketRules.Tag> ofNewBucket(S3Call call, XmlElement configuration) {
     List<BucketRules.Tag> tags = new ArrayList<>();
     configuration.optional("Tags").map(TagXml::read).ifPresent(tags::addAll);
-    ofHeader(call.header("x-amz-tagging").orElse(""))
-        .forEach((key, value) -> tags.add(new BucketRules.Tag(key, value)));
+    tags.addAll(asList(ofHeader(call.header("x-amz-tagging").orElse(""))));
     var _ = TagXml.check(tags, OF_BUCKET);
     return tags;
   }

@@ -1,5 +1,6 @@
 package dev.millrace.instructions.archive;
 
+import dev.millrace.base.BlockInput;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.program.Stage;
@@ -85,14 +86,8 @@ record ZipAssembly(int tasks) implements Stage {
 
   private static DataInputStream open(StageInput input, int part, long from) {
     InputStream bytes =
-        new InputStream() {
+        new BlockInput() {
           private long position = from;
-
-          @Override
-          public int read() {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-          }
 
           @Override
           public int read(byte[] target, int offset, int length) {
