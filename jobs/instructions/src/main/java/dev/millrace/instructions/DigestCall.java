@@ -20,7 +20,6 @@ import java.util.Optional;
 ///
 /// @param algorithm the name in the JDK
 record DigestCall(String algorithm) implements SummaryCall {
-
   @Override
   public Optional<Bytes> moved(Bytes state, int by) {
     int segmentBytes = Integer.BYTES + Digests.named(algorithm).getDigestLength();
