@@ -44,6 +44,11 @@ record OldHome(String name) {
     return withRules().stream().filter(home -> !home.name.startsWith("0.3.")).toList();
   }
 
+  /// The homes of release 0.5.0 and later.
+  static List<OldHome> withBundles() throws IOException {
+    return withMoves().stream().filter(home -> !home.name.startsWith("0.4.")).toList();
+  }
+
   /// The homes whose backup target is kept too.
   static List<OldHome> withBackups() throws IOException {
     return having(BACKUP);

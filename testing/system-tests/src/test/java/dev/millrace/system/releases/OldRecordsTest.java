@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.PublicLinks;
 import dev.millrace.client.operation.AttentionOperations;
 import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.HistoryOperations;
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.PolicyOperations;
 import dev.millrace.client.operation.SignInOperations;
@@ -31,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Stored data opens: the former names, named policies, marks, approved login and job with rows of
-/// an [OldHome] mean what they did in the build that wrote them.
+/// Stored data opens: the former names, named policies, marks, approved login, jobs, bundles and
+/// gaps of an [OldHome] mean what they did in the build that wrote them.
 @Tag("slow")
 final class OldRecordsTest {
   private static final BucketName STUDY = new BucketName("study");
@@ -51,6 +54,54 @@ final class OldRecordsTest {
       useApproval(node, old);
       readJobWithRows(node, old);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.millrace.system.releases.OldHome#withBundles")
+  void bundlesGapsAndOriginsKeepTheirMeaning(OldHome old) throws IOException {
+    try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
+      useBundle(node.service().links(), old);
+      var inbox = new LinkOperations.LinkId(old.fact("sendersLink"));
+      assertThat(node.call(LinkOperations.GET_LINK, inbox).senders()).containsExactly("Radiology");
+      JobSpec counting = node.jobs().progress(JobId.parse(old.fact("jobByKey"))).job().spec();
+      assertThat(counting.program().settings().byKey()).isTrue();
+      readGap(node);
+      followTableOfRows(node);
+    }
+  }
+
+  private static void useBundle(PublicLinks links, OldHome old) throws IOException {
+    var visitor = new PublicLinks.Visitor("127.0.0.1", Optional.empty(), Optional.empty());
+    String token = old.fact("bundleLink").substring(PublicLinks.PATH.length());
+    PublicLinks.Listing shared = links.open(token, visitor).list("", Optional.empty());
+    assertThat(shared.folders()).containsExactly("raw/");
+    assertThat(shared.files()).extracting(PublicLinks.Entry::path).containsExactly("lines");
+  }
+
+  /// The second version of the file was destroyed. A gap that begins at 0 is only suspected.
+  private static void readGap(Millrace node) {
+    var request =
+        new HistoryOperations.OfPast(new BucketName("lab"), List.of(new ObjectKey("history")), 0);
+    assertThat(
+            node.call(HistoryOperations.PAST, request).byKey().values().stream()
+                .flatMap(past -> past.gaps().values().stream()))
+        .filteredOn(gap -> gap.fromMillis() > 0)
+        .hasSize(1);
+  }
+
+  private static void followTableOfRows(Millrace node) {
+    var dryRun =
+        new EraseOperations.Erase(
+            new KeyScope(STUDY, "table.csv"),
+            EraseOperations.Group.MIXED,
+            List.of(),
+            true,
+            Optional.empty(),
+            Optional.empty());
+    assertThat(node.erase(dryRun, () -> {}).items())
+        .filteredOn(item -> item.group().within(EraseOperations.Group.MIXED))
+        .extracting(EraseOperations.Item::name)
+        .contains("study/from-table");
   }
 
   private static void useFormerName(Millrace node) {
