@@ -23,8 +23,7 @@ final class TutorialsTest {
   /// A page that has at most this many lines only says where its subject has moved.
   private static final int POINTER_LINES = 3;
 
-  /// The manual may have 50,000 words, of which 1,800 are kept for the benchmarks.
-  private static final int MAX_WORDS = 50_000 - 1_800;
+  private static final int MAX_WORDS = 50_000;
 
   @TempDir Path folder;
 
@@ -101,9 +100,7 @@ final class TutorialsTest {
     var text = new StringBuilder(Files.readString(Path.of("../../README.md")));
     try (var pages = Files.newDirectoryStream(Path.of("../../docs"), "*.md")) {
       for (Path page : pages) {
-        if (!page.endsWith("benchmarks.md")) {
-          text.append(Files.readString(page));
-        }
+        text.append(Files.readString(page));
       }
     }
     assertThat(Pattern.compile("\\S+").matcher(text).results().count())
