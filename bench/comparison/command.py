@@ -95,7 +95,7 @@ def compare_results(rows: Sequence[str], other: Path, options: argparse.Namespac
         if cases := list(results.ROWS[row](files, wanted)):
             begun = time.monotonic()
             theirs, ours = (results.results_of(checkout, cases, files) for checkout in (other, ROOT))
-            passed, summary = report.judge(row, theirs, ours, corrections, options.all)
+            passed, summary = report.judge(row, theirs, ours, corrections, options.all, options.from_release)
             yield passed, f"{summary}; {time.monotonic() - begun:.0f} s"
         else:
             yield left_out(f"{row}, which has none of these inputs")
@@ -134,6 +134,7 @@ def compare(parser: argparse.ArgumentParser, options: argparse.Namespace, named:
         parser.error("--pairs and --scale must be above 0")
     chosen = {row for name in options.rows or PARTS for row in PARTS.get(name, [name])}
     other = checkout_of(named)
+    options.from_release = named is None
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     begun = time.monotonic()
     verdicts = []

@@ -76,8 +76,12 @@ def judge(
     ours: Mapping[str, Result],
     corrections: Mapping[str, str],
     every: bool = False,
+    from_release: bool = False,
 ) -> tuple[bool, str]:
-    """Prints the report of a row. Returns whether it has passed, and its counts in words."""
+    """Prints the report of a row. Returns whether it has passed, and its counts in words.
+
+    With `from_release`, a stale correction of an input fails, because the release's wrong result may be back.
+    """
     inputs = {*theirs, *ours}
     broken = {
         name: f"{build}: {result['failure']}"
@@ -118,4 +122,8 @@ def judge(
     if unused:
         summary += f"; corrections: {len(stale)} stale, {len(unused) - len(stale)} for inputs that were not compared"
     has_result = any(DONE in both for both in outcomes.values())
-    return has_result and not unexplained and not broken, summary + ("" if has_result else "; no input gave a result")
+    undone = from_release and any(not line.startswith(f"{row} * ") for line in stale)
+    if undone:
+        summary += "; a corrected result is gone: mend it, or delete its stale line"
+    passed = has_result and not (unexplained or broken or undone)
+    return passed, summary + ("" if has_result else "; no input gave a result")

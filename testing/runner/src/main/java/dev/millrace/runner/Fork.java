@@ -25,12 +25,20 @@ final class Fork implements AutoCloseable {
   private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
   /// Waits for the end of its input, which also comes when the runner is killed. The JVM then has
-  /// ten seconds to end. What is left of its process group, its mounts and its files is removed.
+  /// ten seconds to end. What is left of its process group, its mounts and its files is removed. So
+  /// is each bridge whose alias is the JVM's folder, with the namespaces named after the bridge.
   private static final String CLEAN_UP =
       """
       read -r _
       timeout 10 tail --pid="$1" --sleep-interval=0.1 -f /dev/null
       kill -KILL -- "-$1" 2> /dev/null
+      for bridge in $(grep -slxF "$2" /sys/class/net/*/ifalias | cut -d / -f 5); do
+        for name in $(ip netns list | grep -o "^$bridge-[0-9]*"); do
+          ip link delete "$name" 2> /dev/null
+          ip netns delete "$name"
+        done
+        ip link delete "$bridge"
+      done
       findmnt -rno TARGET | grep -F "$2/" | sort -r | xargs -r umount --lazy
       rm -rf --one-file-system "$2"
       """;

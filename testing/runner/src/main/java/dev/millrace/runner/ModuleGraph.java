@@ -24,11 +24,19 @@ record ModuleGraph(Map<String, Set<String>> needs) {
 
   /// A change of these files can alter any test.
   private static final Pattern BUILD =
-      Pattern.compile("pom\\.xml|check|\\.mvn/.*|testing/runner/src/main/.*");
+      Pattern.compile(
+          "pom\\.xml|check|\\.mvn/.*|testing/(jvm-options|(runner/src/main|fuzz/inputs)/.*)");
 
   /// The tests of these modules read files outside all modules.
   private static final Set<String> READERS =
-      Set.of("core/wire", "frontends/cli", "process/home", "node", "testing/notices");
+      Set.of(
+          "core/wire",
+          "frontends/cli",
+          "frontends/zeromq",
+          "jobs/analysis",
+          "process/home",
+          "node",
+          "testing/notices");
 
   /// Reads the class paths that Maven has written for `./check`.
   static ModuleGraph read(Path root) throws IOException {

@@ -90,9 +90,10 @@ final class Runner {
         selection.apply(
             TestMethod.discover(root, List.copyOf(modules)),
             Durations.read(root.resolve("testing/durations")));
-    if (outcome.classes().isEmpty() && !Files.exists(changed)) {
+    if (outcome.classes().isEmpty()) {
       Report.leftOut(outcome.leftOut()).forEach(Runner::say);
-      throw new IllegalArgumentException("no test is selected: choose another tier or module");
+      throw new IllegalArgumentException(
+          "no test is selected: choose another tier, module or commit");
     }
     return outcome;
   }

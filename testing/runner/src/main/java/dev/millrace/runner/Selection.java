@@ -22,12 +22,16 @@ record Selection(String only, List<String> without, List<String> names, int slic
   /// @param leftOut the number of methods for each tag that left them out, or [#OTHER_SLICE]
   record Outcome(List<TestClass> classes, Map<String, Integer> leftOut) {}
 
-  /// @throws IllegalArgumentException when a name matches no test
+  /// @throws IllegalArgumentException when a name matches no test of the tier
   Outcome apply(List<TestMethod> all, Durations durations) {
     for (String name : names) {
       if (all.stream().noneMatch(matcher(name))) {
         throw new IllegalArgumentException(
             "-Dtest=%s: no test has this name: give CLASS or CLASS#METHOD".formatted(name));
+      }
+      if (all.stream().filter(this::isInTier).noneMatch(matcher(name))) {
+        throw new IllegalArgumentException(
+            "-Dtest=%s: it is not in the %s tier: leave out the tier".formatted(name, only));
       }
     }
     Predicate<TestMethod> named =
@@ -36,7 +40,7 @@ record Selection(String only, List<String> without, List<String> names, int slic
     List<TestMethod> selected = new ArrayList<>();
     Map<String, Integer> leftOut = new TreeMap<>();
     for (TestMethod test : all) {
-      if (!named.test(test) || !(only.isEmpty() || test.tags().contains(only))) {
+      if (!named.test(test) || !isInTier(test)) {
         continue;
       }
       Optional<String> tag = without.stream().filter(test.tags()::contains).findFirst();
@@ -67,6 +71,10 @@ record Selection(String only, List<String> without, List<String> names, int slic
       slices.put(test.name(), shortest + 1);
     }
     return slices;
+  }
+
+  private boolean isInTier(TestMethod test) {
+    return only.isEmpty() || test.tags().contains(only);
   }
 
   private static boolean isFull(TestMethod test) {

@@ -33,6 +33,20 @@ final class RunnerTest {
     }
 
     @Test
+    void leavesTwoNetworks() throws Exception {
+      String script =
+          """
+          for bridge in $1 ${1}0; do
+            ip link add $bridge type bridge
+            ip netns add $bridge-1
+          done
+          ip link set $1 alias "$2"
+          ip link set ${1}0 alias "${2}0"
+          """;
+      shell(script, Files.readString(Path.of("bridge")), System.getProperty("java.io.tmpdir"));
+    }
+
+    @Test
     void hangs() throws IOException {
       Runtime.getRuntime().addShutdownHook(new Thread(new Semaphore(0)::acquireUninterruptibly));
       long child = new ProcessBuilder("sleep", "1000").start().pid();
@@ -80,6 +94,30 @@ final class RunnerTest {
   }
 
   @Test
+  @Tag("needs:root")
+  @Tag("needs:netns")
+  void onlyTheNetworkOfAnEndedJvmIsDeleted() throws Exception {
+    String own = "mrrun" + ProcessHandle.current().pid();
+    String other = own + "0";
+    write("bridge", own);
+    try {
+      assertThat(run("leavesTwoNetworks()", Duration.ofMinutes(5)).passed()).isTrue();
+
+      assertThat(Path.of("/sys/class/net", own)).doesNotExist();
+      assertThat(Path.of("/run/netns", own + "-1")).doesNotExist();
+      assertThat(Path.of("/sys/class/net", other)).exists();
+      assertThat(Path.of("/run/netns", other + "-1")).exists();
+    } finally {
+      shell("for it; do ip netns delete $it-1 || :; ip link delete $it || :; done", own, other);
+    }
+  }
+
+  private static void shell(String script, String first, String second) throws Exception {
+    assertThat(new ProcessBuilder("bash", "-ec", script, "-", first, second).start().waitFor())
+        .isZero();
+  }
+
+  @Test
   void aRunGoesOnFromItsJournalAndRepeatsAFailureOnlyWhenAsked() throws Exception {
     String name = SelectionTest.class.getName();
     write("pom.xml", "<module>one</module>");
@@ -93,6 +131,9 @@ final class RunnerTest {
     assertThat(runner(false, 1)).contains("keep their results", "earlier").doesNotContain("1/1");
     assertThat(runner(true, 0)).contains("1/1 ok");
     assertThat(runner(true, 0)).doesNotContain("1/1");
+
+    write("target/check/changed", "");
+    assertThat(runner(false, 2)).contains("no test is selected");
   }
 
   private String runner(boolean failed, int status) throws Exception {

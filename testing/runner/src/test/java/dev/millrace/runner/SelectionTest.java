@@ -73,6 +73,9 @@ final class SelectionTest {
     assertThatThrownBy(
             () -> new Selection("", List.of(), List.of("Put", "Got"), 0).apply(all, DURATIONS))
         .hasMessageContaining("Got: no test");
+    assertThatThrownBy(
+            () -> new Selection("release", List.of(), List.of("Put"), 0).apply(all, DURATIONS))
+        .hasMessageContaining("Put: it is not in the release tier");
   }
 
   @Test
@@ -90,7 +93,9 @@ final class SelectionTest {
     assertThat(graph.affectedBy(List.of())).isEmpty();
     assertThat(graph.affectedBy(List.of("core/ab/pom.xml")))
         .containsExactly("core/ab", "node", ModuleGraph.SYSTEM_TESTS);
-    assertThat(graph.affectedBy(List.of("pom.xml"))).contains("core/a");
+    for (String file : List.of("pom.xml", "testing/jvm-options", "testing/fuzz/inputs/Edf/1")) {
+      assertThat(graph.affectedBy(List.of(file))).contains("core/a");
+    }
     assertThat(graph.named(List.of("ab"), true)).containsExactly("core/a", "core/ab");
     assertThat(graph.named(List.of("!a"), false)).containsExactly("core/ab", "node");
   }

@@ -29,6 +29,8 @@ public final class Network implements AutoCloseable {
     bridge = "mrtest" + subnet;
     prefix = "10.177." + subnet + ".";
     ip("link add " + bridge + " type bridge");
+    // The runner of ./check finds the network by this alias when the JVM has not deleted it.
+    LoopDisk.run("ip", "link", "set", bridge, "alias", System.getProperty("java.io.tmpdir"));
     // Otherwise the bridge changes its address with each new port.
     ip("link set " + bridge + " address 02:00:00:00:00:fe up");
     ip("address add " + prefix + "254/24 dev " + bridge);

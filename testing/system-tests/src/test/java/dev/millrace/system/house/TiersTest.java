@@ -56,6 +56,12 @@ final class TiersTest {
     assertThat(refused.errorLine()).contains("give a number from 1 to 12");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"-v", "-fn", "-N"})
+  void anOptionWithWhichMavenMayBuildNothingIsRefused(String option) throws Exception {
+    assertThat(run("check -o " + option + " --help").err()).contains(option + ": no such option");
+  }
+
   private static Stream<String> tags(Path file) {
     return TAG.matcher(file.toString().endsWith(".java") ? Repository.text(file) : "")
         .results()

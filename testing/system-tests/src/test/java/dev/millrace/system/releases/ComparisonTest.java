@@ -138,6 +138,18 @@ final class ComparisonTest {
   }
 
   @Test
+  void aCorrectedResultThatIsWrongAgainFails() throws Exception {
+    assertThat(
+            python(
+                """
+                for name in "1.csv", "99.csv", "*":
+                    listed = {f"analyse {name} falls: 22 → 7": "Why."}
+                    print(name, report.judge("analyse", old, new, listed, from_release=True)[0])
+                """))
+        .contains("1.csv False", "99.csv True", "* True");
+  }
+
+  @Test
   void failuresOfBothBuildsAreNotCountedAsTheSameResult() throws Exception {
     assertThat(
             python(
