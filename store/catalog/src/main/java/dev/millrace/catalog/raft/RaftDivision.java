@@ -130,6 +130,7 @@ final class RaftDivision implements AutoCloseable {
               .server(RaftSettings.properties(layout.raft(), config.checkpointEntries()), prepared)
               .setServerId(peer)
               .setGroup(RaftGroup.valueOf(group, alone ? List.of(self) : List.of()))
+              .setThreadGroup(new RatisThreads())
               .setStateMachine(machine)
               .setOption(
                   prepared.logIsThere()
