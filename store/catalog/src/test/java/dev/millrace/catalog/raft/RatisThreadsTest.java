@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class RatisThreadsTest {
   @Test
-  void onlyTheUseOfAClosedLogStaysOffTheTerminal() {
+  void onlyTheUseOfAClosedLogStaysOffTheTerminal() throws Exception {
     var log = new OpenCloseState("log");
     log.open();
     log.close();
