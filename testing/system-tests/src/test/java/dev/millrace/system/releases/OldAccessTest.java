@@ -151,7 +151,7 @@ final class OldAccessTest {
       assertThat(erase(node, new KeyScope(new BucketName("lab"), "lines")))
           .contains("version other/sorted", "version other/counted")
           .filteredOn(it -> it.startsWith("link"))
-          .hasSize(3);
+          .hasSize(OldHome.withBundles().contains(old) ? 4 : 3);
     }
   }
 
