@@ -12,6 +12,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 from typing import Any
@@ -20,6 +21,8 @@ import yaml  # type: ignore[import]
 
 HERE = Path(__file__).resolve().parent
 WORK = Path.cwd()
+# Podman refuses a path of over 50 characters here. The folder is deleted at the exit.
+RUN_ROOT = tempfile.TemporaryDirectory(prefix="podman-", dir="/run", ignore_cleanup_errors=True)
 SERVICES = yaml.safe_load((HERE / "services.yaml").read_text())["services"]
 KEYS = {"command", "entrypoint", "environment", "healthcheck", "user", "volumes"}
 START_SECONDS = 300
@@ -41,7 +44,7 @@ Service = dict[str, Any]
 
 
 def podman(*words: str, check: bool = True) -> subprocess.CompletedProcess[str]:
-    command = ["podman", "--root", str(WORK / "images"), "--runroot", str(WORK / "run"), *words]
+    command = ["podman", "--root", str(WORK / "images"), "--runroot", RUN_ROOT.name, *words]
     result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     if check and result.returncode != 0:
         raise AssertionError(f"podman {words[0]}:\n{result.stdout[-3000:]}")
