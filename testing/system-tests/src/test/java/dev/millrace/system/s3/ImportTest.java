@@ -78,7 +78,8 @@ final class ImportTest {
 
       killInTheMiddle(cli, source, url);
       List<Integer> resumed = counts(cli.run(source, "import", "s3", url, "--json"));
-      assertThat(resumed.getFirst()).isBetween(1, MANY - 1);
+      assertThat(resumed.getFirst()).as("imported after the kill").isPositive();
+      assertThat(resumed.getLast()).as("imported before the kill").isPositive();
       assertThat(resumed.stream().mapToInt(Integer::intValue).sum()).isEqualTo(MANY + 13);
 
       history(source, "change");
