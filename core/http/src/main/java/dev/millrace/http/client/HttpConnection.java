@@ -36,8 +36,8 @@ public final class HttpConnection implements AutoCloseable {
   private boolean ended;
   private boolean upgraded;
 
-  /// The time at which bytes of a large body were last sent or received in this call; 0 before the
-  /// first.
+  /// The time at which bytes of a large or chunked body were last sent or received in this call; 0
+  /// before the first. The chunks may only report the progress of a file that the node moves.
   private volatile long movedNanos;
 
   /// @param local whether the transport is a socket of this machine
@@ -201,7 +201,7 @@ public final class HttpConnection implements AutoCloseable {
     return count;
   }
 
-  private void noteMovement() {
+  void noteMovement() {
     movedNanos = Clock.system().nanoTime();
   }
 

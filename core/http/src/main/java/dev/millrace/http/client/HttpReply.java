@@ -3,6 +3,7 @@ package dev.millrace.http.client;
 import dev.millrace.base.BlockInput;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The head of an answer, and the body that is still to be read.
@@ -74,6 +75,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       }
       afterChunk = true;
       String size = line();
+      connection.noteMovement();
       int semicolon = size.indexOf(';');
       try {
         remaining = Long.parseLong(size, 0, semicolon < 0 ? size.length() : semicolon, HEX);
@@ -101,7 +103,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       } catch (TruncatedReply e) {
         throw e;
       } catch (IOException e) {
-        throw new TruncatedReply(String.valueOf(e.getMessage()), e);
+        throw new TruncatedReply(e);
       }
     }
 
@@ -109,7 +111,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       try {
         return connection.readLine();
       } catch (IOException e) {
-        throw new TruncatedReply(String.valueOf(e.getMessage()), e);
+        throw new TruncatedReply(e);
       }
     }
   }
@@ -120,6 +122,11 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
 
     TruncatedReply(String message, @Nullable Throwable cause) {
       super(message, cause);
+    }
+
+    /// A channel that is closed because of a time-out gives no message.
+    TruncatedReply(IOException cause) {
+      this(Objects.requireNonNullElse(cause.getMessage(), "its answer stopped"), cause);
     }
   }
 }

@@ -1,0 +1,34 @@
+package dev.millrace.http.client;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// What a connection reports about an answer that is under way.
+final class HttpConnectionTest {
+  @Test
+  void aShortChunkCountsAsATransferAndABreakHasAReason() throws IOException {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    try (var server = new ServerSocket(0, 1, host);
+        var pool =
+            new ConnectionPool(host.getHostAddress(), server.getLocalPort(), Optional.empty());
+        HttpConnection connection = pool.connect();
+        Socket node = server.accept()) {
+      node.getOutputStream()
+          .write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx".getBytes(US_ASCII));
+      HttpReply answer = connection.receive("PUT");
+      assertThat(pool.transfers()).isFalse();
+      assertThat(answer.body().read()).isEqualTo('x');
+      assertThat(pool.transfers()).isTrue();
+      pool.breakAll();
+      assertThatThrownBy(() -> answer.body().read()).hasMessage("its answer stopped");
+    }
+  }
+}
