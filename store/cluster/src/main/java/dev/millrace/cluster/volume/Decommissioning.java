@@ -20,6 +20,7 @@ final class Decommissioning {
   private final VolumeTable volumeTable;
   private final StorageControl storage;
   private final Repairs repairs;
+  private final Census census;
   private final Ledger ledger;
 
   Decommissioning(
@@ -27,11 +28,13 @@ final class Decommissioning {
       VolumeTable volumeTable,
       StorageControl storage,
       Repairs repairs,
+      Census census,
       Ledger ledger) {
     this.memberRegistry = memberRegistry;
     this.volumeTable = volumeTable;
     this.storage = storage;
     this.repairs = repairs;
+    this.census = census;
     this.ledger = ledger;
   }
 
@@ -46,7 +49,7 @@ final class Decommissioning {
     } else if (host.get().serving()) {
       if (host.get().lost()) {
         refuseLastShards(host.get());
-        refuseLastCopy(host.get(), hosts);
+        refuseLastCopy(host.get());
       }
       Optional<String> obstacle = obstacle(node, hosts);
       if (obstacle.isPresent()
@@ -128,10 +131,25 @@ final class Decommissioning {
           "it is not lost, and holds copies: run 'millrace drain %s', or stop it first; if it was stolen, use --force"
               .formatted(node.brief()));
     }
-    refuseLastCopy(host, hosts);
+    refuseLastCopy(host);
   }
 
-  private void refuseLastCopy(StorageHost host, StorageHosts hosts) {
+  /// Counts before it refuses, because a new leader does not know the other copies yet.
+  private void refuseLastCopy(StorageHost host) {
+    if (mayHoldLastCopy(host)) {
+      storage
+          .hosts()
+          .where(other -> !other.lost() && !other.id().equals(host.id()))
+          .forEach(other -> storage.ask(other.id()));
+      census.step();
+      if (mayHoldLastCopy(host)) {
+        throw lastCopy(host);
+      }
+    }
+  }
+
+  private boolean mayHoldLastCopy(StorageHost host) {
+    StorageHosts hosts = storage.hosts();
     boolean counted = host.lost() && !ledger.read().counting();
     for (VolumeFacts facts : needed(host.id()).toList()) {
       boolean elsewhere =
@@ -141,9 +159,10 @@ final class Decommissioning {
                   .count()
               >= facts.row().policy().needed();
       if (!elsewhere && (!counted || facts.demand().lost())) {
-        throw lastCopy(host);
+        return true;
       }
     }
+    return false;
   }
 
   /// A former member of a stripe may still have the shards that lost files need.

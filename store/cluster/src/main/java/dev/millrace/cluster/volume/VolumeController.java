@@ -118,7 +118,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
             new Throttle(settings.bytesPerSecond(), memberRegistry::isBusy),
             clock);
     this.decommissioning =
-        new Decommissioning(memberRegistry, volumeTable, storage, repairs, ledger);
+        new Decommissioning(memberRegistry, volumeTable, storage, repairs, census, ledger);
     this.losses = new CountedLosses(volumeTable, storage);
     this.displaced =
         new VolumeView<>(

@@ -2,6 +2,7 @@ package dev.millrace.cluster.volume;
 
 import static dev.millrace.cluster.volume.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.BucketName;
@@ -284,6 +285,27 @@ final class RepairTest {
     world.run(3);
     assertThat(world.membersOf(chunk)).containsExactly(1, 2);
     assertThat(world.controller.redundancy()).matches(Redundancy::complete);
+  }
+
+  @Test
+  void aNewLeaderCountsTheOtherCopiesBeforeItRefusesARemoval() {
+    world.put();
+    world.nodes.lose(3);
+    world.elect();
+    assertThatCode(() -> world.controller.checkRemoval(World.id(3), true))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aNewLeaderKeepsTheLastCopy() {
+    world.policy(World.BUCKET, "replicated(1)");
+    NodeId node = world.row(world.put()).members().getFirst();
+    world.nodes.lose(World.number(node));
+    world.elect();
+    assertRefused(
+        ErrorCode.PRECONDITION_FAILED,
+        "last copy",
+        () -> world.controller.checkRemoval(node, true));
   }
 
   @Test
