@@ -6,7 +6,7 @@ import "./files.js";
 import "./keys.js";
 import { rememberPlace, stayInList } from "./list.js";
 import "./live.js";
-import { askToSignIn, clearProblem, find, load, messageOf, on, showProblem } from "./page.js";
+import { activate, askToSignIn, clearProblem, find, load, messageOf, on, showProblem } from "./page.js";
 
 const TOAST_MILLIS = 8000;
 const MOST_TOASTS = 4;
@@ -71,10 +71,28 @@ function done({ xhr, requestConfig: { elt } }) {
   }
 }
 
+/**
+ * htmx drops an answer whose link or form has left the document. When a refresh has replaced only
+ * that part of the page, this puts the element back while htmx handles the answer.
+ * @param {XMLHttpRequest} xhr
+ * @param {HTMLElement} source
+ */
+function outlastRefresh(xhr, source) {
+  const page = source.closest("#main");
+  xhr.addEventListener("readystatechange", () => {
+    if (xhr.readyState === xhr.DONE && xhr.getResponseHeader("HX-Retarget") && page?.isConnected && !source.isConnected) {
+      page.append(source);
+      activate(source);
+      xhr.addEventListener("loadend", () => source.remove());
+    }
+  });
+}
+
 /** @type {XMLHttpRequest | null} the link that was followed last, which wins over slower ones */
 let latest = null;
 
 onHtmx("beforeSend", ({ xhr, requestConfig }) => {
+  outlastRefresh(xhr, requestConfig.elt);
   if (requestConfig.verb === "get" && requestConfig.headers["HX-Boosted"]) {
     latest = xhr;
   }

@@ -79,9 +79,19 @@ final class FilesInBrowserTest extends AbstractConsoleTest {
     window.press("Close");
   }
 
+  /// The list is refreshed while the answer to the link is on its way.
   private static void compareAndRestore(Window window) {
+    List<Route> held = new ArrayList<>();
+    window
+        .page()
+        .route(url -> url.contains("/compare"), held::add, new Page.RouteOptions().setTimes(1));
     window.page().getByText("Compare").click();
+    Route comparison = window.next(held);
+    window.page().evaluate("document.dispatchEvent(new Event('uploaded'))");
+    window.page().locator("#details a.htmx-request").waitFor(Window.gone());
+    comparison.resume();
     window.see("1 line added, 1 removed");
+    assertThat(window.page().evaluate("location.pathname")).asString().endsWith("/compare");
     window.check("compare");
     window.page().goBack();
     window.page().locator("[hx-post*=restore]").click();
