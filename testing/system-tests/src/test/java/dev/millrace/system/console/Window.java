@@ -59,14 +59,17 @@ final class Window implements AutoCloseable {
   }
 
   void press(String button) {
+    awaitPage();
     find(AriaRole.BUTTON, button).first().click();
   }
 
   void follow(String link) {
+    awaitPage();
     find(AriaRole.LINK, link).first().click();
   }
 
   void fill(String label, String text) {
+    awaitPage();
     scope()
         .getByLabel(label, new Locator.GetByLabelOptions().setExact(true))
         .filter(visible())
@@ -75,6 +78,7 @@ final class Window implements AutoCloseable {
 
   /// Checks the box of a file or a folder.
   void select(String name) {
+    awaitPage();
     find(AriaRole.CHECKBOX, "Select " + name).check();
   }
 
@@ -138,6 +142,7 @@ final class Window implements AutoCloseable {
 
   /// Drags files and folders from the disk onto the page.
   void drop(Path... paths) {
+    awaitPage();
     JsonArray files = new JsonArray();
     Stream.of(paths).forEach(path -> files.add(path.toString()));
     JsonObject data = new JsonObject();
@@ -223,6 +228,13 @@ final class Window implements AutoCloseable {
       page.pdf(new Page.PdfOptions().setFormat("A4").setPath(Path.of(screenshots, name + ".pdf")));
     }
     return head;
+  }
+
+  /// Waits until the scripts are loaded and no new page is on its way. The text that a test has
+  /// seen may be on the page that is about to be replaced.
+  private void awaitPage() {
+    page.locator(":is(a, body, #app).htmx-request").first().waitFor(gone());
+    page.waitForLoadState();
   }
 
   private Locator scope() {
