@@ -3,6 +3,7 @@ package dev.millrace.client.remote;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.api.AdminJson;
@@ -76,7 +77,7 @@ final class Api implements Dispatch {
   Api watched() {
     Thread.ofVirtual()
         .name("watch-" + address)
-        .start(new StallWatchdog(connections, basePath, common)::run);
+        .start(new StallWatchdog(connections, basePath, common, Clock.system())::run);
     return this;
   }
 

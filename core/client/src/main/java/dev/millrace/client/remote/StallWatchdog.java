@@ -1,5 +1,7 @@
 package dev.millrace.client.remote;
 
+import dev.millrace.base.Clock;
+import dev.millrace.base.MachineLoad;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.http.client.Call;
@@ -13,7 +15,7 @@ import java.util.Map;
 
 /// Breaks off the calls to a node that is stopped or cut off. Calls have no time limit, because an
 /// upload or a scrub can take hours. So while calls are under way, the node is asked a question
-/// that it answers at once.
+/// that it answers at once. The wait for the answer follows the load of this machine.
 final class StallWatchdog {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
@@ -28,8 +30,10 @@ final class StallWatchdog {
   private final ConnectionPool connections;
   private final String headers;
   private final Call probe;
+  private final Clock clock;
 
-  StallWatchdog(ConnectionPool connections, String basePath, String headers) {
+  StallWatchdog(ConnectionPool connections, String basePath, String headers, Clock clock) {
+    this.clock = clock.paced();
     this.probe = PROBE.under(basePath);
     this.connections = connections;
     this.headers = headers;
@@ -56,7 +60,7 @@ final class StallWatchdog {
   private boolean silent() {
     try {
       HttpConnection idle = connections.takeIdle(true);
-      return silent(idle == null ? connections.connect(IDLE_TIMEOUT) : idle);
+      return silent(idle == null ? connections.connect() : idle);
     } catch (ConnectException _) {
       return false; // Its machine answers, and ends the connections of a process that is gone.
     } catch (IOException _) {
@@ -65,7 +69,8 @@ final class StallWatchdog {
   }
 
   private boolean silent(HttpConnection connection) {
-    ConnectionTimeout limit = connection.limit(IDLE_TIMEOUT);
+    long sentNanos = clock.nanoTime();
+    ConnectionTimeout limit = connection.limit(() -> untilNextCheck(sentNanos));
     boolean reusable;
     try (limit) {
       connection.send(probe, headers, new byte[0], 0);
@@ -79,5 +84,15 @@ final class StallWatchdog {
       connections.discard(connection);
     }
     return limit.passed();
+  }
+
+  /// Sampling the load takes a thread, so a client begins it only when an answer is late.
+  private Duration untilNextCheck(long sentNanos) {
+    Duration waited = Duration.ofNanos(clock.nanoTime() - sentNanos);
+    if (waited.compareTo(PAUSE) < 0) {
+      return PAUSE;
+    }
+    MachineLoad.watch();
+    return IDLE_TIMEOUT.minus(waited);
   }
 }
