@@ -9,7 +9,7 @@ from ._jobs import Job
 from ._names import StoredPath
 from ._sql import Result
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 __all__ = [
     "Analysis",
     "Client",

@@ -44,10 +44,13 @@ public final class FeatureFormat {
   /// From this format on there is what release 0.5 adds, such as commands that reduce by key.
   public static final int RELEASE_05 = 11;
 
+  /// The format of what release 0.6 adds, such as sandbox levels.
+  public static final int RELEASE_06 = 12;
+
   private FeatureFormat() {}
 
   /// The highest format that this version knows. Older ones are read and executed as they were.
   public static int newest() {
-    return RELEASE_05;
+    return RELEASE_06;
   }
 }

@@ -40,7 +40,7 @@ final class FeatureFormatTest {
 
   @Test
   void theNewestFormatHasItsLayoutsHere() {
-    assertThat(FeatureFormat.newest()).isEqualTo(11);
+    assertThat(FeatureFormat.newest()).isEqualTo(12);
   }
 
   @Test
