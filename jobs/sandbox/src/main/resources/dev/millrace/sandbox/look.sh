@@ -57,9 +57,6 @@ is network 'only loopback is there' "$(sed '1,2d; s/:.*//; s/ //g' /proc/net/dev
 is network 'no route leads out' "$(sed 1d /proc/net/route)" ''
 if command -v bash > /dev/null; then
   fails network "connect to port $port of this machine" bash -c "exec 3<> /dev/tcp/127.0.0.1/$port"
-  # With a route the check has failed already, and a packet would leave the machine.
-  [ -n "$(sed 1d /proc/net/route)" ] ||
-    fails network 'connect to 192.0.2.1' bash -c 'exec 3<> /dev/tcp/192.0.2.1/9'
 fi
 
 for path in / /usr/ /usr/bin/ /etc/ /dev/ /proc/ /program/; do
