@@ -2,6 +2,7 @@
 
 import datetime
 import decimal
+import gc
 import pickle
 import shutil
 import sys
@@ -88,6 +89,57 @@ def test_the_file_system_loses_no_file(place: str) -> None:
     fs.mv(f"{place}d", f"{place}d/in", recursive=True)
     assert [f"mr://{name}" for name in fs.find(place)] == [f"{place}d/in/a", f"{place}d/in/e/a"]
     assert fs.cat_file(f"{place}d/in/a", 1, 3) == b"12"
+
+
+class Unprintable:
+    def __str__(self) -> str:
+        raise ValueError("halfway")
+
+
+def fail_halfway(name: str, mode: str, **options: Any) -> None:
+    with fsspec.open(name, mode, **options) as file:
+        file.write(b"half" if "b" in mode else "half")
+        raise ValueError("halfway")
+
+
+@pytest.mark.filterwarnings("ignore:.*nothing was stored")
+@pytest.mark.parametrize(
+    "write",
+    [
+        lambda name: pandas.DataFrame({"a": [1, Unprintable()]}).to_csv(name, chunksize=1),
+        lambda name: pandas.DataFrame({"a": [1, Unprintable()]}).to_csv(name, compression="gzip"),
+        lambda name: pandas.DataFrame({"a": ["ж"]}).to_csv(name, encoding="ascii", mode="a"),
+        lambda name: pandas.DataFrame({"a": [1]}).to_parquet(name, compression="unknown"),
+        lambda name: pandas.DataFrame({"a": [{}]}).to_parquet(name),
+        lambda name: pandas.DataFrame({"a": [pandas.Timestamp(1)]}).to_parquet(name, coerce_timestamps="ms"),
+        lambda name: fail_halfway(name, "wb"),
+        lambda name: fail_halfway(name, "w", compression="gzip"),
+        lambda name: fail_halfway(name, "w", encoding="unknown"),
+    ],
+)
+def test_a_failed_write_stores_nothing(mr: millrace.Client, place: str, write: Any) -> None:
+    mr.put(b"good", f"{place}old")
+    before = mr.ls(place)
+    for name in "old", "new":
+        with pytest.raises((ValueError, LookupError, pyarrow.ArrowException)):
+            write(place + name)
+    gc.collect()
+    assert mr.ls(place) == before
+
+
+def test_a_write_in_an_error_handler_or_without_close_is_stored(place: str) -> None:
+    fs = fsspec.filesystem("mr")
+    try:
+        fs.cat(f"{place}a")
+    except FileNotFoundError:
+        pandas.DataFrame({"a": [1]}).to_csv(f"{place}a", index=False)
+    fs.open(f"{place}b", "w").write("text")
+    fs.open(f"{place}c", "wb").write(b"bytes")
+    with fs.transaction:
+        fs.pipe(f"{place}d", b"")
+        with pytest.warns(millrace.MillraceWarning, match="nothing was stored"), pytest.raises(ValueError):
+            fail_halfway(f"{place}e", "w")
+    assert list(fs.cat(f"{place}*").values()) == [b"a\n1\n", b"text", b"bytes", b""]
 
 
 def test_a_name_with_brackets_means_its_own_file(place: str) -> None:

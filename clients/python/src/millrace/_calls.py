@@ -7,13 +7,14 @@ import io
 import itertools
 import pickle
 import sys
+import threading
 import warnings
 from collections.abc import Iterable, Mapping
 from concurrent.futures import Future, InvalidStateError, ThreadPoolExecutor
 from importlib import resources
 from typing import Any, NamedTuple
 
-from . import _files, _modules
+from . import _files, _fork, _modules
 from ._errors import MillraceError, MillraceWarning
 from ._http import Http, patiently
 from ._names import Name
@@ -43,10 +44,29 @@ class CallFuture(Future[Any]):
     """A future that can be cancelled while its call runs. It gives the call's warnings to whoever takes the result."""
 
     def __init__(self) -> None:
+        self._owner = _fork.process()
         super().__init__()
         self._sent = False
         self._notes: list[str] = []
         self.add_done_callback(lambda own: own.cancelled() and own.set_running_or_notify_cancel())
+
+    @property
+    def _condition(self) -> threading.Condition:
+        """The lock that every method of `Future` takes first, as do `wait` and `as_completed`.
+
+        A forked process gets a new lock. It has no thread that would complete the future, so its copy fails.
+        """
+        if self._owner != _fork.process():
+            self._owner, self._lock = _fork.process(), threading.Condition()
+            self._waiters, self._done_callbacks = list[object](), list[object]()
+            why = "it was unfinished when this process was forked: take its result in the parent, or submit it again"
+            with contextlib.suppress(InvalidStateError):
+                self.set_exception(MillraceError("CANCELLED", f"call: {why}"))
+        return self._lock
+
+    @_condition.setter
+    def _condition(self, lock: threading.Condition) -> None:
+        self._lock = lock
 
     def running(self) -> bool:
         return self._sent and not self.done()

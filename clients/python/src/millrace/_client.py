@@ -16,6 +16,7 @@ from typing import IO, TYPE_CHECKING, Any
 from . import _analyses, _download, _executor, _files, _jobs, _programs, _progress, _sql, _upload
 from ._errors import MillraceError
 from ._executor import Executor
+from ._fork import PerProcess
 from ._http import Http, Query, server_address
 from ._names import Name, StoredPath
 from ._payloads import Store
@@ -55,13 +56,12 @@ def shared_connection(url: str | None, token: str | None, fingerprint: str | Non
     """The connections of a file system. Without arguments, it has the server and the token of the newest client."""
     for http in () if url or token or fingerprint else reversed(_recent):
         if not http.closed:
-            return _connection(os.getpid(), http.server, http.token, http.fingerprint)
-    return _connection(os.getpid(), *_settings(url, token, fingerprint))
+            return _connection(http.server, http.token, http.fingerprint)
+    return _connection(*_settings(url, token, fingerprint))
 
 
 @functools.lru_cache(maxsize=_RECENT_CLIENTS)
-def _connection(_process: int, server: str, token: str | None, fingerprint: str | None) -> Http:
-    """A forked process must not use the sockets of its parent."""
+def _connection(server: str, token: str | None, fingerprint: str | None) -> Http:
     return Http(server, token, fingerprint)
 
 
@@ -94,7 +94,7 @@ def _ends_as_folder(path: LocalPath) -> bool:
 
 
 class Client:
-    """One server, with the rights of one token. Threads may share it.
+    """One server, with the rights of one token. Threads and forked processes may share it.
 
     A stored name is `mr://BUCKET/KEY` or `BUCKET/KEY`. Each call raises `MillraceError`, or OSError for a local file.
     """
@@ -102,7 +102,7 @@ class Client:
     def __init__(self, http: Http, progress: bool) -> None:
         self._http = http
         self._progress = progress
-        self._store = Store(http)
+        self._stores = PerProcess(lambda: Store(http))
 
     def login(self) -> str:
         """Shows a link, waits until you approve it in a browser, and returns your account's name.
@@ -366,11 +366,12 @@ class Client:
         """
         program = _given(environmentArchive=environment and _programs.environment(self._http, environment))
         limits = _limits(memory, seconds, cores, scratch, processes, max_output)
-        return Executor(Scheduler(self._store, {"program": program, "options": {"limits": limits}}))
+        settings = {"program": program, "options": {"limits": limits}}
+        return Executor(lambda: Scheduler(self._stores.get(), settings))
 
     def maps(self) -> list[_executor.Map]:
         """Your maps that still run or whose results wait, oldest first. A restarted notebook finds its map here."""
-        return _executor.maps(self._http, self._store)
+        return _executor.maps(self._http, self._stores.get())
 
     def request(self, method: str, path: str, query: Query | None = None, *, json: object = None) -> Any:
         """Calls any other route under /api/v1, and returns the JSON of its answer."""

@@ -1,6 +1,7 @@
 """The exception and the warning of the package."""
 
 import contextlib
+import errno
 import re
 from collections.abc import Iterator
 
@@ -16,6 +17,14 @@ _OPTION = re.compile(
     rf"(?<![^\s(])--(?:({_SWITCHES})|({_VALUES})(?: (whole|csv|lines|N|\d+(?:,\d+)*))?)(?![\w-])"
 )
 _ANSWER = re.compile(r"(?:--answer )?(?:'([^']+)=([^'=]+)'|([^\s'(]+)=([^\s,;)]+))")
+
+# fsspec takes an OSError for a missing file, so a server that is away must not become one.
+_NUMBERS = {
+    "NO_SUCH_KEY": errno.ENOENT,
+    "NO_SUCH_BUCKET": errno.ENOENT,
+    "ACCESS_DENIED": errno.EACCES,
+    "PRECONDITION_FAILED": errno.EEXIST,
+}
 
 
 class MillraceError(Exception):
@@ -41,6 +50,16 @@ def tolerating(*codes: str) -> Iterator[None]:
     except MillraceError as error:
         if error.code not in codes:
             raise
+
+
+@contextlib.contextmanager
+def os_errors() -> Iterator[None]:
+    try:
+        yield
+    except MillraceError as error:
+        if error.code not in _NUMBERS:
+            raise
+        raise OSError(_NUMBERS[error.code], error.message) from error
 
 
 def in_python_terms(message: str) -> str:

@@ -10,6 +10,7 @@ from typing import Any
 from . import _calls, _files
 from ._calls import Batch, Call
 from ._errors import MillraceError
+from ._fork import PerProcess
 from ._http import Http
 from ._modules import Modules
 from ._names import Name
@@ -25,10 +26,14 @@ class Executor(concurrent.futures.Executor):
     more than once: when its worker fails, or when it takes much longer than the calls before it.
     """
 
-    def __init__(self, scheduler: Scheduler) -> None:
-        self._scheduler = scheduler
+    def __init__(self, scheduler: Callable[[], Scheduler]) -> None:
+        self._schedulers = PerProcess(scheduler)
         self._generators: set[bytes] = set()
         self._closed = False
+
+    @property
+    def _scheduler(self) -> Scheduler:
+        return self._schedulers.get()
 
     def submit(self, fn: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
         """Schedules a call. The function and its arguments are pickled at once, and an error in that is raised.

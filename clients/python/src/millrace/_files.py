@@ -7,6 +7,7 @@ import re
 from collections.abc import Generator, Iterator
 from typing import Any
 
+from . import _fork
 from ._errors import MillraceError
 from ._http import Http, retry
 from ._names import Name
@@ -40,7 +41,17 @@ def _entry(bucket: str, json: Any) -> Entry:
 
 
 def stat(http: Http, name: Name, version: str | None = None) -> Entry:
-    return _entry(name.bucket, http.call("GET", f"/stat/{name.bucket}", {"key": name.key, "version": version}))
+    found = http.call("GET", f"/stat/{name.bucket}", {"key": name.key, "version": version})
+    # In its own buckets, the server puts the account in front of the key.
+    keys = (found["key"], found["key"].partition(":")[2]) if name.bucket.startswith(".") else (found["key"],)
+    if found["bucket"] != name.bucket or name.key not in keys or version not in (None, found["version"]):
+        raise _wrong_response(name)
+    return _entry(name.bucket, found)
+
+
+def _wrong_response(name: Name) -> MillraceError:
+    why = "the response is for another file or version: check any proxy or cache between you and the server"
+    return MillraceError("CONFIGURATION", f"{name}: {why}")
 
 
 def reference(entry: Entry) -> dict[str, str]:
@@ -104,6 +115,7 @@ class Reader(io.RawIOBase):
         self._end = entry.size if end is None else min(end, entry.size)
         self._entry = entry
         self._position = 0
+        self._owner = _fork.process()
         self._blocks: Generator[bytes, None, None] | None = None
         self._rest = memoryview(b"")
 
@@ -134,6 +146,8 @@ class Reader(io.RawIOBase):
         return count
 
     def _next_block(self) -> bytes:
+        if self._owner != _fork.process():
+            self._disconnect()
         self._blocks = self._blocks or self._fetch()
         try:
             return next(self._blocks)
@@ -147,6 +161,8 @@ class Reader(io.RawIOBase):
         part = start > 0 or self._end < self._entry.size
         headers = {"Range": f"bytes={start}-{self._end - 1}", "x-millrace-part": "true"} if part else {}
         with self._http.stream("GET", f"/objects/{name.bucket}", query, headers=headers) as response:
+            if response.headers.get("x-millrace-version") != self._entry.version:
+                raise _wrong_response(name)
             if part and not response.headers.get("Content-Range", "").startswith(f"bytes {start}-"):
                 raise MillraceError("CONFIGURATION", f"{name}: its range was ignored: check any proxy on the way")
             # The last block waits for the end of the answer, which frees the connection for the next request.
@@ -162,7 +178,10 @@ class Reader(io.RawIOBase):
         yield last
 
     def _disconnect(self) -> None:
-        if self._blocks:
+        if self._owner != _fork.process():
+            _fork.abandon(self._blocks)
+            self._owner = _fork.process()
+        elif self._blocks:
             self._blocks.close()
         self._blocks, self._rest = None, memoryview(b"")
 

@@ -1,14 +1,10 @@
 """`mr://` for fsspec, and so for pandas, Dask and others."""
 
-import contextlib
 import datetime
 import errno
-import io
 import os
 import shutil
-import tempfile
 import warnings
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -17,28 +13,10 @@ from fsspec.implementations.local import LocalFileSystem
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
 from . import _client, _files, _upload
-from ._errors import MillraceError, MillraceWarning, tolerating
+from ._errors import MillraceError, MillraceWarning, os_errors, tolerating
 from ._http import Http
 from ._names import Name
-from ._progress import Bar
-
-# fsspec takes an OSError for a missing file, so a server that is away must not become one.
-_NUMBERS = {
-    "NO_SUCH_KEY": errno.ENOENT,
-    "NO_SUCH_BUCKET": errno.ENOENT,
-    "ACCESS_DENIED": errno.EACCES,
-    "PRECONDITION_FAILED": errno.EEXIST,
-}
-
-
-@contextlib.contextmanager
-def _os_errors() -> Iterator[None]:
-    try:
-        yield
-    except MillraceError as error:
-        if error.code not in _NUMBERS:
-            raise
-        raise OSError(_NUMBERS[error.code], error.message) from error
+from ._writer import Writer
 
 
 class FileSystem(AbstractFileSystem):  # type: ignore[misc]
@@ -60,7 +38,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
     def _name(self, path: str) -> Name:
         return Name.parse(self._strip_protocol(path))
 
-    @_os_errors()
+    @os_errors()
     def info(self, path: str, **_: Any) -> dict[str, Any]:
         if not self._strip_protocol(path):
             return _details(_files.Entry("/"))
@@ -91,7 +69,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         except (FileNotFoundError, PermissionError):
             return None
 
-    @_os_errors()
+    @os_errors()
     def ls(self, path: str, detail: bool = True, **_: Any) -> list[Any]:
         if self._strip_protocol(path):
             entries = filter(_has_path, _files.under(self._http, self._name(path).child(""), False))
@@ -141,11 +119,11 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         sources, targets = self._literal_pairs(rpath, lpath, LocalFileSystem(), recursive, maxdepth)
         super().get(sources, targets, recursive, Callback.as_callback(callback), maxdepth, **options)
 
-    @_os_errors()
+    @os_errors()
     def modified(self, path: str) -> datetime.datetime | None:
         return _files.stat(self._http, self._name(path)).stored
 
-    @_os_errors()
+    @os_errors()
     def cp_file(self, path1: str, path2: str, **_: Any) -> None:
         source, target = self._name(path1), self._name(path2)
         if source == target:
@@ -165,7 +143,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
                 self.cp_file(source, target)
                 self.rm_file(source)
 
-    @_os_errors()
+    @os_errors()
     def rm_file(self, path: str) -> None:
         """In a bucket with versions, the file can be restored."""
         name = self._name(path)
@@ -183,7 +161,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
                 raise IsADirectoryError(errno.EISDIR, f"{one}: it is a folder: add recursive=True")
             self.rm_file(one)
 
-    @_os_errors()
+    @os_errors()
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **options: Any) -> Any:
         name = self._name(path)
         if mode == "rb":
@@ -193,7 +171,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         if mode == "xb" and self.exists(path):
             raise FileExistsError(errno.EEXIST, f"{name}: it exists: choose another name")
         condition = {} if "w" in mode else _upload.ABSENT
-        writer = _Writer(self._http, name, condition)
+        writer = Writer(self._http, name, condition)
         if mode == "ab":
             with tolerating("NO_SUCH_KEY"):
                 writer.begin_with(_files.stat(self._http, name))
@@ -239,43 +217,3 @@ class _Reader(AbstractBufferedFile):  # type: ignore[misc]
         with _files.Reader(self.fs._http, self._entry, end) as reader:
             reader.seek(start)
             return reader.readall()
-
-
-class _Writer(io.BufferedRandom):
-    """A temporary file that is stored when it is closed, unless an exception leaves its `with`."""
-
-    def __init__(self, http: Http, name: Name, condition: dict[str, str]) -> None:
-        self._http = http
-        self._target = name
-        self._condition = condition
-        self._folder = tempfile.TemporaryDirectory(prefix="millrace-")
-        self._path = Path(self._folder.name, "content")
-        self.autocommit = False
-        super().__init__(io.FileIO(self._path, "w+"))
-
-    def begin_with(self, entry: _files.Entry) -> None:
-        self._condition = {"If-Match": f'"{entry.etag}"'}
-        with _files.Reader(self._http, entry) as reader:
-            self.write(reader.readall())
-
-    def close(self) -> None:
-        if not self.closed:
-            super().close()
-            if self.autocommit:
-                self.commit()
-
-    def __exit__(self, kind: object, *_: object) -> None:
-        (self.discard if kind else self.close)()
-
-    @_os_errors()
-    def commit(self) -> None:
-        super().close()
-        with self._folder:
-            if self._condition:
-                _upload.put_bytes(self._http, self._path.read_bytes(), self._target, condition=self._condition)
-            else:
-                _upload.put_file(self._http, self._path, self._target, Bar("put", 0, False))
-
-    def discard(self) -> None:
-        super().close()
-        self._folder.cleanup()

@@ -11,6 +11,7 @@ import httpx
 
 from . import _tls
 from ._errors import MillraceError, in_python_terms
+from ._fork import PerProcess
 
 T = TypeVar("T")
 Query = Mapping[str, str | int | None]
@@ -79,21 +80,24 @@ def patiently(attempt: Callable[[], T], wanted: Callable[[], bool] = lambda: Tru
 
 
 class Http:
-    """The connections to one server. Thread-safe."""
+    """The connections to one server. Thread-safe. A forked process opens its own."""
 
     def __init__(self, server: str, token: str | None, fingerprint: str | None) -> None:
         self.server = server
         self.token = token
         self.fingerprint = fingerprint
+        self.closed = False
         self._has_answered = False
         # A proxy of the environment must not see a token that travels in clear on loopback.
         direct = _is_loopback(urllib.parse.urlsplit(server).hostname or "")
-        self._client = httpx.Client(
-            verify=_tls.context(fingerprint),
-            timeout=_TIMEOUT,
-            limits=_LIMITS,
-            trust_env=not direct,
-            auth=self._authorize,
+        self._clients = PerProcess(
+            lambda: httpx.Client(
+                verify=_tls.context(fingerprint),
+                timeout=_TIMEOUT,
+                limits=_LIMITS,
+                trust_env=not direct,
+                auth=self._authorize,
+            )
         )
 
     def _authorize(self, request: httpx.Request) -> httpx.Request:
@@ -121,7 +125,7 @@ class Http:
         url = f"{self.server}/api/v1{path}{'?' if encoded else ''}{encoded}"
         fields = {"Accept-Encoding": "identity", **(headers or {})}
         try:
-            with self._client.stream(method, url, json=json, content=content, headers=fields) as response:
+            with self._clients.get().stream(method, url, json=json, content=content, headers=fields) as response:
                 self._has_answered = True
                 if not response.is_success:
                     raise self._failure(response)
@@ -170,9 +174,6 @@ class Http:
             "check the address, and that Millrace runs",
         )
 
-    @property
-    def closed(self) -> bool:
-        return self._client.is_closed
-
     def close(self) -> None:
-        self._client.close()
+        self.closed = True
+        self._clients.get().close()

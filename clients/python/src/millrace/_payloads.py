@@ -13,6 +13,7 @@ from typing import Any
 
 from . import _files, _upload
 from ._errors import tolerating
+from ._fork import PerProcess
 from ._http import Http
 from ._names import Name
 
@@ -53,22 +54,22 @@ class Store:
     def __init__(self, http: Http, folder: Name | None = None) -> None:
         self.http = http
         self.folder = folder or Name(SESSIONS.bucket, f"{SESSIONS.key}{uuid.uuid4().hex}/")
-        self._counting = threading.Lock()
+        self._counting = PerProcess(threading.Lock)
         self._holds = collections.Counter[str]()
-        self._transferring = threading.Lock()
+        self._transferring = PerProcess(threading.Lock)
         self._stored: dict[str, _files.Entry] = {}
 
     def hold(self, payloads: Iterable[Payload]) -> None:
-        with self._counting:
+        with self._counting.get():
             self._holds.update(payload.digest for payload in payloads)
 
     def release(self, payloads: Iterable[Payload]) -> None:
-        with self._counting:
+        with self._counting.get():
             self._holds.subtract(payload.digest for payload in payloads)
 
     def reference(self, payload: Payload, check: bool = False) -> dict[str, str]:
         """Stores a payload if need be. With `check`, someone else may have removed it."""
-        with self._transferring:
+        with self._transferring.get():
             if check or payload.digest not in self._stored:
                 self._stored[payload.digest] = self.write(payload.digest, payload.content)
             return _files.reference(self._stored[payload.digest])
@@ -90,8 +91,8 @@ class Store:
 
     def sweep(self, others: Iterable[str] = ()) -> None:
         """Removes what is not needed among the payloads of this process, and those with the `others` digests."""
-        with self._transferring:
-            with self._counting:
+        with self._transferring.get():
+            with self._counting.get():
                 self._holds = +self._holds
                 unused = {*self._stored, *others} - self._holds.keys()
             for _, description in self.maps() if unused else ():
