@@ -3,7 +3,11 @@
 @param dev.millrace.client.operation.RetentionOperations.KeepRule view
 !{var period = SettingsPages.period(view.periodMillis());}
 @template.frame.dialog(title = "How long " + view.bucket() + " keeps files", action = SettingsPages.url(view.bucket()) + "/keep", submit = "Save the rule", content = @`
-  @template.frame.field(label = "Days to keep an old version", name = "days", type = "number", required = false, value = view.oldVersionsMillis().map(millis -> Long.toString(Math.ceilDiv(millis, 86_400_000L))).orElse(""), hint = "Counted from when it was replaced or deleted. Leave it empty to keep old versions for ever.")
+  @template.frame.field(label = "Days to keep an old version", name = "days", type = "number", required = false, value = view.oldVersionsMillis().map(millis -> Long.toString(Math.ceilDiv(millis, 86_400_000L))).orElse(""), hint = "Counted from when it was replaced or deleted. Leave it empty to set no limit.")
   <label class="check"><input type="checkbox" name="by-requests" checked="${view.byRequests()}" aria-describedby="by-requests-hint">Delete files that no one downloads</label>
   <p class="field__hint" id="by-requests-hint">Each file then stays ${period} for each download, and at least ${period}. After that it is deleted for good.</p>
+  @if(!view.lifecycle().isEmpty())
+    <p>This bucket also has lifecycle rules, which you can change with an S3 client. The earliest date applies.</p>
+    <dl class="facts">@for(var limit : view.lifecycle())<dt>${limit.oldVersions() ? "Old versions" : "Files"}</dt><dd>${limit.text()}</dd>@endfor</dl>
+  @endif
 `)

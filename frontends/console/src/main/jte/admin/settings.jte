@@ -1,5 +1,4 @@
 @import dev.millrace.console.admin.SettingsPages
-@import dev.millrace.model.BucketSettings
 @import dev.millrace.model.PolicyAdvice
 @import dev.millrace.model.StoragePolicy
 @param dev.millrace.console.frame.ConsoleRequest request
@@ -30,8 +29,8 @@
               @else
                 <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? ", follows the machines" : ""}</td>
               @endif
-              <td>${entry.rule().byRequests() ? SettingsPages.period(entry.rule().periodMillis()) + " for each download" : "For ever"}</td>
-              <td>${entry.bucket().settings().versioning() == BucketSettings.Versioning.OFF ? "Not kept" : entry.rule().oldVersionsMillis().map(SettingsPages::period).orElse(entry.rule().byRequests() ? "Like files" : "For ever")}</td>
+              <td>@for(var line : entry.files())<div>${line}</div> @endfor</td>
+              <td>@for(var line : entry.oldVersions())<div>${line}</div> @endfor</td>
               <td>@template.files.bucketUse(formats = request.formats(), usage = usages.get(entry.bucket().name()))</td>
               <td class="num">
                 @if(view.domains().isPresent())

@@ -5,7 +5,9 @@ import static dev.millrace.client.access.Permission.SIGNED_IN;
 import dev.millrace.client.operation.Operation.None;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
 import dev.millrace.model.VersionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +21,32 @@ public final class RetentionOperations {
   /// @param keptUntilMillis absent for ever
   /// @param requests its downloads. They are counted only where they prolong its life
   /// @param reason a phrase for people
-  public record Why(Optional<Long> keptUntilMillis, long requests, String reason) {}
+  /// @param lifecycle present when a lifecycle rule determines `keptUntilMillis`. Neither downloads
+  ///   nor [#KEEP_VERSION] can postpone that date
+  /// @param lock present while a retention period or a legal hold protects the version
+  public record Why(
+      Optional<Long> keptUntilMillis,
+      long requests,
+      String reason,
+      Optional<LifecycleDeletion> lifecycle,
+      Optional<ObjectLock> lock) {
+    public Why(Optional<Long> keptUntilMillis, long requests, String reason) {
+      this(keptUntilMillis, requests, reason, Optional.empty(), Optional.empty());
+    }
+  }
+
+  /// How a lifecycle rule will delete a version.
+  ///
+  /// @param rule the ID of the rule
+  /// @param toTrash whether the rule only adds a delete marker, so that the file can be restored
+  public record LifecycleDeletion(String rule, boolean toTrash) {}
+
+  /// The limit that one enabled lifecycle rule puts on how long versions are kept.
+  ///
+  /// @param oldVersions whether it applies to old versions rather than current ones
+  /// @param all whether it applies to all such versions in the bucket
+  /// @param text a phrase for people, such as `2 days (lifecycle rule 'scratch', prefix tmp/)`
+  public record LifecycleLimit(boolean oldVersions, boolean all, String text) {}
 
   /// Names a bucket in which the caller has any right.
   public record OfBucket(BucketName bucket) {}
@@ -30,8 +57,43 @@ public final class RetentionOperations {
   ///   when that does not end it
   /// @param byRequests whether each version stays for `periodMillis` for each of its downloads, and
   ///   at least for one such period
+  /// @param lifecycle the limits that lifecycle rules add. The earliest expiry date applies
   public record KeepRule(
-      BucketName bucket, Optional<Long> oldVersionsMillis, boolean byRequests, long periodMillis) {}
+      BucketName bucket,
+      Optional<Long> oldVersionsMillis,
+      boolean byRequests,
+      long periodMillis,
+      List<LifecycleLimit> lifecycle) {
+    public KeepRule {
+      lifecycle = List.copyOf(lifecycle);
+    }
+
+    public KeepRule(
+        BucketName bucket,
+        Optional<Long> oldVersionsMillis,
+        boolean byRequests,
+        long periodMillis) {
+      this(bucket, oldVersionsMillis, byRequests, periodMillis, List.of());
+    }
+
+    /// Lists everything that limits how long current or old versions are kept, as phrases.
+    ///
+    /// @param byKeepRule the phrase for the keep rule alone. If that rule sets no limit, the phrase
+    ///   is included only for the versions that no lifecycle rule covers
+    public List<String> limits(boolean oldVersions, String byKeepRule) {
+      List<LifecycleLimit> limits =
+          lifecycle.stream().filter(it -> it.oldVersions() == oldVersions).toList();
+      List<String> phrases = new ArrayList<>(limits.stream().map(LifecycleLimit::text).toList());
+      if (limits.isEmpty()) {
+        phrases.add(byKeepRule);
+      } else if (byRequests || (oldVersions && oldVersionsMillis.isPresent())) {
+        phrases.add("at most: " + byKeepRule);
+      } else if (limits.stream().noneMatch(LifecycleLimit::all)) {
+        phrases.add("all others: " + byKeepRule);
+      }
+      return phrases;
+    }
+  }
 
   /// Changes the parts of a rule that are present. Needs the right to delete in the whole bucket.
   ///

@@ -1,6 +1,7 @@
 package dev.millrace.cli.accounts;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
@@ -17,6 +18,7 @@ import dev.millrace.client.operation.LinkOperations.Link;
 import dev.millrace.client.operation.LinkOperations.LinkId;
 import dev.millrace.client.operation.LinkOperations.Links;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
+import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Hosts;
 import dev.millrace.model.ListRequest;
 import java.util.ArrayList;
@@ -85,6 +87,9 @@ public final class ShareCommand implements Command {
           : e;
     }
     session.answer(link, link.url().orElseThrow());
+    if (!name.folder()) {
+      warnOfExpiry(name, link, session);
+    }
     if (Hosts.isLoopbackUrl(link.url().orElseThrow())) {
       session.remark(
           "this link works only on this machine: set api.host in millrace.toml to let others in");
@@ -97,6 +102,20 @@ public final class ShareCommand implements Command {
               .formatted(
                   link.id(), link.expiresMillis().map(session::time).orElse("it is revoked")));
     }
+  }
+
+  private static void warnOfExpiry(ObjectName name, Link link, Session session) {
+    var file = new RetentionOperations.OfVersion(name.bucket(), name.key(), link.version());
+    Failures.emptyOn(Failures.USER_ERRORS, () -> session.call(RetentionOperations.WHY, file))
+        .ifPresent(why ->
+            why.keptUntilMillis()
+                .filter(end -> end < link.expiresMillis().orElse(Long.MAX_VALUE))
+                .ifPresent(end ->
+                    session.remark(
+                        "the file expires before the link, at "
+                            + session.time(end)
+                            + ": "
+                            + why.reason())));
   }
 
   private static boolean isFolder(ObjectName name, Session session) {

@@ -7,6 +7,7 @@ import dev.millrace.cli.command.Durations;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.KeepRule;
 import dev.millrace.client.operation.RetentionOperations.OfBucket;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeepCommand implements Command {
   private static final String ALWAYS = "always";
   private static final String BY_REQUESTS = "by-requests";
+  private static final String NEXT_LINE = "\n              ";
 
   @Override
   public void define(Syntax syntax) {
@@ -120,6 +122,9 @@ public final class KeepCommand implements Command {
     fields.put("files", rule.byRequests() ? BY_REQUESTS : ALWAYS);
     fields.put("oldVersionsMillis", rule.oldVersionsMillis().orElse(null));
     fields.put("versioning", Printable.word(versioning));
+    if (!rule.lifecycle().isEmpty()) {
+      fields.put("lifecycle", rule.lifecycle().stream().map(RecordJson::fields).toList());
+    }
     return fields;
   }
 
@@ -138,15 +143,20 @@ public final class KeepCommand implements Command {
                   + oldVersions(rule);
           case OFF -> "not kept (versioning is off)";
         };
-    return "files:        " + files + "\nold versions: " + oldVersions;
+    return "files:        "
+        + String.join(NEXT_LINE, rule.limits(false, files))
+        + "\nold versions: "
+        + oldVersions;
   }
 
   private static String oldVersions(KeepRule rule) {
     Optional<String> age =
         rule.oldVersionsMillis()
             .map(millis -> Durations.text(millis) + " after they were replaced or deleted");
-    return rule.byRequests()
-        ? "by requests" + age.map(text -> ", and at least " + text).orElse("")
-        : age.orElse(ALWAYS);
+    String byKeepRule =
+        rule.byRequests()
+            ? "by requests" + age.map(text -> ", and at least " + text).orElse("")
+            : age.orElse(ALWAYS);
+    return String.join(NEXT_LINE, rule.limits(true, byKeepRule));
   }
 }

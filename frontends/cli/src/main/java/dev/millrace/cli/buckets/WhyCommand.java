@@ -6,6 +6,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.OfVersion;
 import dev.millrace.client.operation.RetentionOperations.Why;
@@ -32,6 +33,8 @@ public final class WhyCommand implements Command {
     fields.put("keptUntilMillis", why.keptUntilMillis().orElse(null));
     fields.put("requests", why.requests());
     fields.put("reason", why.reason());
+    why.lifecycle().ifPresent(it -> fields.put("lifecycle", RecordJson.fields(it)));
+    why.lock().ifPresent(it -> fields.put("lock", RecordJson.fields(it)));
     session.answer(
         fields,
         why.keptUntilMillis().map(end -> "until " + session.time(end)).orElse("no end")

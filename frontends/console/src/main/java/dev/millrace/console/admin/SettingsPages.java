@@ -19,6 +19,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -28,7 +29,42 @@ public final class SettingsPages {
   private static final String PATH = "/settings";
   private static final long MAX_DAYS = 36_500;
 
-  public record Entry(Bucket bucket, KeepRule rule) {}
+  public record Entry(Bucket bucket, KeepRule rule) {
+    /// How long current files are kept and locked, with one line for each rule.
+    public List<String> files() {
+      String kept =
+          rule.byRequests() ? period(rule.periodMillis()) + " for each download" : "For ever";
+      Optional<String> lock =
+          bucket
+              .settings()
+              .defaultRetention()
+              .map(it ->
+                  "New files are locked for %s %s%s (%s mode)"
+                      .formatted(
+                          it.count(),
+                          it.years() ? "year" : "day",
+                          it.count() == 1 ? "" : "s",
+                          it.mode().name().toLowerCase(Locale.ROOT)));
+      return Stream.concat(rule.limits(false, kept).stream(), lock.stream()).toList();
+    }
+
+    /// How long old versions are kept, with one line for each rule.
+    public List<String> oldVersions() {
+      String kept =
+          rule.oldVersionsMillis()
+              .map(SettingsPages::period)
+              .orElse(rule.byRequests() ? "Like files" : "For ever");
+      return switch (bucket.settings().versioning()) {
+        case ENABLED -> rule.limits(true, kept);
+        case SUSPENDED ->
+            Stream.concat(
+                    Stream.of("Not kept while versioning is suspended. Earlier ones:"),
+                    rule.limits(true, kept).stream())
+                .toList();
+        case OFF -> List.of("Not kept");
+      };
+    }
+  }
 
   /// All buckets.
   ///

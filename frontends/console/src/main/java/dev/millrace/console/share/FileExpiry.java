@@ -10,6 +10,8 @@ import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,7 +19,11 @@ import java.util.stream.Stream;
 /// The end of a file that comes before the end of its link.
 ///
 /// @param keepMillis until when the file can be kept: the link's end, or a year for one without
-public record FileExpiry(Link link, long millis, long keepMillis) {
+/// @param byLifecycle whether a lifecycle rule sets the date, which then can't be postponed
+public record FileExpiry(Link link, long millis, long keepMillis, boolean byLifecycle) {
+  private static final Comparator<RetentionOperations.Why> EARLIEST =
+      Comparator.comparingLong(why -> why.keptUntilMillis().orElse(Long.MAX_VALUE));
+
   /// A link and a result that last for seven days each end moments apart.
   private static final Duration TOLERANCE = Duration.ofHours(1);
 
@@ -36,8 +42,13 @@ public record FileExpiry(Link link, long millis, long keepMillis) {
     return files(link)
         .limit(CHECKED_FILES)
         .flatMap(file -> earlyEnd(request, link, file).stream())
-        .min(Long::compare)
-        .map(end -> new FileExpiry(link, end, keepMillis));
+        .min(EARLIEST)
+        .map(why ->
+            new FileExpiry(
+                link,
+                why.keptUntilMillis().orElseThrow(),
+                keepMillis,
+                why.lifecycle().isPresent()));
   }
 
   private static Stream<RetentionOperations.OfVersion> files(Link link) {
@@ -49,12 +60,13 @@ public record FileExpiry(Link link, long millis, long keepMillis) {
             new RetentionOperations.OfVersion(it.bucket(), new ObjectKey(it.path()), it.version()));
   }
 
-  private static Optional<Long> earlyEnd(
+  private static Optional<RetentionOperations.Why> earlyEnd(
       ConsoleRequest request, Link link, RetentionOperations.OfVersion file) {
     // The call fails when the file was deleted a moment ago.
     return Failures.emptyOn(Failures.USER_ERRORS, () -> request.call(RetentionOperations.WHY, file))
-        .flatMap(RetentionOperations.Why::keptUntilMillis)
-        .filter(end -> end + TOLERANCE.toMillis() < link.expiresMillis().orElse(Long.MAX_VALUE));
+        .filter(why ->
+            why.keptUntilMillis().orElse(Long.MAX_VALUE)
+                < link.expiresMillis().orElse(Long.MAX_VALUE) - TOLERANCE.toMillis());
   }
 
   /// Keeps the file of the link that a request names, and answers with a note in place of the
@@ -75,6 +87,6 @@ public record FileExpiry(Link link, long millis, long keepMillis) {
     if (kept.isEmpty()) {
       throw invalid("link: none of its files expires before it: load the page again");
     }
-    request.fragment("share/kept", kept.getFirst());
+    request.fragment("share/kept", Collections.min(kept, EARLIEST));
   }
 }

@@ -7,11 +7,15 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.retention.ExpiryPlan.Entry;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /// Reads versions and delete markers, each with the time at which it was replaced. When the last
@@ -20,7 +24,35 @@ final class History {
   /// Most keys have few versions, and the rest of a page belongs to other keys.
   private static final int FIRST_PAGE_ENTRIES = 8;
 
+  /// The place of a version in the history of its key.
+  ///
+  /// @param successor the next newer version or delete marker
+  /// @param newer the number of newer versions and delete markers
+  record Position(Listed listed, Optional<Listed> successor, long newer) {}
+
   private History() {}
+
+  /// Finds a version in its history, and fails if it has been destroyed.
+  static Position positionOf(Catalog catalog, ObjectVersion version) {
+    var last = new AtomicReference<Optional<Position>>(Optional.empty());
+    ofKey(
+        catalog,
+        version.bucket(),
+        version.key(),
+        entry -> {
+          Optional<Position> above = last.get().filter(_ -> !entry.listed().current());
+          last.set(
+              Optional.of(
+                  new Position(
+                      entry.listed(),
+                      above.map(Position::listed),
+                      above.map(it -> it.newer() + 1).orElse(0L))));
+          return !entry.listed().version().equals(version.id());
+        });
+    return last.get()
+        .filter(it -> it.listed().version().equals(version.id()))
+        .orElseThrow(() -> Missing.version(ObjectRef.of(version)));
+  }
 
   /// Visits the history of one key, newest first, while `visitor` returns true. A bucket that does
   /// not exist has none.

@@ -8,10 +8,12 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.KeepRule;
+import dev.millrace.client.operation.RetentionOperations.LifecycleDeletion;
 import dev.millrace.client.operation.RetentionOperations.OfVersion;
 import dev.millrace.client.operation.RetentionOperations.OldVersion;
 import dev.millrace.client.operation.RetentionOperations.RuleEffect;
@@ -41,7 +43,6 @@ import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.DenyCheck;
 import dev.millrace.rights.accounts.RightCheck;
-import dev.millrace.service.retention.ExpiryPlan.Entry;
 import dev.millrace.service.retention.RetentionRecords.Count;
 import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
@@ -110,8 +111,6 @@ public final class KeepRules {
     handlers.addAction(RetentionOperations.DESTROY_OLD_VERSION, this::destroyOld);
   }
 
-  // The version is looked up again after its count and rule. So an expiry that has read an earlier
-  // count has either destroyed it by then, or will fail.
   private Why why(Caller caller, OfVersion request) {
     BucketName bucket = request.bucket();
     rights.require(caller, Right.READ, bucket, request.key().value());
@@ -128,38 +127,65 @@ public final class KeepRules {
     if (ProgramFiles.isPermanent(bucket, request.key())) {
       return new Why(Optional.empty(), 0, "it is kept until it is removed");
     }
-    Count count = count(bucket, request.key(), version.id());
+    Why why = explain(version);
+    // An expiry that read an earlier count or rule has either destroyed the version by now, or will
+    // fail. So the date is reliable only if the version still exists.
+    var _ = catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)));
+    return why;
+  }
+
+  private Why explain(ObjectVersion version) {
+    BucketName bucket = version.bucket();
+    ObjectKey key = version.key();
+    var forecast =
+        new RetentionForecast(
+            catalog,
+            catalog.query(new CatalogQuery.GetBucket(bucket)),
+            clock.currentMillis(),
+            requests.period());
+    History.Position position = History.positionOf(catalog, version);
+    RetentionForecast.Version it = forecast.version(position.listed());
+    RetentionForecast.Lifetime lifetime =
+        forecast.lifetime(key, it, position.successor().map(forecast::version), position.newer());
+    boolean old = position.successor().isPresent();
+    boolean replaceable = isReplaceable(version);
     Rule rule = ruleOf(bucket);
-    List<Entry> found = new ArrayList<>();
-    History.ofKey(
-        catalog,
-        bucket,
-        request.key(),
-        entry -> !(entry.listed().version().equals(version.id()) && found.add(entry)));
-    Entry entry =
-        found.stream().findFirst().orElseThrow(() -> Missing.version(ObjectRef.of(version)));
-    Optional<Long> end =
-        rule.end(version.storedMillis(), entry.replacedMillis(), count.requests(), periodMillis);
-    String reason =
-        bucket.system() && !bucket.equals(BucketName.RESULTS)
-            ? "the inputs, logs and pieces of jobs are kept for " + Reasons.time(periodMillis)
-            : Reasons.of(
-                rule,
-                entry.replacedMillis().isPresent(),
-                isReplaceable(version),
-                end,
-                periodMillis);
-    Optional<Long> prolonged = end.map(count::prolong);
-    Why why =
-        new Why(
-            prolonged,
-            rule.byRequests() ? count.requests() : 0,
-            prolonged.equals(end) ? reason : "kept longer for a link");
-    ObjectLock lock =
-        version instanceof StoredVersion stored
-            ? stored.stored().details().lock()
-            : ObjectLock.NONE;
-    return lock.holds(clock.earliestMillis(), false) ? Reasons.withLock(why, lock) : why;
+    Count count = count(bucket, key, version.id());
+    Optional<Long> byRule =
+        rule.end(
+            it.storedMillis(),
+            position.successor().map(Listed::storedMillis),
+            count.requests(),
+            periodMillis);
+    Optional<LifecycleDeletion> deletion =
+        lifetime.lifecycle().map(by -> new LifecycleDeletion(by.id(), !old && !replaceable));
+    Optional<LifecycleRule> later =
+        forecast.covering(key, it).filter(by -> by.noncurrent().isPresent()).findFirst();
+    String reason;
+    if (deletion.isPresent()) {
+      reason = Reasons.of(deletion.get());
+    } else if (!byRule.map(count::prolong).equals(byRule)) {
+      reason = "kept longer for a link";
+    } else if (bucket.system() && !bucket.equals(BucketName.RESULTS)) {
+      reason = "the inputs, logs and pieces of jobs are kept for " + Reasons.time(periodMillis);
+    } else if (byRule.isEmpty() && later.isPresent() && !replaceable) {
+      reason =
+          "it has no expiry date yet, but "
+              + Reasons.name(later.get().id())
+              + " deletes old versions";
+    } else if (!rule.endsSomething() && forecast.hasLifecycle() && !replaceable) {
+      reason = "none of its bucket's lifecycle rules expires it";
+    } else {
+      reason = Reasons.of(rule, old, replaceable, byRule, periodMillis);
+    }
+    Optional<ObjectLock> lock =
+        Optional.of(forecast.lock(it)).filter(held -> held.holds(clock.earliestMillis(), false));
+    return new Why(
+        lifetime.endMillis(),
+        rule.byRequests() ? count.requests() : 0,
+        reason + lock.map(held -> "; " + Reasons.of(held)).orElse(""),
+        deletion,
+        lock);
   }
 
   private boolean isReplaceable(ObjectVersion version) {
@@ -233,11 +259,21 @@ public final class KeepRules {
       rights.require(caller, Right.READ, bucket, "");
     }
     refuseSystem(bucket);
-    return view(bucket, ruleOf(bucket));
+    return view(caller, bucket, ruleOf(bucket));
   }
 
-  private KeepRule view(BucketName bucket, Rule rule) {
-    return new KeepRule(bucket, rule.oldVersionsMillis(), rule.byRequests(), periodMillis);
+  private KeepRule view(Caller caller, BucketName bucket, Rule rule) {
+    // A rule's ID and filter can reveal the names of folders that the caller can't see.
+    boolean detailed = rights.may(caller, Right.READ, bucket, "");
+    return new KeepRule(
+        bucket,
+        rule.oldVersionsMillis(),
+        rule.byRequests(),
+        periodMillis,
+        StoredBucketRules.lifecycle(records, bucket, rule.bucketId()).stream()
+            .filter(LifecycleRule::enabled)
+            .flatMap(it -> Reasons.limits(it, detailed))
+            .toList());
   }
 
   private static void refuseSystem(BucketName bucket) {
@@ -278,7 +314,7 @@ public final class KeepRules {
       }
       RuleEffect effect =
           RuleCount.of(catalog, bucket, rule, periodMillis, clock.currentMillis())
-              .effect(view(bucket, rule));
+              .effect(view(caller, bucket, rule));
       if (!same && !request.dryRun()) {
         store(caller, bucket, stored, rule);
       }

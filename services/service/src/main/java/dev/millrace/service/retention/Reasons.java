@@ -1,11 +1,17 @@
 package dev.millrace.service.retention;
 
-import dev.millrace.client.operation.RetentionOperations.Why;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Text;
+import dev.millrace.client.LifecycleRule;
+import dev.millrace.client.operation.RetentionOperations.LifecycleDeletion;
+import dev.millrace.client.operation.RetentionOperations.LifecycleLimit;
 import dev.millrace.model.ObjectLock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Explains the end of a version to people.
 final class Reasons {
@@ -30,19 +36,59 @@ final class Reasons {
         + " until its key is written or deleted, because its bucket keeps no old versions";
   }
 
-  /// Rules wait for a lock that holds.
-  static Why withLock(Why why, ObjectLock lock) {
-    if (lock.legalHold()) {
-      return new Why(
-          Optional.empty(),
-          why.requests(),
-          why.reason() + "; a legal hold keeps it until that is lifted");
-    }
-    long until = lock.retention().orElseThrow().untilMillis();
-    return new Why(
-        why.keptUntilMillis().map(end -> Math.max(end, until)),
-        why.requests(),
-        why.reason() + "; an object lock keeps it until " + Instant.ofEpochMilli(until));
+  static String of(ObjectLock lock) {
+    return lock.legalHold()
+        ? "a legal hold keeps it until that is lifted"
+        : "an object lock keeps it until "
+            + Instant.ofEpochMilli(lock.retention().orElseThrow().untilMillis());
+  }
+
+  static String of(LifecycleDeletion deletion) {
+    return name(deletion.rule())
+        + (deletion.toTrash() ? " then moves it to the trash" : " then deletes it permanently");
+  }
+
+  static String name(String lifecycleRule) {
+    return "lifecycle rule '" + Text.printable(lifecycleRule) + "'";
+  }
+
+  /// Describes how long a lifecycle rule keeps current versions and old ones.
+  ///
+  /// @param detailed whether to include the rule's ID and filter
+  static Stream<LifecycleLimit> limits(LifecycleRule rule, boolean detailed) {
+    LifecycleRule.Filter filter = rule.filter();
+    List<String> parts = new ArrayList<>(List.of(name(rule.id())));
+    filter
+        .prefix()
+        .filter(it -> !it.isEmpty())
+        .ifPresent(it -> parts.add("prefix " + Text.printable(it)));
+    filter.tags().forEach(it -> parts.add("tag " + Text.printable(it.key() + "=" + it.value())));
+    filter.largerThan().ifPresent(it -> parts.add("larger than " + ByteUnits.format(it)));
+    filter.smallerThan().ifPresent(it -> parts.add("smaller than " + ByteUnits.format(it)));
+    boolean all = parts.size() == 1;
+    String scope =
+        " (%s)"
+            .formatted(
+                detailed
+                    ? String.join(", ", parts)
+                    : "lifecycle rule" + (all ? "" : " for some files"));
+    Optional<LifecycleLimit> current =
+        rule.expiration()
+            .flatMap(it ->
+                it.days()
+                    .map(Reasons::days)
+                    .or(() -> it.dateMillis().map(at -> "until " + Instant.ofEpochMilli(at))))
+            .map(time -> new LifecycleLimit(false, all, time + scope));
+    Optional<LifecycleLimit> old =
+        rule.noncurrent()
+            .map(it ->
+                days(it.days()) + it.keep().map(count -> ", except the newest " + count).orElse(""))
+            .map(time -> new LifecycleLimit(true, all, time + scope));
+    return Stream.concat(current.stream(), old.stream());
+  }
+
+  private static String days(long count) {
+    return time(count * LifecycleRule.DAY_MILLIS);
   }
 
   private static String byRule(Rule rule, boolean old, Optional<Long> end, long periodMillis) {

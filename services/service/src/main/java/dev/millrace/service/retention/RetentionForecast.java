@@ -21,6 +21,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +29,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/// Applies the keep rule, the lifecycle rules and the default lock of one bucket to the history
-/// that a name will have after a change. It changes nothing. Thread-safe.
+/// Applies the keep rule, the lifecycle rules and the default lock of one bucket to the history of
+/// a file, as it is now or as it will be after a change. Every expiry date and lock that `why`, the
+/// console, links and previews show is calculated here. It changes nothing. Thread-safe.
 public final class RetentionForecast {
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -58,6 +61,12 @@ public final class RetentionForecast {
     }
   }
 
+  /// When a version expires, and what determines that.
+  ///
+  /// @param endMillis absent if it never expires
+  /// @param lifecycle the lifecycle rule that expires it, unless the keep rule does so earlier
+  record Lifetime(Optional<Long> endMillis, Optional<LifecycleRule> lifecycle) {}
+
   private final Records records;
   private final Bucket bucket;
   private final long nowMillis;
@@ -66,23 +75,24 @@ public final class RetentionForecast {
   private final long periodMillis;
 
   public RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis) {
+    // No period is recorded before the first step of expiry. None is shorter than a day.
+    this(catalog, bucket, nowMillis, ExpiryForecast.period(catalog).orElse(Duration.ofDays(1)));
+  }
+
+  /// @param period `compute.keep-results`
+  RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis, Duration period) {
     this.records = new Records(catalog);
     this.bucket = bucket;
     this.nowMillis = nowMillis;
     this.keepRule =
-        records
-            .get(RetentionRecords.RULES, bucket.name().value())
-            .map(Row::value)
-            .filter(it -> it.bucketId() == bucket.id() && it.endsSomething());
-    this.lifecycle =
-        records
-            .get(StoredBucketRules.LIFECYCLES, bucket.name().value())
-            .map(Row::value)
-            .filter(it -> it.bucketId() == bucket.id())
-            .map(StoredBucketRules.Lifecycle::rules)
-            .orElse(List.of());
-    // No period is recorded before the first step of expiry. None is shorter than a day.
-    this.periodMillis = ExpiryForecast.period(catalog).orElse(Duration.ofDays(1)).toMillis();
+        KeepRules.OF_JOBS.contains(bucket.name())
+            ? Optional.of(RetentionRecords.ofResults(bucket.id()))
+            : records
+                .get(RetentionRecords.RULES, bucket.name().value())
+                .map(Row::value)
+                .filter(it -> it.bucketId() == bucket.id() && it.endsSomething());
+    this.lifecycle = StoredBucketRules.lifecycle(records, bucket.name(), bucket.id());
+    this.periodMillis = period.toMillis();
   }
 
   /// Whether the bucket ends or locks anything by itself.
@@ -90,6 +100,10 @@ public final class RetentionForecast {
     return keepRule.isPresent()
         || !lifecycle.isEmpty()
         || bucket.settings().defaultRetention().isPresent();
+  }
+
+  boolean hasLifecycle() {
+    return !lifecycle.isEmpty();
   }
 
   /// Whether a rule destroys the earlier versions of a key.
@@ -103,23 +117,23 @@ public final class RetentionForecast {
   }
 
   List<Version> versions(List<Listed> history) {
-    return history.stream()
-        .map(it -> {
-          ObjectRef ref = it.in(bucket.name());
-          return new Version(
-              Optional.of(ref),
-              it.deleteMarker(),
-              it.sizeBytes(),
-              it.createdMillis(),
-              it.storedMillis(),
-              () ->
-                  records
-                      .versions()
-                      .find(ref)
-                      .map(found -> found.stored().details())
-                      .orElse(ObjectDetails.NONE));
-        })
-        .toList();
+    return history.stream().map(this::version).toList();
+  }
+
+  Version version(Listed listed) {
+    ObjectRef ref = listed.in(bucket.name());
+    return new Version(
+        Optional.of(ref),
+        listed.deleteMarker(),
+        listed.sizeBytes(),
+        listed.createdMillis(),
+        listed.storedMillis(),
+        () ->
+            records
+                .versions()
+                .find(ref)
+                .map(found -> found.stored().details())
+                .orElse(ObjectDetails.NONE));
   }
 
   /// When each version of a present history ends.
@@ -225,34 +239,50 @@ public final class RetentionForecast {
     return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
   }
 
-  /// A lock delays the destruction of a version, but not the delete marker of a lifecycle rule.
   private long end(ObjectKey key, List<Version> history, int index) {
     Version version = history.get(index);
-    if (version.marker()) {
-      return NEVER;
-    }
     Optional<Version> successor =
         index == 0 ? Optional.empty() : Optional.of(history.get(index - 1));
+    return version.marker()
+        ? NEVER
+        : lifetime(key, version, successor, index).endMillis().orElse(NEVER);
+  }
+
+  /// Finds the earliest date at which any rule expires a version. A lock delays the destruction of
+  /// a version, but doesn't stop a lifecycle rule from moving the current version to the trash.
+  ///
+  /// @param successor the next newer version or delete marker; absent for the current version
+  /// @param newer the number of newer versions and delete markers
+  Lifetime lifetime(ObjectKey key, Version version, Optional<Version> successor, long newer) {
     long dayMillis = Duty.lifecycleDay().toMillis();
-    long byLifecycle =
-        lifecycle.stream()
-            .filter(rule -> rule.covers(key.value(), version.sizeBytes()))
-            .filter(rule ->
-                rule.filter().tags().isEmpty()
-                    || rule.filter().hasTags(version.details().get().tags()))
-            .map(rule ->
-                successor.isEmpty()
-                    ? rule.expiresMillis(version.createdMillis(), dayMillis)
-                    : rule.removedMillis(
+    ToLongFunction<LifecycleRule> due =
+        rule ->
+            successor.isEmpty()
+                ? rule.expiresMillis(version.createdMillis(), dayMillis).orElse(NEVER)
+                : rule.removedMillis(
                         Math.max(successor.get().createdMillis(), version.createdMillis()),
-                        index - 1L,
-                        dayMillis))
-            .flatMap(Optional::stream)
-            .reduce(NEVER, Math::min);
-    long byKeepRule = keepRule.flatMap(rule -> keptUntil(rule, version, successor)).orElse(NEVER);
-    return index == 0
-        ? Math.min(byLifecycle, unlocked(version, byKeepRule))
-        : unlocked(version, Math.min(byLifecycle, byKeepRule));
+                        newer - 1,
+                        dayMillis)
+                    .orElse(NEVER);
+    Optional<LifecycleRule> first = covering(key, version).min(Comparator.comparingLong(due));
+    long dueMillis = first.map(due::applyAsLong).orElse(NEVER);
+    long byLifecycle = successor.isEmpty() ? dueMillis : unlocked(version, dueMillis);
+    long byKeepRule =
+        unlocked(
+            version, keepRule.flatMap(rule -> keptUntil(rule, version, successor)).orElse(NEVER));
+    long end = Math.min(byLifecycle, byKeepRule);
+    return end == NEVER
+        ? new Lifetime(Optional.empty(), Optional.empty())
+        : new Lifetime(Optional.of(end), first.filter(_ -> byLifecycle == end));
+  }
+
+  /// The enabled lifecycle rules whose filters match a version.
+  Stream<LifecycleRule> covering(ObjectKey key, Version version) {
+    return lifecycle.stream()
+        .filter(rule -> rule.covers(key.value(), version.sizeBytes()))
+        .filter(rule ->
+            rule.filter().tags().isEmpty()
+                || rule.filter().hasTags(version.details().get().tags()));
   }
 
   private Optional<Long> keptUntil(Rule rule, Version version, Optional<Version> successor) {
@@ -287,7 +317,8 @@ public final class RetentionForecast {
         : Math.max(millis, lock.retention().map(ObjectLock.Retention::untilMillis).orElse(0L));
   }
 
-  private ObjectLock lock(Version version) {
+  /// The lock that a version has, or will get when it arrives in the bucket.
+  ObjectLock lock(Version version) {
     return arrives(version)
         ? new ObjectLock(bucket.settings().defaultRetention().map(it -> it.from(nowMillis)), false)
         : version.details().get().lock();

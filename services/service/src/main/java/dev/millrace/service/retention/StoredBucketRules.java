@@ -51,6 +51,15 @@ public final class StoredBucketRules {
     return new OfCaller(caller);
   }
 
+  static List<LifecycleRule> lifecycle(Records records, BucketName bucket, long bucketId) {
+    return records
+        .get(LIFECYCLES, bucket.value())
+        .map(Row::value)
+        .filter(it -> it.bucketId() == bucketId)
+        .map(Lifecycle::rules)
+        .orElse(List.of());
+  }
+
   private long id(BucketName bucket) {
     return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
   }
@@ -64,13 +73,7 @@ public final class StoredBucketRules {
 
     @Override
     public List<LifecycleRule> lifecycle(BucketName bucket) {
-      long id = id(bucket);
-      return records
-          .get(LIFECYCLES, bucket.value())
-          .map(Row::value)
-          .filter(it -> it.bucketId() == id)
-          .map(Lifecycle::rules)
-          .orElse(List.of());
+      return StoredBucketRules.lifecycle(records, bucket, id(bucket));
     }
 
     @Override

@@ -24,13 +24,16 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.uploads.UploadExpiry;
+import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -254,5 +257,63 @@ final class LifecycleExpiryTest {
     List<Optional<Long>> replacedForKeepRules = new ArrayList<>();
     History.visit(store.catalog, LAB, "", it -> replacedForKeepRules.add(it.replacedMillis()));
     assertThat(replacedForKeepRules).containsExactly(Optional.empty(), Optional.of(nowMillis));
+  }
+
+  private RetentionOperations.Why why(ObjectInfo file) {
+    return store.call(
+        RetentionOperations.WHY,
+        new RetentionOperations.OfVersion(file.bucket(), file.key(), Optional.of(file.id())));
+  }
+
+  @Test
+  void everyVersionIsDeletedExactlyWhenWhySaid() {
+    var random = new Random(Seeds.seed("LifecycleExpiryTest"));
+    rule(
+        LAB,
+        List.of(),
+        Optional.of(
+            new LifecycleRule.Noncurrent(random.nextLong(1, 5), Optional.of(random.nextLong(3)))));
+    List<ObjectInfo> files = new ArrayList<>();
+    for (int round = 0; round < 60; round++) {
+      files.add(store.put(LAB, (round % 5 == 4 ? "kept/" : "tmp/") + random.nextInt(6), "x"));
+      Map<ObjectInfo, RetentionOperations.Why> said = new HashMap<>();
+      files.forEach(file -> said.put(file, why(file)));
+      Map<VersionId, String> before = states();
+
+      stepAfter(random.nextLong(DAY));
+
+      Map<VersionId, String> after = states();
+      said.forEach((file, why) -> {
+        boolean due = why.keptUntilMillis().orElse(Long.MAX_VALUE) <= store.clock.currentMillis();
+        String state = after.getOrDefault(file.id(), "destroyed");
+        if (!due) {
+          assertThat(state).as("%s", why).isEqualTo(before.get(file.id()));
+        } else if (why.lifecycle().orElseThrow().toTrash()) {
+          assertThat(state).as("%s", why).isEqualTo("old");
+        } else if (files.stream()
+            .noneMatch(it ->
+                it.key().equals(file.key())
+                    && "current".equals(before.get(it.id()))
+                    && "old".equals(after.get(it.id())))) {
+          // A pass that adds a delete marker may leave that key's old versions to the next pass.
+          assertThat(state).as("%s", why).isEqualTo("destroyed");
+        }
+      });
+      files.removeIf(file -> !after.containsKey(file.id()));
+    }
+    assertThat(files).hasSizeLessThan(60);
+  }
+
+  private Map<VersionId, String> states() {
+    Map<VersionId, String> states = new HashMap<>();
+    History.visit(
+        store.catalog,
+        LAB,
+        "",
+        it -> {
+          states.put(it.listed().version(), it.listed().current() ? "current" : "old");
+          return true;
+        });
+    return states;
   }
 }
