@@ -1,11 +1,19 @@
 package dev.millrace.sandbox;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.SandboxLevel;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Which properties this machine's sandbox has. Each was tested by an attempt to break it.
-public record SandboxReport(List<Property> properties) {
+///
+/// @param level the best level for which the machine has the facilities, which is the one tested
+public record SandboxReport(SandboxLevel level, List<Property> properties) {
+  /// Creates a report on the full level.
+  public SandboxReport(List<Property> properties) {
+    this(SandboxLevel.FULL, properties);
+  }
+
   public SandboxReport {
     properties = List.copyOf(properties);
     Check.that(!properties.isEmpty(), "a report without properties");
@@ -49,7 +57,7 @@ public record SandboxReport(List<Property> properties) {
     return new SandboxReport(all);
   }
 
-  /// Whether every property holds that is needed: foreign programs may run.
+  /// Whether every property holds that its level claims. The caller decides who may use that level.
   public boolean complete() {
     return properties.stream().noneMatch(SandboxReport::refuses);
   }

@@ -19,10 +19,8 @@ import java.util.regex.Pattern;
 ///   arguments
 /// @param environment variables in addition to [#standardEnvironment]; no one else can read them
 /// @param files files that the program can read but not change
-/// @param unsandboxed whether to run the program without a sandbox, as the user of this process.
-///   Only allowed when the owner of the machine permits it. Paths under `/program/` or `/out` in
-///   the command and in `PATH` are then replaced by the real ones. The variables `MILLRACE_PROGRAM`
-///   and `MILLRACE_OUT` contain the paths of these two folders
+/// @param trust how far the program is confined. Without namespaces, [RealPaths] replaces paths
+///   such as `/program/run.sh` in the command and its variables
 /// @param folders folders that the program can read but not change
 /// @param software the environment with its programs and libraries. It needs a sandbox
 public record SandboxRequest(
@@ -30,7 +28,7 @@ public record SandboxRequest(
     Map<String, String> environment,
     List<ReadOnlyFile> files,
     SandboxLimits limits,
-    boolean unsandboxed,
+    Trust trust,
     List<ReadOnlyFolder> folders,
     Optional<EnvironmentFolder> software) {
   /// The largest size in bytes that Linux allows for one word of a command, or for one variable
@@ -48,6 +46,17 @@ public record SandboxRequest(
 
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,254}");
 
+  /// How far a program is trusted. The first two differ only at the restricted level.
+  public enum Trust {
+    /// The program or its input may be hostile.
+    STRICT,
+    /// An administrator's own command. It may also read `/proc`, use `/dev/shm`, send signals, and
+    /// change the modes and times of files.
+    RELAXED,
+    /// The program runs without a sandbox, as the user of this process.
+    UNSANDBOXED
+  }
+
   public SandboxRequest {
     command = List.copyOf(command);
     environment = Map.copyOf(environment);
@@ -56,7 +65,8 @@ public record SandboxRequest(
     if (command.isEmpty() || command.getFirst().isEmpty()) {
       throw refused("command", "it names no program", "give a program");
     }
-    Check.that(software.isEmpty() || !unsandboxed, "an environment without a sandbox");
+    Check.that(
+        software.isEmpty() || trust != Trust.UNSANDBOXED, "an environment without a sandbox");
     long characters = 0;
     for (String word : command) {
       characters += checked("command", word);
@@ -83,19 +93,48 @@ public record SandboxRequest(
     }
   }
 
+  /// Creates a request that is either strict or unsandboxed.
+  public SandboxRequest(
+      List<String> command,
+      Map<String, String> environment,
+      List<ReadOnlyFile> files,
+      SandboxLimits limits,
+      boolean unsandboxed,
+      List<ReadOnlyFolder> folders,
+      Optional<EnvironmentFolder> software) {
+    this(
+        command,
+        environment,
+        files,
+        limits,
+        unsandboxed ? Trust.UNSANDBOXED : Trust.STRICT,
+        folders,
+        software);
+  }
+
+  public boolean unsandboxed() {
+    return trust == Trust.UNSANDBOXED;
+  }
+
+  /// Returns this request with [Trust#RELAXED], unless it is unsandboxed.
+  public SandboxRequest relaxed() {
+    return unsandboxed()
+        ? this
+        : new SandboxRequest(command, environment, files, limits, Trust.RELAXED, folders, software);
+  }
+
   public SandboxRequest with(List<ReadOnlyFolder> others) {
-    return new SandboxRequest(command, environment, files, limits, unsandboxed, others, software);
+    return new SandboxRequest(command, environment, files, limits, trust, others, software);
   }
 
   /// Returns this request with another command, and with only the standard variables.
   SandboxRequest withOnly(List<String> otherCommand) {
-    return new SandboxRequest(
-        otherCommand, Map.of(), files, limits, unsandboxed, folders, software);
+    return new SandboxRequest(otherCommand, Map.of(), files, limits, trust, folders, software);
   }
 
   public SandboxRequest in(EnvironmentFolder other) {
     return new SandboxRequest(
-        command, environment, files, limits, unsandboxed, folders, Optional.of(other));
+        command, environment, files, limits, trust, folders, Optional.of(other));
   }
 
   /// The size of the largest file that the program has room for: in its scratch, in shared memory,
