@@ -10,6 +10,7 @@
       The link of a folder includes what you add to it later.
     @endif
   </p>
+  @template.files.keptFolders(request, view)
   <div class="dialog__pair">
     <div class="field">
       <label for="share-days">The link ends</label>

@@ -6,6 +6,7 @@
 @template.files.selected(selection)
 @template.files.picker(request = request, view = view.picker())
 <p>${view.moves() ? "Earlier versions, links and analyses move too." : "A name that is taken gets a number."} Everyone who may read that folder can read what you put there.</p>
+@template.files.keptFolders(request, selection)
 @if(view.moves() && !selection.folders().isEmpty())
   <label class="check"><input type="checkbox" name="join">Merge folders of the same name</label>
 @endif

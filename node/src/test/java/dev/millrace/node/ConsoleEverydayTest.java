@@ -238,7 +238,7 @@ final class ConsoleEverydayTest {
         .contains("several buckets");
     jane.finish(jane.post(move, "items", all, "target", "jane/", "new-folder", "All"));
     assertThat(keys("All/"))
-        .containsExactly("All/yield (2).csv", "All/yield.csv", "All/yields/yield.csv");
+        .containsExactly("All/a/yield.csv", "All/b/yield.csv", "All/yields/yield.csv");
   }
 
   @Test

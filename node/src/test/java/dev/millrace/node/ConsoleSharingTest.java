@@ -14,6 +14,7 @@ import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.operation.UseOperations;
+import dev.millrace.console.files.Selection;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyPaths;
@@ -21,6 +22,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.node.ConsoleUser.Answer;
 import dev.millrace.service.links.FileLinks;
+import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -30,7 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -113,7 +118,7 @@ final class ConsoleSharingTest {
                 "4"));
     ConsoleUser visitor = console.stranger();
     assertThat(zipped(link))
-        .containsExactly("a: of a", "a (2): of x/a", "b: of b", "c: of c", "d/e: of d/e");
+        .containsExactly("a: of a", "b: of b", "c: of c", "d/e: of d/e", "x/a: of x/a");
     assertThat(visitor.get(link + "?path=d/e").body()).isEqualTo("of d/e");
     for (String path : List.of("secret", "set/secret", "set/", "d/../secret", "a/", "/")) {
       assertThat(visitor.get(link + "?path=" + path).status()).as(path).isEqualTo(404);
@@ -125,11 +130,11 @@ final class ConsoleSharingTest {
     jane.post("/files/jane/delete", "file", "set/b");
     console.erase(JANE, "set/c");
     Stream.of("a", "b", "c").forEach(name -> console.put("jane", "set/" + name, "another"));
-    assertThat(zipped(link)).containsExactly("a (2): of x/a", "d/e: of d/e", "z: of a");
+    assertThat(zipped(link)).containsExactly("d/e: of d/e", "x/a: of x/a", "z: of a");
     assertThat(visitor.get(link, "Accept", "text/html").html().select("tbody th").eachText())
-        .containsExactly("d", "a (2)", "z");
+        .containsExactly("d", "x", "z");
     assertThat(visitor.get(link + "?path=z").status()).isEqualTo(200);
-    assertThat(visitor.get(link + "?path=a%20(2)").status()).isEqualTo(410);
+    assertThat(visitor.get(link + "?path=x/a").status()).isEqualTo(410);
 
     jane.post(
         jane.get("/links").one("tr:contains(set/z and 3 more) [hx-get$=revoke]").attr("hx-get"));
@@ -154,8 +159,8 @@ final class ConsoleSharingTest {
         .call(
             AccountOperations.REVOKE,
             new AccountOperations.Rights("mark", JANE, "one/", Set.of(Right.SHARE)));
-    assertThat(zipped(link)).containsExactly("f (2): two/");
-    assertThat(console.stranger().get(link + "?path=f").status()).isEqualTo(404);
+    assertThat(zipped(link)).containsExactly("two/f: two/");
+    assertThat(console.stranger().get(link + "?path=one/f").status()).isEqualTo(404);
   }
 
   @Test
@@ -213,8 +218,17 @@ final class ConsoleSharingTest {
   @Test
   void aNameInALinkDoesNotPassToAnotherFile() throws IOException {
     Stream.of("n1/r", "n2/r", "n2/r (2)").forEach(key -> console.put("jane", key, key));
+    var items =
+        Stream.of("n1/r", "n2/r", "n2/r (2)")
+            .map(key -> new LinkOperations.Item(JANE, key, Optional.empty()))
+            .toList();
+    var request =
+        new LinkOperations.CreateBundleLink(
+            items, Optional.empty(), Optional.empty(), Optional.empty());
     String link =
-        linkIn(jane.post("/files/jane/share", "file", "n1/r", "file", "n2/r", "file", "n2/r (2)"));
+        URI.create(
+                console.node().call(LinkOperations.CREATE_BUNDLE_LINK, request).url().orElseThrow())
+            .getPath();
     console.erase(JANE, "n1/");
     jane.finish(jane.post("/files/jane/rename", "subfolder", "n2/", "name", "n3"));
     assertThat(keys("n3/")).hasSize(2);
@@ -266,6 +280,46 @@ final class ConsoleSharingTest {
             operation,
             RecordJson.read(
                 RecordJson.bytes(Map.of("user", user, "fullName", name)), operation.request()));
+  }
+
+  @Test
+  void filesWithTheSameNameKeepTheirFoldersWhenSharedCopiedOrMoved() throws IOException {
+    var random = new SplittableRandom(Seeds.seed("same names"));
+    var paths = new TreeSet<>(List.of("m1/w", "m10/w", "m1/day/w"));
+    while (paths.size() < 10) {
+      paths.add(
+          "m"
+              + random.nextInt(2, 13)
+              + (random.nextBoolean() ? "/day/" : "/")
+              + (random.nextBoolean() ? "w" : "w (2)"));
+    }
+    paths.forEach(path -> console.put("jane", "mice/" + path, path));
+    console.put("jane", "mice/m1/secret", "");
+    String items =
+        paths.stream()
+            .map(it -> Selection.item(JANE, "mice/" + it, false))
+            .collect(Collectors.joining(" "));
+    List<String> expected = paths.stream().map(it -> it + ": " + it).toList();
+    assertThat(jane.post("/files/jane/share-dialog", "items", items).text()).contains("m1/day/w");
+    String link = linkIn(jane.post("/files/jane/share", "items", items));
+    ConsoleUser visitor = console.stranger();
+    assertThat(
+            visitor
+                .get(link + "?path=m1/", "Accept", "text/html")
+                .html()
+                .select("tbody th")
+                .eachText())
+        .containsExactly("day", "w");
+    assertThat(visitor.get(link + "?path=m1/secret").status()).isEqualTo(404);
+    for (String action : List.of("copy", "move")) {
+      jane.finish(jane.post("/files/jane/" + action, "items", items, "target", "jane/" + action));
+      assertThat(zipped(linkIn(jane.post("/files/jane/share", "subfolder", action))))
+          .isEqualTo(expected);
+    }
+    assertThat(zipped(link)).isEqualTo(expected);
+    paths.forEach(it -> assertThat(visitor.get(Url.of(link, "path", it)).body()).isEqualTo(it));
+    jane.finish(jane.post("/files/jane/rename", "file", "move/m1/w", "name", "x"));
+    assertThat(zipped(link + "?path=m1/")).containsExactly("day/w: m1/day/w", "x: m1/w");
   }
 
   private static String linkIn(ConsoleUser.Answer dialog) {

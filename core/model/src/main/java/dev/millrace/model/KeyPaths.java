@@ -1,5 +1,7 @@
 package dev.millrace.model;
 
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,6 +25,18 @@ public final class KeyPaths {
   /// The deepest folder that holds all of these files and folders.
   public static String commonParent(Stream<String> paths) {
     return paths.map(KeyPaths::parent).reduce(KeyPaths::common).orElse("");
+  }
+
+  /// The names that files and folders get when they are collected in one folder, in the same order.
+  /// If any two have the same name, all keep their paths below their common parent: `lab/m1/w.csv`
+  /// and `lab/m2/w.csv` become `m1/w.csv` and `m2/w.csv`. Folder names end with `/`.
+  public static List<String> distinctNames(List<String> paths) {
+    List<String> names = paths.stream().map(it -> it.substring(parent(it).length())).toList();
+    if (Set.copyOf(names).size() == names.size()) {
+      return names;
+    }
+    int common = commonParent(paths.stream()).length();
+    return paths.stream().map(it -> it.substring(common)).toList();
   }
 
   /// The path with a number before its ending, as in `notes (2).txt`. The first has none.

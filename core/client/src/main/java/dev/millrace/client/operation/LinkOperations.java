@@ -163,11 +163,24 @@ public final class LinkOperations {
   public record Item(BucketName bucket, String path, Optional<VersionId> version) {}
 
   /// A request for one link to up to 2,000 files and folders. The terms are as in [CreateLink].
+  ///
+  /// @param keepFolders whether items with the same name are told apart by their folders, whose
+  ///   names visitors then see. By default they are numbered
   public record CreateBundleLink(
       List<Item> items,
       Optional<Long> lifeMillis,
       Optional<Long> limit,
-      Optional<String> password) {}
+      Optional<String> password,
+      Optional<Boolean> keepFolders) {
+    /// A request that numbers items with the same name.
+    public CreateBundleLink(
+        List<Item> items,
+        Optional<Long> lifeMillis,
+        Optional<Long> limit,
+        Optional<String> password) {
+      this(items, lifeMillis, limit, password, Optional.empty());
+    }
+  }
 
   /// A request for a link. `path` and `version` are as in [Link].
   ///

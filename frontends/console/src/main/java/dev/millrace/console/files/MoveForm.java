@@ -104,15 +104,7 @@ public final class MoveForm {
   private static void move(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Folder target = Picker.target(request);
-    List<Renamed> renames =
-        selection.paths().stream()
-            .map(path ->
-                new Renamed(
-                    new KeyScope(selection.folder().bucket(), path),
-                    new KeyScope(
-                        target.bucket(),
-                        target.prefix() + path.substring(KeyPaths.parent(path).length()))))
-            .toList();
+    List<Renamed> renames = selection.into(target);
     var form = new MoveForm(request, selection, "/move", "target", Url.encode(target.path()));
     form.progress("Move", renames, true)
         .ifPresent(progress -> {

@@ -11,9 +11,11 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.catalog.RecordChange;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The old and new names of a selection, in parts that each fit into one move. The parts depend on
 /// the selection alone, so each request finds the same. Not thread-safe.
@@ -27,8 +29,8 @@ final class Renames {
   private final boolean keepsBoth;
   private final List<List<Renamed>> parts = new ArrayList<>();
 
-  /// Who gets each new name. Matches of a search can have the same name.
-  private final Map<KeyScope, Renamed> claims = new HashMap<>();
+  /// The requested new names, which a numbered name must avoid.
+  private final Set<KeyScope> claims = new HashSet<>();
 
   private final Map<KeyScope, Integer> numbers = new HashMap<>();
 
@@ -46,7 +48,7 @@ final class Renames {
       }
       parts.getLast().add(one);
       bytes += (one.from().path() + one.to().path()).getBytes(UTF_8).length;
-      claims.putIfAbsent(one.to(), one);
+      claims.add(one.to());
     }
   }
 
@@ -62,9 +64,9 @@ final class Renames {
   }
 
   private boolean isTaken(Renamed one) {
-    return !one.equals(claims.get(one.to()))
-        || (keepsBoth && Listing.exists(files, one.to().bucket(), one.to().path()))
-        || (keepsBoth && hasAnalysis(one.to()) && hasAnalysis(one.from()));
+    return keepsBoth
+        && (Listing.exists(files, one.to().bucket(), one.to().path())
+            || (hasAnalysis(one.to()) && hasAnalysis(one.from())));
   }
 
   private boolean hasAnalysis(KeyScope name) {
@@ -80,9 +82,7 @@ final class Renames {
               wanted.bucket(),
               KeyPaths.numbered(wanted.path(), 1 + numbers.merge(wanted, 1, Integer::sum)));
       var first = new ListRequest(name.bucket(), name.path(), "", true, Optional.empty(), 1);
-      if (!claims.containsKey(name)
-          && files.list(first).entries().isEmpty()
-          && !hasAnalysis(name)) {
+      if (!claims.contains(name) && files.list(first).entries().isEmpty() && !hasAnalysis(name)) {
         return name;
       }
     }

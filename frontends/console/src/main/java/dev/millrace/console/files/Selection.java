@@ -5,6 +5,7 @@ import static dev.millrace.base.MillraceException.invalid;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Url;
@@ -14,9 +15,11 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The files and folders that a form names, in the fields `file` and `subfolder`. The field `items`
@@ -131,6 +134,25 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
       throw invalid("selection: the name of a file ends with '/': select its folder");
     }
     return keys();
+  }
+
+  /// Pairs each selected path with its destination in another folder.
+  List<Renamed> into(Folder target) {
+    List<String> paths = paths();
+    List<String> names = KeyPaths.distinctNames(paths);
+    return IntStream.range(0, paths.size())
+        .mapToObj(i ->
+            new Renamed(
+                new KeyScope(folder.bucket(), paths.get(i)),
+                new KeyScope(target.bucket(), target.prefix() + names.get(i))))
+        .toList();
+  }
+
+  /// An example of an item that keeps its folder because some selected items have the same name.
+  public Optional<String> keptPath() {
+    return KeyPaths.distinctNames(keys()).stream()
+        .filter(it -> !KeyPaths.parent(it).isEmpty())
+        .findFirst();
   }
 
   /// The name of the first file or folder.

@@ -52,7 +52,8 @@ public final class ShareDialog {
                     bucket, first.path(), first.version(), life, limit, password))
             : request.call(
                 LinkOperations.CREATE_BUNDLE_LINK,
-                new LinkOperations.CreateBundleLink(items, life, limit, password)));
+                new LinkOperations.CreateBundleLink(
+                    items, life, limit, password, Optional.of(true))));
   }
 
   private static void askForFiles(ConsoleRequest request) {

@@ -4,6 +4,7 @@ import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -71,7 +72,7 @@ public final class Transfer {
   }
 
   private void run() {
-    List<String> paths = selection.paths();
+    List<Renamed> paths = selection.into(target);
     if (index == 0 && after.isEmpty()) {
       check();
     }
@@ -103,13 +104,10 @@ public final class Transfer {
     }
   }
 
-  private String atTarget(String path) {
-    return target.prefix() + path.substring(KeyPaths.parent(path).length());
-  }
-
   /// @return where the next step of this path begins
-  private Optional<String> copy(String path) {
-    String to = newPath.orElseGet(() -> Listing.freePath(files, target.bucket(), atTarget(path)));
+  private Optional<String> copy(Renamed item) {
+    String path = item.from().path();
+    String to = newPath.orElseGet(() -> Listing.freePath(files, target.bucket(), item.to().path()));
     newPath = Optional.of(to);
     if (!path.endsWith("/")) {
       files.copy(

@@ -11,10 +11,12 @@ import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectInfo;
 import java.io.OutputStream;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,8 +25,12 @@ import java.util.stream.Stream;
 /// One request's use of a link to several files. It shows them as one folder, and hands each path
 /// to the member that has it. Not thread-safe.
 final class BundleAccess implements PublicLinks.OpenLink {
-  /// By name. That of a folder ends with `/`, and one that is taken has a number.
+  /// By path within the link, such as `notes.txt` or `mouse-1/scans/`. A path that is taken gets a
+  /// number, so no member lies inside another.
   private final NavigableMap<String, LinkAccess> members = new TreeMap<>();
+
+  /// The folders above the members. They contain only members, whatever else the store has there.
+  private final Set<String> parents = new HashSet<>(Set.of(""));
 
   /// All members have the same terms and usage.
   private final LinkAccess any;
@@ -33,11 +39,18 @@ final class BundleAccess implements PublicLinks.OpenLink {
     any = all.stream().findFirst().orElseThrow(Refusals::unknown);
     Map<String, Integer> numbers = new HashMap<>();
     for (LinkAccess member : all) {
+      for (String folder = KeyPaths.parent(member.about().name() + "/");
+          !folder.isEmpty();
+          folder = KeyPaths.parent(folder)) {
+        parents.add(folder);
+      }
+    }
+    for (LinkAccess member : all) {
       String name = member.about().name() + (member.about().folder() ? "/" : "");
       String free;
       do {
         free = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
-      } while (members.putIfAbsent(free, member) != null);
+      } while (parents.contains(free) || members.putIfAbsent(free, member) != null);
     }
   }
 
@@ -65,8 +78,14 @@ final class BundleAccess implements PublicLinks.OpenLink {
 
   @Override
   public Listing list(String path, Optional<String> after) {
-    if (path.isEmpty()) {
-      List<String> names = working(after.orElse("")).limit(LinkAccess.PAGE_ENTRIES).toList();
+    if (parents.contains(path)) {
+      List<String> names =
+          working(path, after.orElse(""))
+              .map(name -> child(path, name))
+              .filter(name -> name.compareTo(after.orElse("")) > 0)
+              .distinct()
+              .limit(LinkAccess.PAGE_ENTRIES)
+              .toList();
       return new Listing(
           names.stream().filter(it -> it.endsWith("/")).toList(),
           names.stream().filter(it -> !it.endsWith("/")).map(this::stat).toList(),
@@ -92,16 +111,20 @@ final class BundleAccess implements PublicLinks.OpenLink {
 
   @Override
   public void zip(String path, Consumer<Consumer<OutputStream>> sender) {
-    if (path.isEmpty()) {
-      any.zip(working("").map(name -> member(name).asPart(name)).toList(), sender);
+    if (parents.contains(path)) {
+      any.zip(
+          working(path, "")
+              .map(name -> member(name).asPart(name.substring(path.length())))
+              .toList(),
+          sender);
     } else {
       member(path).zip(below(path), sender);
     }
   }
 
-  private Stream<String> working(String after) {
+  private Stream<String> working(String folder, String after) {
     return members.tailMap(after, false).entrySet().stream()
-        .filter(it -> it.getValue().works())
+        .filter(it -> it.getKey().startsWith(folder) && it.getValue().works())
         .map(Map.Entry::getKey);
   }
 
@@ -111,11 +134,19 @@ final class BundleAccess implements PublicLinks.OpenLink {
         .orElseThrow(Refusals::noFile);
   }
 
-  private static String top(String path) {
-    return path.contains("/") ? path.substring(0, path.indexOf('/') + 1) : path;
+  /// The entry directly in `folder` that is or contains `path`.
+  private static String child(String folder, String path) {
+    int slash = path.indexOf('/', folder.length());
+    return slash < 0 ? path : path.substring(0, slash + 1);
   }
 
-  private static String below(String path) {
+  /// The name of the member that would contain a path.
+  private String top(String path) {
+    String name = members.floorKey(path);
+    return name != null && name.endsWith("/") && path.startsWith(name) ? name : path;
+  }
+
+  private String below(String path) {
     return path.substring(top(path).length());
   }
 

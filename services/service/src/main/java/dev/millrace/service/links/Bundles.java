@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /// Makes links to several files and folders. Thread-safe. See decision 207.
 ///
@@ -54,7 +55,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     List<List<RecordChange>> members = new ArrayList<>();
     List<Target> targets =
         items.stream().map(it -> links.target(caller, it, first.rights())).toList();
-    for (Target target : numbered(targets)) {
+    for (Target target :
+        numbered(request.keepFolders().orElse(false) ? withFolders(targets) : targets)) {
       StoredLink member = first.with(target).with(BundleRole.MEMBER);
       links.requireExisting(member.target(), false);
       List<RecordChange> changes =
@@ -83,6 +85,23 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     return links.view(caller, new Row<>(id, 0, head));
   }
 
+  private List<Target> withFolders(List<Target> targets) {
+    List<String> names =
+        KeyPaths.distinctNames(targets.stream().map(it -> it.scope().toString()).toList());
+    if (names.stream().allMatch(it -> KeyPaths.parent(it).isEmpty())) {
+      return targets;
+    }
+    // Release 0.5 can't open a member whose name contains a slash.
+    records.requireFormat(FeatureFormat.RELEASE_06);
+    return IntStream.range(0, targets.size())
+        .mapToObj(i -> named(targets.get(i), names.get(i)))
+        .toList();
+  }
+
+  private static Target named(Target target, String path) {
+    return target.named(KeyPaths.parent(path) + KeyPaths.name(path));
+  }
+
   /// Numbers equal names for good, so that the name of an erased file does not pass to another.
   private static List<Target> numbered(List<Target> targets) {
     Set<String> own = targets.stream().map(Target::shownName).collect(Collectors.toSet());
@@ -94,7 +113,7 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
       do {
         free = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
       } while (!free.equals(name) && own.contains(free));
-      result.add(free.equals(name) ? target : target.named(KeyPaths.name(free)));
+      result.add(free.equals(name) ? target : named(target, free));
     }
     return result;
   }

@@ -267,7 +267,11 @@ public final class FileLinks {
         version,
         KeyPaths.name(before.path()).equals(KeyPaths.name(to.path()))
             ? before.name()
-            : Optional.empty(),
+            : before
+                .name()
+                .map(KeyPaths::parent)
+                .filter(folder -> !folder.isEmpty())
+                .map(folder -> folder + KeyPaths.name(to.toString())),
         before.suspendedOver());
   }
 
