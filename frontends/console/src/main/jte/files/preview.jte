@@ -25,7 +25,7 @@
 @elseif(preview instanceof Preview.Image)
   <div class="card preview"><img src="${Folder.urlOf(file.ref(), "/image")}" alt="Preview"></div>
 @elseif(preview instanceof Preview.Converted)
-  <div class="card preview"><img src="${Folder.urlOf(file.ref(), "/picture")}" alt="Preview"></div>
+  <p class="muted" hx-get="${Folder.urlOf(file.ref(), "/picture-view")}" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Loading the preview …</p>
 @elseif(preview instanceof Preview.Sheet sheet)
   <nav class="tabs tabs--wrapped" aria-label="Sheets">
     @for(int i = 0; i < sheet.names().size(); i++)

@@ -23,7 +23,7 @@
       @elseif(view.preview() instanceof Preview.Parquet)
         Up to 100 rows are shown.
       @elseif(view.preview() instanceof Preview.Converted)
-        This is a reduced copy of its first picture. With more than 8 bits, the contrast is stretched.
+        This preview is a reduced copy.
       @elseif(!view.preview().whole())
         This is only its beginning. Download it to see all.
       @endif

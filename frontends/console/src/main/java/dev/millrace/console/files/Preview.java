@@ -49,7 +49,8 @@ public sealed interface Preview {
 
   record Image() implements Preview {}
 
-  /// An image that the server converts, because browsers lack its format or it is large.
+  /// An image that the server converts, because browsers lack its format or its depth, or it is
+  /// large.
   record Converted() implements Preview {}
 
   /// One sheet of a workbook that has several.
@@ -82,7 +83,10 @@ public sealed interface Preview {
     if (file.sizeBytes() == 0) {
       return new None();
     }
-    if (converts(file.key()) && (type.mediaType().isEmpty() || file.sizeBytes() > IMAGE_BYTES)) {
+    if (converts(file.key())
+        && (type.mediaType().isEmpty()
+            || file.sizeBytes() > IMAGE_BYTES
+            || isDeepPng(files, file))) {
       return new Converted();
     }
     if (type.mediaType().isPresent()) {
@@ -119,6 +123,17 @@ public sealed interface Preview {
                 mostLines)
             .orElse(lines)
         : lines;
+  }
+
+  /// Whether a file is a PNG with 16 bits for each sample. Browsers show only the upper 8, so the
+  /// image from a 12-bit camera would be almost black.
+  private static boolean isDeepPng(Files files, ObjectInfo file) {
+    if (!FileType.of(file.key()).mediaType().equals(Optional.of("image/png"))) {
+      return false;
+    }
+    int depthOffset = 24;
+    byte[] header = head(files, file, depthOffset + 1);
+    return header.length > depthOffset && header[1] == 'P' && header[depthOffset] == Short.SIZE;
   }
 
   private static byte[] head(Files files, ObjectInfo file, int mostBytes) {

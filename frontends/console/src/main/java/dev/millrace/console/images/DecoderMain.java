@@ -2,6 +2,7 @@ package dev.millrace.console.images;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.twelvemonkeys.imageio.metadata.Directory;
 import com.twelvemonkeys.imageio.metadata.Entry;
 import com.twelvemonkeys.imageio.metadata.jpeg.JPEG;
 import com.twelvemonkeys.imageio.metadata.jpeg.JPEGSegment;
@@ -9,9 +10,11 @@ import com.twelvemonkeys.imageio.metadata.jpeg.JPEGSegmentUtil;
 import com.twelvemonkeys.imageio.metadata.tiff.TIFF;
 import com.twelvemonkeys.imageio.metadata.tiff.TIFFReader;
 import com.twelvemonkeys.imageio.stream.ByteArrayImageInputStream;
+import dev.millrace.base.Bytes;
 import java.awt.image.BufferedImage;
 import java.awt.image.ColorModel;
 import java.awt.image.DataBuffer;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -22,17 +25,27 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReadParam;
 import javax.imageio.ImageReader;
 
 /// The program that decodes users' images. It ends with its standard input, or with its parent.
 ///
-/// A request is two 32-bit numbers, the longest side and the length of a file, and then that file.
-/// An answer is a length, and then a JPEG or the one byte of a refusal.
+/// A request has the longest side (32 bits), the page from 0 (32), the number of later pages to
+/// count (32) and the file size (64). The decoder then sends [#READ] with an offset (64) and a
+/// length (32) whenever it needs bytes of the file. It finishes with [#PICTURE] and a [Picture], or
+/// with the one byte of a refusal.
 final class DecoderMain {
   static final byte UNREADABLE = 0;
   static final byte TOO_LARGE = 1;
+  static final byte NO_SUCH_PAGE = 2;
+  static final byte READ = 3;
+  static final byte PICTURE = 4;
+
+  /// ImageJ saves a stack of more than 4 GiB with one directory, and this in its description.
+  private static final Pattern IMAGEJ_STACK = Pattern.compile("(?m)^images=(?!1$)\\d+$");
 
   /// This also bounds the memory of the JPEG decoder, which is outside the heap.
   private static final long MAX_PIXELS = 80_000_000;
@@ -45,7 +58,8 @@ final class DecoderMain {
     var _ = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(halt);
     ImageIO.setUseCache(false); // Its cache is a file in clear text.
     var in = new DataInputStream(System.in);
-    var out = new DataOutputStream(new FileOutputStream(FileDescriptor.out));
+    var out =
+        new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
     System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8));
     while (true) {
       answer(in, out);
@@ -54,26 +68,39 @@ final class DecoderMain {
 
   private static void answer(DataInputStream in, DataOutputStream out) throws IOException {
     int sidePixels = in.readInt();
-    byte[] file = new byte[in.readInt()];
-    in.readFully(file);
-    byte[] answer;
+    int page = in.readInt();
+    int laterPages = in.readInt();
+    var file = new PipedFile(in, out, in.readLong());
     try {
-      answer = convert(file, sidePixels);
+      Optional<TiffPages> tiff =
+          TiffPages.of(file, page + 1 + laterPages).filter(it -> it.count() > 0);
+      if (page >= tiff.map(TiffPages::count).orElse(1)) {
+        out.writeByte(NO_SUCH_PAGE);
+      } else {
+        if (tiff.isPresent()) {
+          tiff.get().select(page);
+        }
+        convert(file, tiff, sidePixels, out);
+      }
     } catch (IOException | RuntimeException _) {
-      answer = new byte[] {UNREADABLE}; // Decoders report damage with exceptions of many types.
+      out.writeByte(UNREADABLE); // Decoders report damage with exceptions of many types.
     }
-    out.writeInt(answer.length);
-    out.write(answer);
+    out.flush();
   }
 
-  private static byte[] convert(byte[] file, int sidePixels) throws IOException {
-    ImageReader reader = readerOf(file);
+  private static void convert(
+      PipedFile file, Optional<TiffPages> tiff, int sidePixels, DataOutputStream out)
+      throws IOException {
+    Optional<Directory> tags = tags(file, tiff.isPresent());
+    Samples.Encoding encoding =
+        tiff.isPresent() ? exposeRawSamples(tiff.get(), tags) : Samples.Encoding.PNG;
+    ImageReader reader = readerOf(file, encoding.bits() == Double.SIZE);
     try {
-
       int width = reader.getWidth(0);
       int height = reader.getHeight(0);
       if ((long) width * height > MAX_PIXELS) {
-        return new byte[] {TOO_LARGE};
+        out.writeByte(TOO_LARGE);
+        return;
       }
       int step =
           Math.max(1, Math.max(width, height) / Math.max(sidePixels, Pixels.MIN_DECODED_SIDE));
@@ -81,25 +108,71 @@ final class DecoderMain {
       if (canSkipPixels(reader.getImageTypes(0).next().getColorModel())) {
         part.setSourceSubsampling(step, step, 0, 0);
       }
-      BufferedImage image = Pixels.reduced(Pixels.withEightBits(reader.read(0, part)), sidePixels);
+      BufferedImage image = reader.read(0, part);
+      Optional<Picture.Contrast> contrast = Optional.empty();
+      if (Samples.needStretching(image, encoding)) {
+        var samples = new Samples(image, encoding);
+        contrast = Optional.of(samples.contrast());
+        image = samples.stretched(contrast.get());
+      }
+      image = Pixels.upright(Pixels.reduced(image, sidePixels), number(tags, TIFF.TAG_ORIENTATION));
       var jpeg = new ByteArrayOutputStream();
-      ImageIO.write(Pixels.upright(image, orientation(file)), "jpeg", jpeg);
-      return jpeg.toByteArray();
+      ImageIO.write(image, "jpeg", jpeg);
+      int pages = tiff.map(TiffPages::count).orElse(1);
+      boolean more =
+          tiff.isPresent()
+              ? !tiff.get().complete() || (pages == 1 && isImageJStack(tags))
+              : hasSecondFrame(reader);
+      out.writeByte(PICTURE);
+      new Picture(Bytes.copyOf(jpeg.toByteArray()), pages, more, contrast).writeTo(out);
     } finally {
       reader.dispose();
     }
   }
 
-  /// The first TIFF reader clips floating-point values at 1. The second, of the JDK, does not.
-  private static ImageReader readerOf(byte[] file) throws IOException {
-    Iterator<ImageReader> readers = ImageIO.getImageReaders(new ByteArrayImageInputStream(file));
-    ImageReader reader = readers.next();
-    reader.setInput(new ByteArrayImageInputStream(file), false, true);
-    if (reader.getImageTypes(0).next().getSampleModel().getDataType() == DataBuffer.TYPE_FLOAT) {
-      reader = readers.next();
-      reader.setInput(new ByteArrayImageInputStream(file), false, true);
+  /// Makes the reader return the stored bits of deep samples as unsigned integers, for [Samples] to
+  /// interpret. It would otherwise clip floating-point values and alter those of an inverted image.
+  private static Samples.Encoding exposeRawSamples(TiffPages tiff, Optional<Directory> tags)
+      throws IOException {
+    int bits = number(tags, TIFF.TAG_BITS_PER_SAMPLE);
+    int format = number(tags, TIFF.TAG_SAMPLE_FORMAT);
+    boolean whiteIsZero = number(tags, TIFF.TAG_PHOTOMETRIC_INTERPRETATION) == 0;
+    if (format == Samples.FLOAT ? !List.of(16, 32, 64).contains(bits) : bits > Integer.SIZE) {
+      throw new IOException("samples of " + bits + " bits");
     }
+    if (whiteIsZero && (bits > Byte.SIZE || format == Samples.SIGNED)) {
+      tiff.override(TIFF.TAG_PHOTOMETRIC_INTERPRETATION, 1);
+    }
+    if (bits < Double.SIZE) {
+      tiff.override(TIFF.TAG_SAMPLE_FORMAT, Samples.UNSIGNED);
+    }
+    return new Samples.Encoding(format, bits, whiteIsZero, false);
+  }
+
+  /// The first TIFF reader clips 64-bit floating-point values at 1. The second, of the JDK, does
+  /// not.
+  private static ImageReader readerOf(PipedFile file, boolean doubles) {
+    Iterator<ImageReader> readers = ImageIO.getImageReaders(file.open());
+    ImageReader reader = readers.next();
+    if (doubles) {
+      reader = readers.next();
+    }
+    reader.setInput(file.open(), false, true);
     return reader;
+  }
+
+  private static boolean hasSecondFrame(ImageReader reader) {
+    try {
+      return reader.getFormatName().equals("gif") && reader.getWidth(1) > 0;
+    } catch (IOException | IndexOutOfBoundsException _) {
+      return false;
+    }
+  }
+
+  private static boolean isImageJStack(Optional<Directory> tags) {
+    return tags.map(it -> it.getEntryById(TIFF.TAG_IMAGE_DESCRIPTION))
+        .filter(it -> IMAGEJ_STACK.matcher(String.valueOf(it.getValue())).find())
+        .isPresent();
   }
 
   /// Asked to skip pixels of another depth, such as 12 bits, the TIFF reader crops the image.
@@ -109,19 +182,27 @@ final class DecoderMain {
         || (bits == Short.SIZE && model.getTransferType() == DataBuffer.TYPE_USHORT);
   }
 
-  /// The Exif orientation of a JPEG. It is 1, upright, for any other file.
-  private static int orientation(byte[] file) {
+  /// The tags of a TIFF page, or the Exif tags of a JPEG. Empty for any other file.
+  private static Optional<Directory> tags(PipedFile file, boolean tiff) {
     try {
-      List<JPEGSegment> exif =
-          JPEGSegmentUtil.readSegments(new ByteArrayImageInputStream(file), JPEG.APP1, "Exif");
+      if (tiff) {
+        return Optional.of(new TIFFReader().read(file.open()));
+      }
+      List<JPEGSegment> exif = JPEGSegmentUtil.readSegments(file.open(), JPEG.APP1, "Exif");
       byte[] padded = exif.getFirst().data().readAllBytes();
-      Entry entry =
-          new TIFFReader()
-              .read(new ByteArrayImageInputStream(padded, 1, padded.length - 1))
-              .getEntryById(TIFF.TAG_ORIENTATION);
-      return entry != null && entry.getValue() instanceof Number number ? number.intValue() : 1;
+      return Optional.of(
+          new TIFFReader().read(new ByteArrayImageInputStream(padded, 1, padded.length - 1)));
     } catch (IOException | RuntimeException _) {
-      return 1;
+      return Optional.empty();
     }
+  }
+
+  /// The first value of a tag, or 1, which is the default of each tag that is used here.
+  private static int number(Optional<Directory> tags, int tag) {
+    return switch (tags.map(it -> it.getEntryById(tag)).map(Entry::getValue).orElse(1)) {
+      case Number one -> one.intValue();
+      case int[] several when several.length > 0 -> several[0];
+      default -> 1;
+    };
   }
 }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
+import dev.millrace.model.ByteRange;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -12,11 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// needed, and ends when it is idle. Thread-safe.
 final class DecoderProcess {
   private static final Duration IDLE = Duration.ofSeconds(30);
-  private static final int MAX_ANSWER_BYTES = 8 << 20;
   private static final String OPTIONS =
       "-Xms16m -Xmx448m -Xmn16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable"
           + " -XX:+ExitOnOutOfMemoryError -XX:+DisplayVMOutputToStderr -XX:-CreateCoredumpOnCrash"
@@ -36,6 +37,15 @@ final class DecoderProcess {
 
   @GuardedBy("lock")
   private @Nullable Watched idle;
+
+  /// What to convert.
+  ///
+  /// @param sidePixels the maximum width and height of the result
+  /// @param page counted from 0
+  /// @param laterPages how many of the pages after it to count
+  record Request(int sidePixels, int page, int laterPages, long fileBytes) {}
+
+  private record Reply(byte kind, Optional<Picture> picture) {}
 
   /// A process that is killed unless it is claimed in time.
   private record Watched(Process process, CompletableFuture<Boolean> claimed) {
@@ -62,51 +72,62 @@ final class DecoderProcess {
     this.timeLimit = timeLimit;
   }
 
-  /// Returns a JPEG whose sides have at most `sidePixels`.
+  /// Converts one page of an image.
   ///
-  /// @param image writes exactly `lengthBytes`
-  /// @throws MillraceException BAD_INPUT, TOO_LARGE, BUSY
+  /// @param image writes exactly the given range of the file
+  /// @throws MillraceException BAD_INPUT, INVALID_ARGUMENT, TOO_LARGE, BUSY
   @SuppressWarnings("GuardedBy") // the checker does not follow tryLock
-  byte[] convert(int sidePixels, int lengthBytes, Consumer<OutputStream> image) {
+  Picture convert(Request request, BiConsumer<ByteRange, OutputStream> image) {
     acquire();
     try {
       Process process = idle != null && idle.claim() ? idle.process() : start();
       Watched busy = Watched.of(process, timeLimit.get());
-      byte[] answer = exchange(busy, sidePixels, lengthBytes, image);
+      Reply reply = exchange(busy, request, image);
       idle = busy.claim() ? Watched.of(process, IDLE) : null;
-      if (answer.length > 1) {
-        return answer;
-      }
-      throw answer[0] == DecoderMain.TOO_LARGE
-          ? tooLarge()
-          : new MillraceException(
-              ErrorCode.BAD_INPUT,
-              "image: it is damaged, or of a kind that has no preview: download it");
+      return reply.picture().orElseThrow(() -> refusal(reply.kind()));
     } finally {
       lock.unlock();
     }
   }
 
-  private static byte[] exchange(
-      Watched busy, int sidePixels, int lengthBytes, Consumer<OutputStream> image) {
+  private static Reply exchange(
+      Watched busy, Request request, BiConsumer<ByteRange, OutputStream> image) {
     try {
       var out = new DataOutputStream(busy.process().getOutputStream());
-      out.writeInt(sidePixels);
-      out.writeInt(lengthBytes);
-      image.accept(out);
+      out.writeInt(request.sidePixels());
+      out.writeInt(request.page());
+      out.writeInt(request.laterPages());
+      out.writeLong(request.fileBytes());
       out.flush();
       var in = new DataInputStream(busy.process().getInputStream());
-      int length = in.readInt();
-      if (length < 1 || length > MAX_ANSWER_BYTES) {
-        throw new IOException("an answer of " + length + " bytes");
+      byte kind = in.readByte();
+      for (; kind == DecoderMain.READ; kind = in.readByte()) {
+        long offset = in.readLong();
+        int length = in.readInt();
+        if (offset < 0 || length < 1 || offset > request.fileBytes() - length) {
+          throw new IOException("a read outside the file");
+        }
+        image.accept(new ByteRange.Between(offset, offset + length - 1), out);
+        out.flush();
       }
-      byte[] answer = new byte[length];
-      in.readFully(answer);
-      return answer;
+      return new Reply(
+          kind, kind == DecoderMain.PICTURE ? Optional.of(Picture.readFrom(in)) : Optional.empty());
     } catch (IOException | RuntimeException e) {
       boolean inTime = busy.claimed().complete(false);
       throw inTime && e instanceof RuntimeException ofStore ? ofStore : tooLarge();
     }
+  }
+
+  private static MillraceException refusal(byte kind) {
+    return switch (kind) {
+      case DecoderMain.TOO_LARGE -> tooLarge();
+      case DecoderMain.NO_SUCH_PAGE ->
+          MillraceException.invalid("image: it has no such page: choose an earlier one");
+      default ->
+          new MillraceException(
+              ErrorCode.BAD_INPUT,
+              "image: it is damaged, or of a kind that has no preview: download it");
+    };
   }
 
   private static MillraceException tooLarge() {

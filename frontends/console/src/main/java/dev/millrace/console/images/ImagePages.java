@@ -1,14 +1,16 @@
 package dev.millrace.console.images;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.console.files.FilePages;
 import dev.millrace.console.files.FileType;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Preview;
 import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Problem;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
 import dev.millrace.http.Response;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
@@ -23,8 +25,10 @@ public final class ImagePages {
   private static final int THUMBNAIL_PIXELS = 256;
   private static final int PREVIEW_PIXELS = 2048;
 
-  /// The first picture of a larger file, such as a stack, must be within its first bytes.
-  private static final long READ_BYTES = 128 * ByteUnits.MIB;
+  /// Counting a page can cost a read from the store, so a preview looks only this far ahead.
+  private static final int COUNTED_PAGES = 2000;
+
+  private static final int MAX_PAGE = 1_000_000;
 
   private static final Duration TIME_LIMIT = Duration.ofSeconds(20);
   private static final Map<String, String> HEADERS =
@@ -36,8 +40,18 @@ public final class ImagePages {
           "Cache-Control",
           "no-store");
 
+  /// A preview of one page, counted from 1.
+  public record View(ObjectRef file, int page, Picture picture) {
+    public String url(String action, Object otherPage) {
+      return Url.of(Folder.urlOf(file, action), "page", otherPage);
+    }
+  }
+
   private final DecoderProcess decoder;
-  private final ThumbnailCache thumbnails = new ThumbnailCache();
+  private final ThumbnailCache thumbnails = new ThumbnailCache(768, 32 << 10);
+
+  /// Holds a preview between the request for its caption and the request for its JPEG.
+  private final ThumbnailCache previews = new ThumbnailCache(4, 2 << 20);
 
   private ImagePages(Clock clock) {
     decoder = new DecoderProcess(() -> clock.stretch(TIME_LIMIT));
@@ -45,8 +59,12 @@ public final class ImagePages {
 
   public static void addTo(Routes routes, Clock clock) {
     var pages = new ImagePages(clock);
-    routes.get("/files/{bucket}/thumbnail", pages::thumbnail);
-    routes.get("/files/{bucket}/picture", pages::preview);
+    routes.get(
+        "/files/{bucket}/thumbnail",
+        request -> pages.send(request, pages.thumbnails, THUMBNAIL_PIXELS));
+    routes.get(
+        "/files/{bucket}/picture", request -> pages.send(request, pages.previews, PREVIEW_PIXELS));
+    routes.get("/files/{bucket}/picture-view", pages::view);
   }
 
   /// The address of what a grid shows for a file. The browser reduces a WebP itself.
@@ -60,32 +78,51 @@ public final class ImagePages {
         .map(_ -> Folder.urlOf(file, "/image"));
   }
 
-  private void preview(ConsoleRequest request) {
+  private void view(ConsoleRequest request) {
     ObjectInfo file = request.files().stat(FilePages.ref(request));
-    request
-        .exchange()
-        .respond(new Response(200, HEADERS, convert(request.files(), file, PREVIEW_PIXELS)));
+    int page = page(request);
+    Picture picture;
+    try {
+      picture = convert(request.files(), file, PREVIEW_PIXELS, page, COUNTED_PAGES);
+    } catch (MillraceException e) {
+      if (page > 1) {
+        throw e; // The previous page stays on the screen, with its buttons.
+      }
+      request.fragment("files/no-picture", Problem.of(e));
+      return;
+    }
+    previews.put(secret(file, page), picture.jpeg().toArray());
+    request.fragment("files/picture", new View(file.ref(), page, picture));
   }
 
-  private void thumbnail(ConsoleRequest request) {
+  private void send(ConsoleRequest request, ThumbnailCache cache, int sidePixels) {
     Files files = request.files();
     ObjectInfo file = files.stat(FilePages.ref(request));
-    String secret = file.id() + " " + file.etag() + " " + file.createdMillis();
-    Optional<byte[]> cached = thumbnails.get(secret);
-    byte[] jpeg = cached.orElseGet(() -> convert(files, file, THUMBNAIL_PIXELS));
+    int page = page(request);
+    Optional<byte[]> cached = cache.get(secret(file, page));
+    byte[] jpeg =
+        cached.orElseGet(() -> convert(files, file, sidePixels, page, 0).jpeg().toArray());
     if (cached.isPresent()) {
       // The audit log must name everyone who has seen the picture.
       files.get(file.ref(), new ByteRange.Between(0, 0), OutputStream.nullOutputStream());
     } else {
-      thumbnails.put(secret, jpeg);
+      cache.put(secret(file, page), jpeg);
     }
     request.exchange().respond(new Response(200, HEADERS, jpeg));
   }
 
-  private byte[] convert(Files files, ObjectInfo file, int sidePixels) {
-    long length = Math.min(file.sizeBytes(), READ_BYTES);
+  private static int page(ConsoleRequest request) {
+    return Math.clamp(request.query().number("page").orElse(1L), 1, MAX_PAGE);
+  }
+
+  private static String secret(ObjectInfo file, int page) {
+    return file.id() + " " + file.etag() + " " + file.createdMillis() + " " + page;
+  }
+
+  private Picture convert(Files files, ObjectInfo file, int sidePixels, int page, int laterPages) {
     // Unlike a whole read, a range does not count as a download that extends the life of a file.
-    ByteRange range = length == 0 ? ByteRange.whole() : new ByteRange.Between(0, length - 1);
-    return decoder.convert(sidePixels, (int) length, sink -> files.get(file.ref(), range, sink));
+    return decoder.convert(
+        new DecoderProcess.Request(sidePixels, page - 1, laterPages, file.sizeBytes()),
+        (range, sink) -> files.get(file.ref(), range, sink));
   }
 }

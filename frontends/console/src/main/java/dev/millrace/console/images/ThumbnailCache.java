@@ -14,21 +14,25 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The thumbnails that were last used, in at most 24 MiB of memory. Thread-safe.
+/// The thumbnails or previews that were last used, in memory. Thread-safe.
 ///
 /// Each is encrypted with a key that is derived from a secret, which the cache does not keep. The
 /// secret comes from the catalog's row of the version. So erasing that row makes the thumbnail
 /// unreadable at every gateway, without a message to any of them.
 final class ThumbnailCache {
-  private static final int ENTRIES = 768;
-  private static final int ENTRY_BYTES = 32 << 10;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
 
   private record Sealed(long nonce, Bytes bytes) {}
 
-  private final LruMap<Sha256, Sealed> entries = new LruMap<>(ENTRIES);
+  private final LruMap<Sha256, Sealed> entries;
+  private final int maxEntryBytes;
   private final AtomicLong nonces = new AtomicLong();
+
+  ThumbnailCache(int maxEntries, int maxEntryBytes) {
+    this.entries = new LruMap<>(maxEntries);
+    this.maxEntryBytes = maxEntryBytes;
+  }
 
   Optional<byte[]> get(String secret) {
     return entries
@@ -37,7 +41,7 @@ final class ThumbnailCache {
   }
 
   void put(String secret, byte[] jpeg) {
-    if (jpeg.length <= ENTRY_BYTES) {
+    if (jpeg.length <= maxEntryBytes) {
       long nonce = nonces.incrementAndGet();
       entries.put(
           name(secret),

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.model.ByteRange;
+import dev.millrace.testkit.Seeds;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterAll;
@@ -68,6 +71,97 @@ final class DecoderProcessTest {
     assertThat(small.getRGB(70, 0) & 255).isGreaterThan(240);
   }
 
+  /// A page of 64 by 32 pixels with the value `low`, except for `high` in the corner stored first.
+  private record Page(
+      int bits, int format, int orientation, boolean whiteIsZero, long low, long high) {
+    static Page random(Random random) {
+      int format = random.nextInt(1, 4);
+      int bits = 8 << (format == 1 ? random.nextInt(1, 3) : random.nextInt(3) + format - 2);
+      return new Page(
+          bits,
+          format,
+          random.nextInt(1, 9),
+          random.nextBoolean(),
+          random.nextLong(1, 100) * (format == 1 ? 1 : -1),
+          format == 1 ? (1L << bits) - 9 : random.nextLong(2, 100));
+    }
+
+    /// Appends the page, and links it to the previous one.
+    void appendTo(ByteBuffer tiff, int gapBytes) {
+      int start = tiff.position() + 4 + gapBytes;
+      int bytes = 64 * 32 * bits / 8;
+      tiff.putInt(start + bytes).position(start);
+      for (int i = 0; i < 64 * 32; i++) {
+        long value = i % 64 < 16 && i / 64 < 16 ? high : low;
+        switch (bits) {
+          case 8 -> tiff.put((byte) value);
+          case 16 ->
+              tiff.putShort(format == 3 ? Float.floatToFloat16((float) value) : (short) value);
+          case 32 -> tiff.putInt(format == 3 ? Float.floatToIntBits((float) value) : (int) value);
+          default -> tiff.putDouble((double) value);
+        }
+      }
+      int[][] tags = {
+        {256, 64},
+        {257, 32},
+        {258, bits},
+        {259, 1},
+        {262, whiteIsZero ? 0 : 1},
+        {273, start},
+        {274, orientation},
+        {279, bytes},
+        {339, format}
+      };
+      tiff.putShort((short) tags.length);
+      for (int[] tag : tags) {
+        tiff.putShort((short) tag[0]).putShort((short) (tag[0] == 273 ? 4 : 3)).putInt(1);
+        if (tag[0] == 273) {
+          tiff.putInt(tag[1]);
+        } else {
+          tiff.putShort((short) tag[1]).putShort((short) 0);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"I", "M"})
+  void everyPageOfAStackIsShownUprightWithItsOwnRange(char order) throws IOException {
+    var random = new Random(Seeds.seed("DecoderProcessTest") + order);
+    ByteBuffer tiff =
+        ByteBuffer.allocate(4 << 20)
+            .order(order == 'I' ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN);
+    tiff.put((byte) order).put((byte) order).putShort((short) 42);
+    List<Page> pages = Stream.generate(() -> Page.random(random)).limit(30).toList();
+    pages.forEach(page -> page.appendTo(tiff, random.nextInt(100_000)));
+
+    for (int i = 0; i < pages.size(); i++) {
+      Page page = pages.get(i);
+      Picture picture = page(tiff.array(), i);
+      assertThat(picture.pages()).isEqualTo(30);
+      assertThat(picture.morePages()).isFalse();
+      double low = (double) page.low();
+      double high = (double) page.high();
+      assertThat(picture.contrast())
+          .as("%s", page)
+          .contains(
+              page.whiteIsZero()
+                  ? new Picture.Contrast(high, low)
+                  : new Picture.Contrast(low, high));
+      BufferedImage shown = pixels(picture);
+      assertThat(shown.getWidth()).isEqualTo(page.orientation() < 5 ? 64 : 32);
+      int x = List.of(2, 3, 6, 7).contains(page.orientation()) ? shown.getWidth() - 5 : 5;
+      int y = List.of(3, 4, 7, 8).contains(page.orientation()) ? shown.getHeight() - 5 : 5;
+      assertThat((shown.getRGB(x, y) & 255) < 128).as("%s", page).isEqualTo(page.whiteIsZero());
+    }
+    assertThatThrownBy(() -> page(tiff.array(), 30)).hasMessageContaining("no such page");
+    for (int link : List.of(tiff.getInt(4), Integer.MAX_VALUE)) {
+      Picture damaged = page(tiff.putInt(tiff.position(), link).array(), 0);
+      assertThat(damaged.pages()).isEqualTo(30);
+      assertThat(damaged.morePages()).isTrue();
+    }
+  }
+
   @Test
   void aPhotoIsTurnedAsItsCameraSays() throws IOException {
     var image = new BufferedImage(64, 32, BufferedImage.TYPE_INT_RGB);
@@ -97,16 +191,20 @@ final class DecoderProcessTest {
             .putInt(22, 40_000);
     assertThatThrownBy(() -> convert(wide.array())).hasMessageContaining("too large");
     assertThatThrownBy(() -> convert(new byte[100])).hasMessageContaining("damaged");
-    // The decoder runs out of memory for a file of this length.
-    assertThatThrownBy(() -> DECODER.convert(100, 1 << 30, _ -> {}))
-        .hasMessageContaining("too large");
+    // The decoder runs out of memory for 8,900 by 8,900 pixels of 64 bits.
+    ByteBuffer deep = ByteBuffer.allocate(20_000).putInt(0x4d4d002a);
+    new Page(64, 3, 1, false, 0, 1).appendTo(deep, 0);
+    deep.putShort(deep.getInt(4) + 10, (short) 8900).putShort(deep.getInt(4) + 22, (short) 8900);
+    assertThatThrownBy(() -> convert(deep.array())).hasMessageContaining("too large");
     assertThat(convert(good).getWidth()).isEqualTo(4);
   }
 
   @Test
   void aDecoderThatDoesNotAnswerIsEnded() {
     var impatient = new DecoderProcess(() -> Duration.ofMillis(50));
-    assertThatThrownBy(() -> impatient.convert(100, 1, _ -> {})).hasMessageContaining("too large");
+    assertThatThrownBy(
+            () -> impatient.convert(new DecoderProcess.Request(100, 0, 0, 1), (_, _) -> {}))
+        .hasMessageContaining("too large");
   }
 
   private static Stream<ProcessHandle> decoders() {
@@ -116,10 +214,21 @@ final class DecoderProcessTest {
   }
 
   private static BufferedImage convert(byte[] file) throws IOException {
-    return ImageIO.read(
-        new ByteArrayInputStream(
-            DECODER.convert(
-                100, file.length, sink -> new PrintStream(sink, false, UTF_8).writeBytes(file))));
+    return pixels(page(file, 0));
+  }
+
+  private static BufferedImage pixels(Picture picture) throws IOException {
+    return ImageIO.read(new ByteArrayInputStream(picture.jpeg().toArray()));
+  }
+
+  private static Picture page(byte[] file, int page) {
+    return DECODER.convert(
+        new DecoderProcess.Request(100, page, 50, file.length),
+        (range, sink) -> {
+          if (range instanceof ByteRange.Between(long first, long last)) {
+            new PrintStream(sink, false, UTF_8).write(file, (int) first, (int) (last - first + 1));
+          }
+        });
   }
 
   private static byte[] encode(BufferedImage image, String format) throws IOException {

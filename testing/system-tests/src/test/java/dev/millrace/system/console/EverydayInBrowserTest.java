@@ -104,7 +104,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
         () -> page.locator("#viewer img").evaluate("it => it.naturalWidth").equals(600));
     window.checkBothWidths("tiff");
     keys(window, "ArrowRight");
-    window.see("This image has no preview");
+    window.see("of a kind that has no preview");
     window.follow("Next");
     window.follow("Doses");
     window.see("Milligrams");

@@ -1,0 +1,3 @@
+@param dev.millrace.console.frame.ConsoleRequest request
+@param dev.millrace.console.frame.Problem view
+<p class="muted">${view.text()}</p>
