@@ -1,5 +1,6 @@
 package dev.millrace.balancer.schedule;
 
+import dev.millrace.model.JobState;
 import dev.millrace.balancer.reuse.ReusedParts;
 import dev.millrace.balancer.run.CatalogAction;
 import dev.millrace.balancer.run.FilesAnswer;
@@ -69,6 +70,32 @@ final class JobDriver implements Runnable {
 
   @Override
   public void run() {
+    try {
+      drive();
+    } catch (RuntimeException | Error e) {
+      LOG.error("event=job-driver-failed job={}", id, e);
+      abort("job " + id + ": internal error: " + e + ": report this");
+    }
+  }
+
+  /// Fails the job after an unexpected exception. It bypasses the job's state machine, whose next
+  /// step would probably throw again.
+  private void abort(String why) {
+    Job ended = recordFailure(why);
+    jobs.change(live, (run, _) -> run.ended(ended));
+  }
+
+  private Job recordFailure(String why) {
+    try {
+      return catalog.execute(new CatalogCommand.EndJob(id, JobState.FAILED, why, List.of(), false, JobHistory.NONE));
+    } catch (RuntimeException e) {
+      // Waiting clients still see the failure. The next balancer will run the job again.
+      LOG.warn("event=job-not-ended job={} reason=\"{}\"", id, e.getMessage());
+      return live.job.stopped(JobState.FAILED, live.job.createdMillis(), why, List.of());
+    }
+  }
+
+  private void drive() {
     while (true) {
       Optional<CatalogAction> next = jobs.nextAction(live, TICK_NANOS);
       if (next.isEmpty()) {

@@ -1,5 +1,8 @@
 package dev.millrace.balancer.schedule;
 
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.JobState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -83,5 +86,23 @@ final class LiveJobsTest {
         .asString(UTF_8)
         .isEqualTo("3\n");
     assertThat(changes).hasValue(2);
+  }
+
+  @Test
+  void anUnexpectedExceptionInTheDriverFailsTheJob() {
+    fixture.copy.letAll();
+    ObjectRef input = fixture.put("in", "abcdefgh");
+    for (var broken : List.of(CatalogCommand.RecordTasks.class, CatalogCommand.PublishJob.class)) {
+      fixture.catalog.beforeCommand(command -> {
+        if (broken.isInstance(command)) {
+          throw new IllegalStateException("injected");
+        }
+      });
+      JobId id = fixture.submit("copy", input);
+      assertThat(fixture.awaitEnd(id).job().state()).isEqualTo(JobState.FAILED);
+      assertThat(fixture.catalog.query(new CatalogQuery.GetJob(id)).failure()).asString().contains("injected");
+    }
+    fixture.catalog.beforeCommand(_ -> {});
+    assertThat(fixture.output(fixture.submit("copy", input))).asString(UTF_8).isEqualTo("abcdefgh");
   }
 }

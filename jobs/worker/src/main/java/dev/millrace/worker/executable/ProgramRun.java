@@ -62,6 +62,9 @@ final class ProgramRun {
   /// What ended the run from our side.
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
+  /// A failure to read the program's output. It is expected only if the program was killed.
+  private volatile @Nullable IOException outputFailure;
+
   private volatile boolean tooMuch;
   private Runnable guard = () -> {};
 
@@ -118,6 +121,10 @@ final class ProgramRun {
       throwFailure();
       discarded.names().forEach(name -> context.add(RunNotes.DISCARDED + name, 1));
       SandboxEnd end = running.await();
+      IOException unread = outputFailure;
+      if (unread != null && !tooMuch && end instanceof SandboxEnd.Exited) {
+        throw ioError("output", unread);
+      }
       return new Ended(
           end,
           tooMuch,
@@ -163,11 +170,11 @@ final class ProgramRun {
       try {
         carrier.run();
       } catch (IOException e) {
-        // A pipe that broke: the program has ended, or closed it; its end says the rest.
+        outputFailure = e;
       } catch (RuntimeException e) {
         failure.compareAndSet(null, e);
         running.kill();
-      } catch (OutOfMemoryError | StackOverflowError | LinkageError e) {
+      } catch (Error e) {
         failure.compareAndSet(null, new IllegalStateException("bug: " + name + ": " + e, e));
         running.kill();
       } finally {
@@ -176,10 +183,19 @@ final class ProgramRun {
     });
   }
 
-  private void feed(Feed feed) throws IOException {
-    try (OutputStream stdin = running.stdin()) {
+  private void feed(Feed feed) {
+    try (OutputStream stdin = new StdinPipe(running.stdin())) {
       feed.to(stdin);
+    } catch (StdinPipe.BrokenPipeException _) {
+      // A program may stop reading, as `head` does. Its exit status says whether it succeeded.
+    } catch (IOException e) {
+      throw ioError("input", e);
     }
+  }
+
+  private static MillraceException ioError(String stream, IOException cause) {
+    return new MillraceException(
+        ErrorCode.IO_ERROR, stream + " of a program: " + cause.getMessage() + ": run it again", cause);
   }
 
   /// Ends the program when it writes more than it may; what it writes then is not passed on.
@@ -217,8 +233,7 @@ final class ProgramRun {
     try {
       output.write(bytes, 0, length);
     } catch (IOException e) {
-      throw new MillraceException(
-          ErrorCode.IO_ERROR, "output of a program: " + e.getMessage() + ": run it again", e);
+      throw ioError("output", e);
     }
   }
 
