@@ -7,6 +7,7 @@
 </div>
 @template.frame.field(label = "Command that combines the outputs", name = "reduce", required = false, hint = "It reads the output of all parts, in order.")
 <label class="check"><input type="checkbox" name="by-key">Combine by key, on all machines: lines are sorted and grouped by their text before the first tab</label>
+@template.frame.field(label = "Key separator", name = "key-separator", required = false, hint = "The character that ends the key if it is not a tab, such as a space or a comma.")
 <div class="field">
   <label for="split">Cut the input</label>
   <select class="input" id="split" name="split" autocomplete="off">

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,5 +63,28 @@ final class ByKeyTest {
   void whatCannotWorkIsRefused() {
     assertThat(shell.run(2, "run --by-key ~in/ --exec cat")).contains("only with --reduce");
     assertThat(run(1, "~in/ --header 1 --keep-header", "cat", "cat")).contains("sort the header");
+  }
+
+  @Test
+  void fieldsWithoutATabNeedASeparator() throws IOException {
+    String map = "seq 80000 | awk '{print \"u\" $1 % 40 \";\" $1}'";
+    assertThat(
+            run(
+                0,
+                "~in/1 --key-separator ; -o ~users/out",
+                map,
+                "cut -d';' -f1 | uniq -c; echo run"))
+        .doesNotContain("several fields");
+    List<String> lines = shell.read("~users/").getOrDefault("out", "").lines().toList();
+    assertThat(lines).filteredOn(line -> line.contains(" 2000 u")).hasSize(40);
+    assertThat(lines).filteredOn("run"::equals).hasSizeGreaterThan(1);
+
+    assertThat(run(0, "~in/1 -o ~warned/out", "cat", "cat")).contains("several fields but no tab");
+    assertThat(run(0, "~in/ --each -o ~warned-each/", "cat", "cat")).contains("--key-separator");
+    assertThat(run(0, "~in/1 --key-separator \\t -o ~warned/out", "cat", "cat"))
+        .doesNotContain("several fields");
+    assertThat(run(0, "~in/1 -o ~warned/out", "printf '%s\\n' a, b, 1,000", "cat"))
+        .doesNotContain("several fields");
+    assertThat(run(2, "~in/1 --key-separator ab", "cat", "cat")).contains("one ASCII character");
   }
 }

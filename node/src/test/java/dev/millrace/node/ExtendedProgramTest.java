@@ -153,6 +153,16 @@ final class ExtendedProgramTest {
     assertThat(ProgramCodec.read(ProgramCodec.write(program))).isEqualTo(program);
   }
 
+  @Test
+  void release05IsNeverGivenAKeySeparator() {
+    Program program = COMMAND.with(ProgramSettings.NONE.withByKey(true).withKeySeparator(" "));
+    var json = JobJson.of(request(program));
+    assertThat(json.has("needsRelease0.6")).isTrue();
+    assertThat(JobJson.request(json).program()).isEqualTo(program);
+    assertThat(formatOf(program)).isEqualTo(FeatureFormat.RELEASE_06);
+    assertThat(ProgramCodec.read(ProgramCodec.write(program))).isEqualTo(program);
+  }
+
   private static int formatOf(Program program) {
     RandomValues values = new RandomValues(new SplittableRandom(1), 1);
     JobSpec spec =

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 /// @param rows whether each input stands for one of the [ParameterRows]
 /// @param byKey whether the reducing command runs many times, each over the sorted lines of some
 ///   keys
+/// @param keySeparator the ASCII character that ends a line's key, or empty for the default, a tab.
+///   The two characters `\t` are accepted for a tab
 public record ProgramSettings(
     boolean each,
     Map<String, String> environment,
@@ -46,7 +48,8 @@ public record ProgramSettings(
     CompanionRule companions,
     Optional<ObjectRef> environmentArchive,
     boolean rows,
-    boolean byKey) {
+    boolean byKey,
+    String keySeparator) {
   public static final ProgramSettings NONE =
       new ProgramSettings(
           false,
@@ -61,7 +64,8 @@ public record ProgramSettings(
           CompanionRule.NONE,
           Optional.empty(),
           false,
-          false);
+          false,
+          "");
 
   private static final int MAX_STATUS = 255;
 
@@ -72,6 +76,44 @@ public record ProgramSettings(
     okStatuses = okStatuses.stream().sorted().distinct().toList();
     okStatuses.forEach(ProgramSettings::checkStatus);
     with = List.copyOf(with);
+    keySeparator = keySeparator.equals("\\t") ? "\t" : keySeparator;
+    if (!keySeparator.matches("[\\x01-\\x7f&&[^\\n]]?")) {
+      throw invalid(
+          "key separator '%s': it must be one ASCII character other than a newline: use ' ' or ',', for example"
+              .formatted(Text.printable(keySeparator)));
+    }
+  }
+
+  /// Creates settings with the default key separator.
+  public ProgramSettings(
+      boolean each,
+      Map<String, String> environment,
+      List<Integer> okStatuses,
+      boolean unpack,
+      boolean keepHeader,
+      boolean asFile,
+      List<WithFiles> with,
+      String headerPrefix,
+      boolean keepBraces,
+      CompanionRule companions,
+      Optional<ObjectRef> environmentArchive,
+      boolean rows,
+      boolean byKey) {
+    this(
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions,
+        environmentArchive,
+        rows,
+        byKey,
+        "");
   }
 
   private static void checkVariable(String name, String value) {
@@ -145,6 +187,10 @@ public record ProgramSettings(
     return changed(draft -> draft.byKey = other);
   }
 
+  public ProgramSettings withKeySeparator(String other) {
+    return changed(draft -> draft.keySeparator = other);
+  }
+
   private ProgramSettings changed(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -161,7 +207,8 @@ public record ProgramSettings(
         draft.companions,
         draft.environmentArchive,
         draft.rows,
-        draft.byKey);
+        draft.byKey,
+        draft.keySeparator);
   }
 
   /// A copy whose fields can be changed.
@@ -179,6 +226,12 @@ public record ProgramSettings(
     Optional<ObjectRef> environmentArchive = environmentArchive();
     boolean rows = rows();
     boolean byKey = byKey();
+    String keySeparator = keySeparator();
+  }
+
+  /// Whether any setting is used that release 0.5 lacks.
+  public boolean needsRelease06() {
+    return !keySeparator.isEmpty();
   }
 
   /// Whether any setting is used that release 0.4 lacks.
@@ -273,6 +326,9 @@ public record ProgramSettings(
     }
     if (byKey) {
       words.add("--by-key");
+    }
+    if (!keySeparator.isEmpty()) {
+      words.add("--key-separator=" + keySeparator);
     }
     return words;
   }

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /// An instruction that can sort lines for a command that reduces them by key. The key of a line is
-/// its text before the first tab. Thread-safe.
+/// its text before the first separator. Thread-safe.
 public interface KeySorter {
   /// Returns a call that sorts the lines of its input by their bytes, and divides them into ranges
   /// of whole keys. Its answer is what `reducer` writes for each range, in order.
-  Call byKey(Reducer reducer);
+  ///
+  /// @param separator one ASCII character, or empty if the user left the default, a tab
+  Call byKey(String separator, Reducer reducer);
 
   /// Computes the answer for one range of keys.
   interface Reducer {

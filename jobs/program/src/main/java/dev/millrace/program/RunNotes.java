@@ -35,6 +35,9 @@ public final class RunNotes {
   /// Begins the counter of the lines of a task's most frequent key. The key follows.
   public static final String FREQUENT_KEY = "key ";
 
+  /// Counts the tasks in which most lines have several fields but no key separator.
+  public static final String OTHER_SEPARATOR = "other separator";
+
   /// A note names a key that has this share of all lines.
   private static final int FREQUENT_PERCENT = 20;
 
@@ -74,7 +77,9 @@ public final class RunNotes {
 
   /// Whether a counter of the run over one input is told with the whole job.
   public static boolean isForJob(String counter) {
-    return counter.startsWith(DISCARDED) || counter.startsWith(NOTE);
+    return counter.startsWith(DISCARDED)
+        || counter.startsWith(NOTE)
+        || counter.equals(OTHER_SEPARATOR);
   }
 
   /// Whether a task with these counters keeps another one. It keeps one file more than a note
@@ -133,6 +138,12 @@ public final class RunNotes {
     if (sum(pieces, OWN_HEADERS) > 1) {
       notes.add(
           "the output for each VCF or SAM file keeps its own header: --header-prefix '#' or '@' joins them under one");
+    }
+    if (sum(pieces, OTHER_SEPARATOR) > 0) {
+      String chosen = command.settings().keySeparator();
+      notes.add(
+          "lines have several fields but no %s, so each whole line was a key, and lines with the same first field may have been reduced separately: set --key-separator to the character after the key, such as ' ' or ',', or to '\\t' if whole lines are the keys"
+              .formatted(chosen.isEmpty() ? "tab" : "'" + Text.printable(chosen) + "'"));
     }
     frequentKey(sum(pieces, LINES), last).ifPresent(notes::add);
     discarded(Stream.concat(pieces.stream(), last.stream())).ifPresent(notes::add);

@@ -40,6 +40,7 @@ public final class JobJson {
 
   private static final String NEEDS_04 = "needsRelease0.4";
   private static final String NEEDS_05 = "needsRelease0.5";
+  private static final String NEEDS_06 = "needsRelease0.6";
 
   private static final Set<String> REQUEST_FIELDS =
       Set.of(
@@ -57,7 +58,8 @@ public final class JobJson {
           "rows",
           NEEDS_03,
           NEEDS_04,
-          NEEDS_05);
+          NEEDS_05,
+          NEEDS_06);
 
   private static final Set<String> ONLY_FIELDS = Set.of("name", "wildcards", "include", "exclude");
 
@@ -77,6 +79,9 @@ public final class JobJson {
     }
     if (request.program().settings().needsRelease05()) {
       json.with(NEEDS_05, true);
+    }
+    if (request.program().settings().needsRelease06()) {
+      json.with(NEEDS_06, true);
     }
     if (request.orphans().prune()) {
       json.with("prune", true);

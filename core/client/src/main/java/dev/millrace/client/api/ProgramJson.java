@@ -66,6 +66,9 @@ final class ProgramJson {
     if (settings.byKey()) {
       json.with("byKey", true);
     }
+    if (!settings.keySeparator().isEmpty()) {
+      json.with("keySeparator", settings.keySeparator());
+    }
     if (settings.rows()) {
       json.with("rows", true);
     }
@@ -82,6 +85,7 @@ final class ProgramJson {
                 ? Optional.of(VersionJson.ref(json.object("environmentArchive")))
                 : Optional.empty())
         .withByKey(json.has("byKey") && json.flag("byKey"))
+        .withKeySeparator(json.optionalText("keySeparator").orElse(""))
         .withRows(json.has("rows") && json.flag("rows"))
         .withUnpack(json.has("unpack") && json.flag("unpack"))
         .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))

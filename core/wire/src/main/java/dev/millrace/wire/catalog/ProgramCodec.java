@@ -60,6 +60,7 @@ public final class ProgramCodec {
             .setHeaderPrefix(settings.headerPrefix())
             .setKeepBraces(settings.keepBraces())
             .setByKey(settings.byKey())
+            .setKeySeparator(settings.keySeparator())
             .setRows(settings.rows())
             .addAllOkStatuses(settings.okStatuses());
     settings.environmentArchive().map(ValueCodec::write).ifPresent(row::setEnvironmentArchive);
@@ -81,6 +82,7 @@ public final class ProgramCodec {
         .withHeaderPrefix(row.getHeaderPrefix())
         .withKeepBraces(row.getKeepBraces())
         .withByKey(row.getByKey())
+        .withKeySeparator(row.getKeySeparator())
         .withRows(row.getRows())
         .withEnvironmentArchive(
             row.hasEnvironmentArchive()

@@ -40,12 +40,14 @@ public final class ExecutableOptions {
   private static final String WITH = "--with";
   private static final String COMPANION = "--companion";
   private static final String BY_KEY = "--by-key";
+  private static final String KEY_SEPARATOR = "--key-separator";
   private static final String KEEP_BRACES = "--keep-braces";
 
   private static final List<String> REST =
       List.of(
           "--reduce",
           BY_KEY,
+          KEY_SEPARATOR,
           AS_FILE,
           KEEP_BRACES,
           WITH,
@@ -99,6 +101,10 @@ public final class ExecutableOptions {
         .flag(
             "Sort the lines for --reduce, and run it on all workers. Each run reads all lines of its keys. A key is the text before the first tab",
             BY_KEY)
+        .value(
+            "CHAR",
+            "With --by-key, the character that ends the key, such as ' ' or ',' (default: a tab)",
+            KEY_SEPARATOR)
         .flag(
             "The result consists of the files in the command's working folder. They become objects under -o mr://BUCKET/PREFIX/. Each name may occur only once; $MILLRACE_PIECE is the number of the piece",
             "--files")
@@ -195,7 +201,11 @@ public final class ExecutableOptions {
     if (arguments.flag(BY_KEY) && arguments.value("--reduce").isEmpty()) {
       throw new UsageException("option '" + BY_KEY + "' works only with --reduce: add that");
     }
+    if (arguments.flag(KEY_SEPARATOR) && !arguments.flag(BY_KEY)) {
+      throw new UsageException("option '" + KEY_SEPARATOR + "' works only with --by-key: add that");
+    }
     return ProgramSettings.NONE
+        .withKeySeparator(arguments.value(KEY_SEPARATOR).orElse(""))
         .withByKey(arguments.flag(BY_KEY))
         .withVariables(arguments.values("--env"))
         .withOkStatuses(arguments.value("--ok-status"))

@@ -16,6 +16,7 @@ public final class OptionLabels {
       Map.ofEntries(
           entry("as-file", "Run once for each file"),
           entry("by-key", "Combine by key"),
+          entry("key-separator", "Key separator"),
           entry("each", "One result for each file"),
           entry("files", "The result is the files in its output folder"),
           entry("fresh", "Compute again"),

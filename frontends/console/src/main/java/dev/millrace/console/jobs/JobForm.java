@@ -136,6 +136,7 @@ public final class JobForm {
         List.of(),
         settings(form)
             .withByKey(form.checked("by-key"))
+            .withKeySeparator(form.text("key-separator"))
             .withKeepHeader(form.checked("keep-header"))
             .withAsFile(form.checked("as-file"))
             .withFiles(withFiles(form)));

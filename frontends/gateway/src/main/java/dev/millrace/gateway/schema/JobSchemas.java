@@ -30,7 +30,8 @@ public final class JobSchemas {
       @JsonProperty("needsRelease0.2") Optional<Boolean> needsRelease,
       @JsonProperty("needsRelease0.3") Optional<Boolean> needsRelease03,
       @JsonProperty("needsRelease0.4") Optional<Boolean> needsRelease04,
-      @JsonProperty("needsRelease0.5") Optional<Boolean> needsRelease05) {}
+      @JsonProperty("needsRelease0.5") Optional<Boolean> needsRelease05,
+      @JsonProperty("needsRelease0.6") Optional<Boolean> needsRelease06) {}
 
   record Instruction(
       String instruction,
@@ -43,6 +44,7 @@ public final class JobSchemas {
       Optional<Cut> cut,
       Optional<String> reduce,
       Optional<Boolean> byKey,
+      Optional<String> keySeparator,
       Optional<Boolean> files,
       Optional<List<Shipped>> shipped,
       Optional<Boolean> each,

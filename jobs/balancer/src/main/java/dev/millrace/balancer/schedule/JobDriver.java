@@ -1,6 +1,5 @@
 package dev.millrace.balancer.schedule;
 
-import dev.millrace.model.JobState;
 import dev.millrace.balancer.reuse.ReusedParts;
 import dev.millrace.balancer.run.CatalogAction;
 import dev.millrace.balancer.run.FilesAnswer;
@@ -12,6 +11,7 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobState;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
@@ -87,7 +87,8 @@ final class JobDriver implements Runnable {
 
   private Job recordFailure(String why) {
     try {
-      return catalog.execute(new CatalogCommand.EndJob(id, JobState.FAILED, why, List.of(), false, JobHistory.NONE));
+      return catalog.execute(
+          new CatalogCommand.EndJob(id, JobState.FAILED, why, List.of(), false, JobHistory.NONE));
     } catch (RuntimeException e) {
       // Waiting clients still see the failure. The next balancer will run the job again.
       LOG.warn("event=job-not-ended job={} reason=\"{}\"", id, e.getMessage());

@@ -1,8 +1,5 @@
 package dev.millrace.balancer.schedule;
 
-import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.ObjectRef;
-import dev.millrace.model.JobState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,12 +7,15 @@ import dev.millrace.balancer.JobFixture;
 import dev.millrace.base.Id128;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -92,15 +92,17 @@ final class LiveJobsTest {
   void anUnexpectedExceptionInTheDriverFailsTheJob() {
     fixture.copy.letAll();
     ObjectRef input = fixture.put("in", "abcdefgh");
-    for (var broken : List.of(CatalogCommand.RecordTasks.class, CatalogCommand.PublishJob.class)) {
+    for (boolean endFailsToo : List.of(false, true)) {
       fixture.catalog.beforeCommand(command -> {
-        if (broken.isInstance(command)) {
+        if (command instanceof CatalogCommand.PublishJob
+            || (endFailsToo && command instanceof CatalogCommand.EndJob)) {
           throw new IllegalStateException("injected");
         }
       });
       JobId id = fixture.submit("copy", input);
-      assertThat(fixture.awaitEnd(id).job().state()).isEqualTo(JobState.FAILED);
-      assertThat(fixture.catalog.query(new CatalogQuery.GetJob(id)).failure()).asString().contains("injected");
+      assertThat(fixture.awaitEnd(id).job().failure()).asString().contains("injected");
+      assertThat(fixture.catalog.query(new CatalogQuery.GetJob(id)).state() == JobState.FAILED)
+          .isEqualTo(!endFailsToo);
     }
     fixture.catalog.beforeCommand(_ -> {});
     assertThat(fixture.output(fixture.submit("copy", input))).asString(UTF_8).isEqualTo("abcdefgh");

@@ -20,7 +20,17 @@ import java.util.List;
 
 /// Implements [KeySorter#byKey]. The pieces write their runs as [CountedLines]. The stages are
 /// those of a sort, and the last one gives each range to the reducer.
-record ByKeyCall(SortCall sort, KeySorter.Reducer reducer) implements Call, StagePlan {
+///
+/// @param chosenSeparator empty if the user left the default
+record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reducer)
+    implements Call, StagePlan {
+  /// A task sets this counter if every line in its output contains the separator.
+  private static final String ALL_SEPARATED = "all lines separated";
+
+  private byte separator() {
+    return (byte) (chosenSeparator.isEmpty() ? '\t' : chosenSeparator.charAt(0));
+  }
+
   @Override
   public Split split() {
     return sort.split();
@@ -33,23 +43,38 @@ record ByKeyCall(SortCall sort, KeySorter.Reducer reducer) implements Call, Stag
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
-    return sort.sort(
-        input,
-        context,
-        (entries, sampleBytes) -> {
-          var run =
-              new CountedLines(
-                  new RunWriter(output, context.buffer(), CountedLines.ORDER, sampleBytes));
-          sort.write(entries, run);
-          return run.finish();
-        });
+    var survey = new SeparatorSurvey(separator());
+    Bytes result =
+        sort.sort(
+            input,
+            context,
+            (entries, sampleBytes) -> {
+              var run =
+                  new CountedLines(
+                      new RunWriter(output, context.buffer(), CountedLines.ORDER, sampleBytes),
+                      survey);
+              sort.write(entries, run);
+              return run.finish();
+            });
+    // A 0.5 worker ignores this counter, and must arrive at the same ranges for a default
+    // separator.
+    if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
+      context.add(ALL_SEPARATED, 1);
+    }
+    if (!chosenSeparator.equals("\t") && survey.suggestsOtherSeparator()) {
+      context.add(RunNotes.OTHER_SEPARATOR, 1);
+    }
+    return result;
   }
 
   @Override
   public Stage after(int stage, List<TaskResult> results) {
+    boolean allSeparated =
+        results.stream().allMatch(task -> task.counters().containsKey(ALL_SEPARATED));
     MergeStage merge =
-        new MergePlan(CountedLines.ORDER, sort.limits(), sort.memory()).after(stage, results);
-    return merge.last() ? new ReduceStage(merge, reducer) : merge;
+        new MergePlan(CountedLines.ORDER, sort.limits(), sort.memory())
+            .after(results, line -> CountedLines.keyStart(line, separator(), allSeparated));
+    return new KeyStage(merge, reducer, separator(), allSeparated);
   }
 
   @Override
@@ -57,7 +82,10 @@ record ByKeyCall(SortCall sort, KeySorter.Reducer reducer) implements Call, Stag
     return 1;
   }
 
-  private record ReduceStage(MergeStage merge, KeySorter.Reducer reducer) implements Stage {
+  /// Merges runs, and in the last stage reduces them.
+  private record KeyStage(
+      MergeStage merge, KeySorter.Reducer reducer, byte separator, boolean allSeparated)
+      implements Stage {
     @Override
     public int tasks() {
       return merge.tasks();
@@ -65,12 +93,18 @@ record ByKeyCall(SortCall sort, KeySorter.Reducer reducer) implements Call, Stag
 
     @Override
     public boolean last() {
-      return true;
+      return merge.last();
     }
 
     @Override
     public Bytes run(int task, StageInput input, OutputStream output, TaskContext context)
         throws IOException {
+      if (!last()) {
+        if (allSeparated) {
+          context.add(ALL_SEPARATED, 1);
+        }
+        return merge.run(task, input, output, context);
+      }
       if (merge.groups().getFirst().runs().isEmpty()) {
         reducer.reduce(_ -> {}, output, context);
       } else {
@@ -81,7 +115,7 @@ record ByKeyCall(SortCall sort, KeySorter.Reducer reducer) implements Call, Stag
 
     private void reduce(RunMerge lines, OutputStream output, TaskContext context)
         throws IOException {
-      ReducerInput text = new ReducerInput(lines, context.buffer());
+      ReducerInput text = new ReducerInput(lines, context.buffer(), separator);
       try {
         reducer.reduce(text, output, context);
       } catch (MillraceException e) {

@@ -30,6 +30,7 @@ final class CountedLines implements LineSink {
   private static final int MAX_REPEATED_BYTES = MARK * MARK - 1;
 
   private final RunWriter writer;
+  private final SeparatorSurvey survey;
 
   /// The last line, with room for its number.
   private byte[] held = new byte[COUNT_BYTES];
@@ -38,7 +39,8 @@ final class CountedLines implements LineSink {
   private int count;
 
   /// @param writer with [#ORDER]
-  CountedLines(RunWriter writer) {
+  CountedLines(RunWriter writer, SeparatorSurvey survey) {
+    this.survey = survey;
     this.writer = writer;
   }
 
@@ -67,6 +69,7 @@ final class CountedLines implements LineSink {
       held[0] = (byte) (MARK | (count >> DIGIT_BITS));
       held[1] = (byte) (MARK | count);
       writer.line(held, 0, COUNT_BYTES + length);
+      survey.add(held, COUNT_BYTES, count);
       count = 0;
     }
   }
@@ -89,9 +92,10 @@ final class CountedLines implements LineSink {
 
   /// Returns a place in the order, at or before `line`, that divides the lines of no key.
   ///
-  /// The lines of a key are the key alone, and the key with a tab and more. Only a text with a tab
-  /// or a lower byte can lie between two of them, so the result ends before such a byte.
-  static LinePrefix keyStart(LinePrefix line) {
+  /// All lines that begin with `a,` are adjacent, so the result ends before the separator. A line
+  /// `a` has the same key, but `a b,` sorts between the two. If there may be such lines without a
+  /// separator, the result therefore also ends before any lower byte.
+  static LinePrefix keyStart(LinePrefix line, byte separator, boolean allSeparated) {
     ByteBuffer words =
         ByteBuffer.allocate(line.length() * TextWords.BYTES + 1 + LineEnds.SPARE_BYTES);
     for (int i = 0; i < line.length(); i++) {
@@ -100,7 +104,8 @@ final class CountedLines implements LineSink {
     }
     byte[] text = words.array();
     int end = 0;
-    while (Byte.toUnsignedInt(text[end]) > '\t') {
+    int lowest = allSeparated ? 0 : separator;
+    while (text[end] != separator && Byte.toUnsignedInt(text[end]) > lowest) {
       end++;
     }
     text[end] = '\n';

@@ -5,6 +5,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.program.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// Plans how runs are merged into one. Each stage merges groups of neighbouring runs. A group has
 /// as many runs as fit into a task's memory, but no more than the remaining stages need. Several
@@ -27,10 +28,15 @@ final class MergePlan implements StagePlan {
 
   @Override
   public MergeStage after(int stage, List<TaskResult> results) {
+    return after(results, line -> line);
+  }
+
+  /// @param edge moves a sampled line back to a place at which a range may start
+  MergeStage after(List<TaskResult> results, UnaryOperator<LinePrefix> edge) {
     List<SortedRun> runs = SortedRun.of(results, order.unique());
     List<Group> groups = new ArrayList<>();
     for (List<SortedRun> group : groups(runs)) {
-      groups.add(new Group(group, splitters(group, results)));
+      groups.add(new Group(group, splitters(group, results, edge)));
     }
     return new MergeStage(order, limits, memory, groups);
   }
@@ -41,15 +47,15 @@ final class MergePlan implements StagePlan {
     return 1;
   }
 
-  private List<LinePrefix> splitters(List<SortedRun> group, List<TaskResult> results) {
+  private List<LinePrefix> splitters(
+      List<SortedRun> group, List<TaskResult> results, UnaryOperator<LinePrefix> edge) {
     List<SortedRun> sampled = new ArrayList<>();
     long total = 0;
     for (SortedRun run : group) {
       sampled.add(run.withSamples(results));
       total += run.textBytes();
     }
-    return Splitters.choose(
-        sampled, limits.rangeBytes(total), order.counted() ? CountedLines::keyStart : line -> line);
+    return Splitters.choose(sampled, limits.rangeBytes(total), edge);
   }
 
   /// Groups of neighbours that are merged together.

@@ -22,12 +22,14 @@ final class ReducerInput implements KeySorter.Lines {
 
   private final RunMerge lines;
   private final byte[] buffer;
+  private final byte separator;
   private int filled;
   private byte[] key = {};
   private long keyLines;
   private Optional<Key> frequent = Optional.empty();
 
-  ReducerInput(RunMerge lines, byte[] buffer) {
+  ReducerInput(RunMerge lines, byte[] buffer, byte separator) {
+    this.separator = separator;
     this.lines = lines;
     this.buffer = buffer;
   }
@@ -65,7 +67,7 @@ final class ReducerInput implements KeySorter.Lines {
 
   private void countKey(byte[] bytes, int from, int count) {
     int to = from;
-    while (bytes[to] != '\t' && bytes[to] != '\n') {
+    while (bytes[to] != separator && bytes[to] != '\n') {
       to++;
     }
     if (!Arrays.equals(bytes, from, to, key, 0, key.length)) {

@@ -78,8 +78,8 @@ public final class SortInstruction implements Instruction, KeySorter {
   }
 
   @Override
-  public Call byKey(Reducer reducer) {
+  public Call byKey(String separator, Reducer reducer) {
     return new ByKeyCall(
-        new SortCall(CountedLines.TEXT_ORDER, limits.forCommands(), memory), reducer);
+        new SortCall(CountedLines.TEXT_ORDER, limits.forCommands(), memory), separator, reducer);
   }
 }

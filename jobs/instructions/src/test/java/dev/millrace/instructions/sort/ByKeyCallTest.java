@@ -24,14 +24,18 @@ final class ByKeyCallTest {
 
   private final SplittableRandom random = new SplittableRandom(Seeds.seed("ByKeyCallTest"));
 
+  private String separator = "";
+
   private List<List<String>> ranges(List<String> lines, SortLimits limits) throws IOException {
     var sort =
         new SortInstruction(limits, new SortMemory(limits.mergeBytes(), random.nextInt(2, 9)));
     Call call =
-        sort.byKey((range, output, _) -> {
-          range.writeTo(output);
-          output.write(END.getBytes(ISO_8859_1));
-        });
+        sort.byKey(
+            separator,
+            (range, output, _) -> {
+              range.writeTo(output);
+              output.write(END.getBytes(ISO_8859_1));
+            });
     byte[] text =
         lines.stream().map(line -> line + "\n").collect(Collectors.joining()).getBytes(ISO_8859_1);
     try (CutRun run = new CutRun()) {
@@ -90,5 +94,32 @@ final class ByKeyCallTest {
   @Test
   void withoutLinesTheReducerRunsOnce() throws IOException {
     assertThat(ranges(List.of(), SortLimits.USUAL)).containsExactly(List.of());
+  }
+
+  @Test
+  void anySeparatorKeepsEachKeyInOneRange() throws IOException {
+    for (String chosen : List.of(" ", ",", "|", "\1")) {
+      separator = chosen;
+      int mostRanges = 0;
+      for (int round = 0; round < 8; round++) {
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < 400; i++) {
+          String key = "u" + Integer.toString(random.nextInt(40), 3).replace('2', '!');
+          lines.add(round % 2 == 0 && i % 9 == 0 ? key : key + chosen + random.nextInt());
+        }
+        List<List<String>> ranges = ranges(lines, SortTest.smallLimits(random));
+        assertThat(ranges.stream().flatMap(List::stream).toList())
+            .isEqualTo(lines.stream().sorted().toList());
+        assertThat(
+                ranges.stream()
+                    .flatMap(range ->
+                        range.stream()
+                            .map(line -> line.split("[" + chosen + "]", -1)[0])
+                            .distinct()))
+            .doesNotHaveDuplicates();
+        mostRanges = Math.max(mostRanges, ranges.size());
+      }
+      assertThat(mostRanges).as("ranges for '%s'", chosen).isGreaterThan(1);
+    }
   }
 }

@@ -170,7 +170,7 @@ public final class LocalPrograms implements Programs {
     if (settings.keepBraces() || !settings.headerPrefix().isEmpty()) {
       throw invalid("--header-prefix, --keep-braces", "they work only with a command");
     }
-    if (settings.byKey()) {
+    if (settings.byKey() || !settings.keySeparator().isEmpty()) {
       throw invalid("--by-key", "it works only with a command");
     }
     if (settings.keepHeader()) {
@@ -291,6 +291,9 @@ public final class LocalPrograms implements Programs {
             options,
             viewer);
     ExecutableCall call = new ExecutableCall(executable, cutter, shell, notLimited);
+    if (!executable.settings().byKey() && !executable.settings().keySeparator().isEmpty()) {
+      throw invalid("--key-separator", "it works only with --by-key");
+    }
     return executable.settings().byKey() ? byKey(executable, call, shell) : call;
   }
 
@@ -308,7 +311,9 @@ public final class LocalPrograms implements Programs {
     KeySorter.Reducer reducer =
         (lines, output, context) -> shell.run(reduce, "", lines::writeTo, output, context);
     return new MapReduceCall(
-        map, ((KeySorter) builtIn.find(SORTER)).byKey(reducer), files.folder());
+        map,
+        ((KeySorter) builtIn.find(SORTER)).byKey(program.settings().keySeparator(), reducer),
+        files.folder());
   }
 
   private Call query(Program.Instruction query, JobOptions options) {

@@ -195,7 +195,9 @@ final class ProgramRun {
 
   private static MillraceException ioError(String stream, IOException cause) {
     return new MillraceException(
-        ErrorCode.IO_ERROR, stream + " of a program: " + cause.getMessage() + ": run it again", cause);
+        ErrorCode.IO_ERROR,
+        stream + " of a program: " + cause.getMessage() + ": run it again",
+        cause);
   }
 
   /// Ends the program when it writes more than it may; what it writes then is not passed on.

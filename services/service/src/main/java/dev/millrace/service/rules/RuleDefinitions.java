@@ -74,6 +74,9 @@ record RuleDefinitions(RuleParts parts) {
     if (rule.job().filter(job -> job.program().settings().needsRelease05()).isPresent()) {
       parts.records().requireFormat(FeatureFormat.RELEASE_05);
     }
+    if (rule.job().filter(job -> job.program().settings().needsRelease06()).isPresent()) {
+      parts.records().requireFormat(FeatureFormat.RELEASE_06);
+    }
     parts.action(rule, owner).check();
     return rule;
   }

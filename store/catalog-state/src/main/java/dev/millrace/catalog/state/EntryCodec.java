@@ -64,6 +64,9 @@ public final class EntryCodec {
               ? FeatureFormat.IDS
               : FeatureFormat.RECORDS;
       case CatalogCommand.AcceptJob accept
+          when accept.spec().program().settings().needsRelease06() ->
+          FeatureFormat.RELEASE_06;
+      case CatalogCommand.AcceptJob accept
           when accept.spec().program().settings().needsRelease05() ->
           FeatureFormat.RELEASE_05;
       case CatalogCommand.AcceptJob accept
