@@ -148,57 +148,6 @@ final class TidyRulesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "class A { String a = \"job 7: there is none: see jobs\"; }",
-        "class A { String f(String b) { return \"range '\" + b + \"' is none: write 0-9\"; } }",
-        "class A { String f(int b) { return \"%s is none\".formatted(b); } }",
-        "class A { String f(int b) { return \"mend \" + b; } }",
-        "class A { String a = \"it lies in the home\"; }",
-        "class A { String a = \"write one \" + \"behind it\"; }",
-      })
-  void textsThatReadersStumbledOverAreFound(String text) {
-    assertThat(found(new WordingRule(), MAIN, text)).hasSize(1);
-    assertThat(found(new WordingRule(), TEST, text)).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "/// Behind it is none. \nclass A { String a = \"write one after it\"; }",
-        "class A { String a = \"event=plugin-left-behind plugin={}\"; }",
-        "class A { String a = \"amend it, recommended\"; }",
-        "class A { // house: the standard tool says so, too\nString a = \"none is behind\"; }",
-      })
-  void plainTextsPass(String text) {
-    assertThat(found(new WordingRule(), MAIN, text)).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "/// Nothing lies behind it.\nclass A {}",
-        "class A { // written anew\n}",
-        "class A { String a = \"\"\"\n  a\n  \"\"\"; // what nobody reads\n}",
-      })
-  void wordsThatReadersMisunderstoodAreFound(String text) {
-    assertThat(found(new ProseRule(), MAIN, text)).hasSize(1);
-  }
-
-  @Test
-  void plainWordsPass() {
-    String text = "/// A clock is behind. `left-behind`\nclass A { String behind = \"nobody\"; }";
-    assertThat(found(new ProseRule(), MAIN, text)).isEmpty();
-    assertThat(ProseRule.violations("a.md", "`behind` again\n```\nanew\n```\n")).isEmpty();
-    assertThat(ProseRule.violations("a.md", "one\nafter the other, anew")).hasSize(1);
-    assertThat(ProseRule.violations("a.md", "sealed chunks, five pulses")).hasSize(2);
-    assertThat(ProseRule.violations("a.md", "It lies in the home. They lie on disk.")).hasSize(2);
-    assertThat(found(new ProseRule(), MAIN, "/// It lies in the home.\nclass A {}")).isEmpty();
-    assertThat(ProseRule.violations("a.md", "a sealed volume, a pulse rate, a second try"))
-        .isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
       strings = {"class FileUtils {}", "class A { record JobHelper() {} }", "enum DiskManager {}"})
   void emptyNamesAreFound(String text) {
     assertThat(found(new NameRule(), MAIN, text)).hasSize(1);

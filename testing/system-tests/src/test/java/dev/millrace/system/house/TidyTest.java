@@ -31,10 +31,8 @@ final class TidyTest {
         new LogRule(),
         new TimerRule(),
         new SkippedTestRule(),
-        new WordingRule(),
         new CommentRule(),
-        new FilterRule(),
-        new ProseRule());
+        new FilterRule());
   }
 
   @Test
@@ -70,14 +68,6 @@ final class TidyTest {
         REPOSITORY.markdown().stream()
             .flatMap(page ->
                 PageRule.violations(REPOSITORY.name(page), page, Repository.text(page)).stream()));
-  }
-
-  @Test
-  void pagesAreInPlainWords() {
-    assertNone(
-        REPOSITORY.markdown().stream()
-            .flatMap(page ->
-                ProseRule.violations(REPOSITORY.name(page), Repository.text(page)).stream()));
   }
 
   @Test

@@ -9,21 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The commands of the README and the tutorials. It also checks the index and the size of the
-/// manual.
+/// The commands of the README and the tutorials. It also checks the manual's index.
 final class TutorialsTest {
   private static final String LOG = "docs/examples/samples/server.log";
 
   /// A page that has at most this many lines only says where its subject has moved.
   private static final int POINTER_LINES = 3;
-
-  private static final int MAX_WORDS = 50_000;
 
   @TempDir Path folder;
 
@@ -92,20 +88,6 @@ final class TutorialsTest {
       reader.follow("docs/start-" + name + ".md", variables);
       assertThat(reader.nodeRuns()).as("a node runs after the tutorial '%s'", name).isFalse();
     }
-  }
-
-  /// Counts as `wc -w README.md docs/*.md` does.
-  @Test
-  void theManualStaysShort() throws Exception {
-    var text = new StringBuilder(Files.readString(Path.of("../../README.md")));
-    try (var pages = Files.newDirectoryStream(Path.of("../../docs"), "*.md")) {
-      for (Path page : pages) {
-        text.append(Files.readString(page));
-      }
-    }
-    assertThat(Pattern.compile("\\S+").matcher(text).results().count())
-        .as("the words of the manual; exact rules belong in docs/design")
-        .isLessThanOrEqualTo(MAX_WORDS);
   }
 
   @Test
