@@ -8,14 +8,14 @@ import org.slf4j.LoggerFactory;
 
 /// Closes parts in the reverse order of their opening. When a part fails to close, the failure is
 /// logged, and the others are still closed. Closing twice does nothing.
-final class Closer implements AutoCloseable {
+public final class Closer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Closer.class);
 
   @GuardedBy("this")
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
   /// Closes `part` before everything that was added earlier.
-  synchronized <T extends AutoCloseable> T add(T part) {
+  public synchronized <T extends AutoCloseable> T add(T part) {
     parts.push(part);
     return part;
   }

@@ -303,7 +303,7 @@ public final class EmbeddedNode implements Millrace {
     closer.close();
   }
 
-  Catalog catalog() {
+  public Catalog catalog() {
     return records;
   }
 

@@ -46,10 +46,10 @@ import java.util.function.Function;
 
 /// Connects to the node of a home. When the home is free, it opens the node in this process.
 /// Otherwise it uses the running node.
-final class HomeAccess implements NodeAccess {
+public final class HomeAccess implements NodeAccess {
   private final Clock clock;
 
-  HomeAccess(Clock clock) {
+  public HomeAccess(Clock clock) {
     this.clock = clock;
   }
 

@@ -10,6 +10,7 @@ import dev.millrace.home.config.ConfigReader;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.VolumeId;
+import dev.millrace.node.api.AbstractAdminTest;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.volumes.ChunkRepair;
 import dev.millrace.volumes.Disks;

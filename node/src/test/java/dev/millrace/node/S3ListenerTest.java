@@ -15,6 +15,8 @@ import dev.millrace.home.config.ConfigReader;
 import dev.millrace.http.tls.OwnCertificate;
 import dev.millrace.http.tls.Pem;
 import dev.millrace.http.tls.ServerCertificates;
+import dev.millrace.node.fixture.Lab;
+import dev.millrace.node.s3.S3Requests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-/// Tests of whole nodes: the parts as they work together.
+/// Tests of the classes that assemble a node. The subpackages test whole nodes, by subject.
 @NullMarked
 package dev.millrace.node;
 

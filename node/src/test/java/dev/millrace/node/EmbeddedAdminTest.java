@@ -1,7 +1,0 @@
-package dev.millrace.node;
-
-final class EmbeddedAdminTest extends AbstractAdminTest {
-  EmbeddedAdminTest() {
-    super(Door.EMBEDDED);
-  }
-}

@@ -1,0 +1,5 @@
+/// Tests of accounts, permissions and the audit log.
+@NullMarked
+package dev.millrace.node.access;
+
+import org.jspecify.annotations.NullMarked;

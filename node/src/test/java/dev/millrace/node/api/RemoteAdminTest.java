@@ -1,0 +1,11 @@
+package dev.millrace.node.api;
+
+import dev.millrace.node.fixture.Door;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+final class RemoteAdminTest extends AbstractAdminTest {
+  RemoteAdminTest() {
+    super(Door.REMOTE);
+  }
+}

@@ -1,0 +1,104 @@
+package dev.millrace.node.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Clock;
+import dev.millrace.client.Files;
+import dev.millrace.client.access.Role;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.console.Console;
+import dev.millrace.gateway.ApiServer;
+import dev.millrace.http.Route;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.node.Closer;
+import dev.millrace.node.EmbeddedNode;
+import dev.millrace.node.fixture.TestServers;
+import java.io.ByteArrayInputStream;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// A node with its console in this process, on a free port.
+public final class ConsoleNode implements AutoCloseable {
+  public static final String PASSWORD = "correct horse battery";
+
+  private final Closer closer = new Closer();
+  private final EmbeddedNode node;
+  private final List<Route> routes;
+  private final int port;
+  private final HttpClient client;
+
+  public ConsoleNode(Path home) {
+    this(home, Clock.system());
+  }
+
+  public ConsoleNode(Path home, Clock clock) {
+    this(home, clock, Clock.system());
+  }
+
+  public ConsoleNode(Path home, Clock clock, Clock clockOfPages) {
+    node = closer.add(EmbeddedNode.open(home, clock));
+    BearerToken token = BearerToken.readOrCreate(home.resolve("token"));
+    var config = TestServers.config(token);
+    routes = Console.routes(node.service(), clockOfPages);
+    port = closer.add(ApiServer.start(config, node.service(), routes, Optional::empty)).port();
+    client = closer.add(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
+  }
+
+  /// The node itself, with the rights of the home.
+  public EmbeddedNode node() {
+    return node;
+  }
+
+  public int port() {
+    return port;
+  }
+
+  List<Route> routes() {
+    return routes;
+  }
+
+  public ConsoleUser stranger() {
+    return new ConsoleUser(client, port);
+  }
+
+  /// Makes an account with its bucket, and signs in.
+  public ConsoleUser add(String name, Role role) {
+    node.call(
+        AccountOperations.ADD_USER,
+        new AccountOperations.AddUser(name, role, Optional.of(PASSWORD), false));
+    return stranger().signIn(name, PASSWORD);
+  }
+
+  public ObjectInfo put(String bucket, String key, String text) {
+    return node.files()
+        .put(
+            Files.PutRequest.of(new BucketName(bucket), new ObjectKey(key)),
+            new ByteArrayInputStream(text.getBytes(UTF_8)));
+  }
+
+  @Override
+  public void close() {
+    closer.close();
+  }
+
+  public void erase(BucketName bucket, String key) {
+    var erase =
+        new EraseOperations.Erase(
+            new KeyScope(bucket, key),
+            EraseOperations.Group.OWN,
+            List.of(),
+            false,
+            Optional.empty(),
+            Optional.empty());
+    for (var answer = node.call(EraseOperations.ERASE, erase); answer.erasure().isEmpty(); ) {
+      answer = node.call(EraseOperations.ERASE, erase.withTicket(answer.ticket()));
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.millrace.node.erase;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.node.EmbeddedNode;
+import dev.millrace.node.backup.BackupShell;
+import dev.millrace.node.fixture.Lab;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A snapshot from before a move or an erasure gives what the erasure has spared, and nothing else.
+@Tag("full")
+final class EraseInSnapshotsTest {
+  @TempDir Path temp;
+  private BackupShell shell;
+  private int restores;
+
+  @BeforeEach
+  void makeStore() {
+    shell = new BackupShell(temp);
+    shell.ok("mb lab");
+    shell.init("usb");
+  }
+
+  @Test
+  void eachPatientOfABedIsErasedAloneUnderEveryName() {
+    inNode(node -> {
+      Lab.put(node, "lab/bed/ecg", "adams\n");
+      Lab.put(node, "lab/bed/note", "adams's note\n");
+    });
+    shell.ok("run sort mr://lab/bed/ecg -o mr://lab/result");
+    String withAdams = shell.snapshot();
+    inNode(node -> {
+      node.files().destroy(node.files().stat(Lab.ref("lab/bed/note")).ref());
+      Lab.put(node, "lab/bed/note", "adams's second note\n");
+      Lab.put(node, "lab/waiting/ecg", "clark\n");
+      Erasing.move(node, "lab/bed/", "lab/adams/");
+      Erasing.move(node, "lab/waiting/", "lab/bed/");
+    });
+    String withClark = shell.snapshot();
+    inNode(node -> Erasing.move(node, "lab/bed/", "lab/clark/"));
+
+    shell.ok("erase --yes lab/adams/");
+    shell.snapshot();
+    assertThat(contents(withAdams)).isEmpty();
+    assertThat(contents(withClark)).containsExactly("clark");
+
+    inNode(node -> Lab.put(node, "lab/bed/ecg", "baker\n"));
+    shell.ok("run sort mr://lab/bed/ecg -o mr://lab/result");
+    shell.ok("erase --yes lab/bed/");
+    shell.snapshot();
+    assertThat(contents(withClark)).containsExactly("clark");
+  }
+
+  @Test
+  void aSparedFileStaysUnderItsFormerNameWithItsResult() {
+    inNode(node -> Lab.put(node, "lab/bed/ecg", "adams\n"));
+    shell.ok("run sort mr://lab/bed/ecg -o mr://lab/result");
+    String before = shell.snapshot();
+    inNode(node -> {
+      Erasing.rename(node, "lab/bed/ecg", "lab/adams/ecg");
+      Lab.put(node, "lab/bed/ecg", "baker\n");
+    });
+    shell.ok("erase --yes lab/bed/ --except lab/adams/");
+    shell.snapshot();
+    assertThat(contents(before)).containsExactly("adams", "adams");
+  }
+
+  @Test
+  void aMixedResultThatOnlyASnapshotHasIsListedApartAndGoesWithMixed() {
+    inNode(node -> List.of("adams", "baker").forEach(it -> Lab.put(node, "lab/" + it, it + "\n")));
+    shell.ok("run sort mr://lab/adams mr://lab/baker -o mr://lab/both");
+    String before = shell.snapshot();
+    inNode(node -> node.files().destroy(node.files().stat(Lab.ref("lab/both")).ref()));
+    assertThat(shell.ok("erase --yes lab/adams"))
+        .contains("--mixed destroys", "result lab/both: only in backups")
+        .doesNotContain("erased lab/adams");
+    shell.snapshot();
+    assertThat(contents(before)).containsExactlyInAnyOrder("baker", "adams\nbaker");
+
+    assertThat(shell.ok("erase --yes --mixed lab/adams")).contains("erased lab/adams");
+    shell.snapshot();
+    assertThat(contents(before)).containsExactly("baker");
+  }
+
+  private void inNode(Consumer<EmbeddedNode> work) {
+    try (var node = EmbeddedNode.open(temp.resolve("home"))) {
+      work.accept(node);
+    }
+  }
+
+  /// The contents of the files that a restore of the snapshot has.
+  private List<String> contents(String snapshot) {
+    String home = "restored" + ++restores;
+    shell.ok("backup restore usb KEY --home " + home + " --snapshot " + snapshot);
+    List<String> contents = new ArrayList<>();
+    try (var node = EmbeddedNode.open(temp.resolve(home))) {
+      Erasing.holding(node, "").stream()
+          .filter(name -> name.startsWith("lab/"))
+          .forEach(name -> contents.add(Lab.get(node, Lab.ref(name)).strip()));
+    }
+    return contents;
+  }
+}

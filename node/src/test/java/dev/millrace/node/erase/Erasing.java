@@ -1,0 +1,106 @@
+package dev.millrace.node.erase;
+
+import static dev.millrace.node.fixture.Lab.ref;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.Files;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.EraseOperations.Erase;
+import dev.millrace.client.operation.EraseOperations.Erasure;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.node.fixture.Lab;
+import dev.millrace.records.Versions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Erases, and searches a store for what is left.
+public final class Erasing {
+  private Erasing() {}
+
+  public static KeyScope scope(String name) {
+    String[] parts = name.split("/", 2);
+    return new KeyScope(new BucketName(parts[0]), parts[1]);
+  }
+
+  public static Erasure erase(Millrace who, String name, Group upTo, String... except) {
+    return who.erase(
+        new Erase(
+            scope(name),
+            upTo,
+            Stream.of(except).map(Erasing::scope).toList(),
+            false,
+            Optional.empty(),
+            Optional.empty()),
+        () -> {});
+  }
+
+  static Erasure dryRun(Millrace who, String name) {
+    return who.erase(
+        new Erase(scope(name), Group.OWN, List.of(), true, Optional.empty(), Optional.empty()),
+        () -> {});
+  }
+
+  /// Moves a file or a folder with its history.
+  public static void move(Millrace who, String from, String to) {
+    var rename = new MoveOperations.Renamed(scope(from), scope(to));
+    who.move(new MoveOperations.Request(List.of(rename), false, Optional.empty(), false), _ -> {});
+  }
+
+  /// Copies and deletes a file, as an S3 client does.
+  public static void rename(Millrace who, String from, String to) {
+    who.files().copy(ref(from), ref(to).bucket(), ref(to).key());
+    who.files().delete(ref(from).bucket(), ref(from).key());
+  }
+
+  public static JobInfo run(Millrace node, Program program, String output, String... inputs) {
+    Jobs.JobRequest job =
+        Lab.job(program, Stream.of(inputs).map(Lab::ref).toArray(ObjectRef[]::new));
+    JobInfo ended =
+        Lab.run(
+            node,
+            new Jobs.JobRequest(
+                program,
+                job.inputs(),
+                job.labels(),
+                Optional.of(ref(output).bucket()),
+                Optional.of(ref(output).key())));
+    assertThat(ended.failure()).isEmpty();
+    return ended;
+  }
+
+  public static List<String> names(List<Item> items) {
+    return items.stream().map(Item::name).toList();
+  }
+
+  /// The name of each version that holds a text, in any bucket but that of the catalog's copies.
+  public static List<String> holding(Millrace store, String marker) {
+    Files files = store.files();
+    return Stream.of(
+            files.buckets().stream().map(Bucket::name),
+            BucketName.SYSTEM.stream(),
+            Stream.of(BucketName.UPLOADS))
+        .flatMap(names -> names)
+        .filter(bucket -> !bucket.equals(BucketName.CATALOG))
+        .flatMap(bucket ->
+            Versions.unlessMissing(
+                    () -> files.list(new ListRequest(bucket, "", "", true, Optional.empty(), 1000)))
+                .stream()
+                .flatMap(page -> page.entries().stream())
+                .filter(it -> !it.deleteMarker())
+                .map(it -> it.in(bucket)))
+        .filter(ref -> Lab.get(store, ref).contains(marker))
+        .map(ref -> ref.bucket() + "/" + ref.key())
+        .toList();
+  }
+}

@@ -1,0 +1,140 @@
+package dev.millrace.node.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.cli.CommandLine;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.WithFiles;
+import dev.millrace.node.HomeAccess;
+import dev.millrace.node.fixture.Lab;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `{}` and `--with`, as a user with an account types them.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class FilesByNameTest {
+  private Path folder;
+  private Lab lab;
+
+  @BeforeAll
+  void open(@TempDir Path temp) throws IOException {
+    folder = temp;
+    lab = new Lab(folder.resolve("node"));
+    lab.user("anna");
+    lab.grant("anna", "open", Right.READ, Right.WRITE);
+    Path home = Files.createDirectories(folder.resolve("home"));
+    Files.writeString(home.resolve("gateways"), lab.address() + "\n");
+    BearerToken.of(Bytes.copyOf(HexFormat.of().parseHex(lab.token("anna"))))
+        .write(home.resolve("token"));
+    put("open/in/a b.txt", "one\n");
+    put("secret/key", "secret\n");
+  }
+
+  @AfterAll
+  void close() {
+    lab.close();
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void bracesAreThePathOnlyWithEachOrAsFile() {
+    String in = " mr://lab/open/in/ --exec";
+    run(0, "run --each -o mr://lab/open/out/" + in, "wc -c {}");
+    assertThat(Lab.get(lab.node(), Lab.ref("lab/open/out/a b.txt")))
+        .isEqualTo("4 /input/a b.txt\n");
+    assertThat(run(0, "run --as-file" + in, "cat {} -")).isEqualTo("one\n");
+    assertThat(run(0, "run --split whole" + in, "xargs -I {} echo [{}]")).isEqualTo("[one]\n");
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void theVersionsOfWithAreAPartOfTheJob() {
+    put("open/ref/words", "first\n");
+    String line = "run --with mr://lab/open/ref/ mr://lab/open/in/ --split whole --exec";
+    String command = "cat /with/lab/open/ref/* -";
+    assertThat(run(0, line, command)).isEqualTo("first\none\n");
+    JobId first = lastJob();
+    assertThat(run(0, line, command)).contains("reused");
+
+    put("open/ref/words", "second\n");
+    assertThat(run(0, line, command)).isEqualTo("second\none\n");
+    put("open/ref/zebra", "more\n");
+    assertThat(run(0, line, command)).isEqualTo("second\nmore\none\n");
+
+    var anna = lab.as("anna");
+    JobId again = Lab.ended(anna, anna.jobs().again(first)).id();
+    assertThat(Lab.get(anna, Lab.ref(".results/" + again))).isEqualTo("first\none\n");
+  }
+
+  @Test
+  void withNeedsTheRightToRead() {
+    for (String name : List.of("secret/key", "secret/", "")) {
+      assertThat(run(1, "run mr://lab/open/in/ --exec cat --with mr://lab/" + name))
+          .contains("read")
+          .doesNotContain("one");
+    }
+    ObjectRef secret = lab.node().files().stat(Lab.ref("lab/secret/key")).ref();
+    assertThatThrownBy(() -> new WithFiles(Lab.LAB, "open/", List.of(secret)))
+        .hasMessageContaining("is not a version of one of its files");
+  }
+
+  @Test
+  void wrongUsesAreRefused() {
+    String in = " mr://lab/open/in/";
+    assertThat(run(1, "run --exec cat --with mr://lab/open/none/" + in)).contains("open/none/");
+    assertThat(run(1, "run --exec cat --with mr://lab/open/none" + in)).contains("open/none");
+    assertThat(run(2, "run --exec cat --with reference" + in)).contains("store it first");
+    assertThat(run(2, "run --with mr://lab/open/in/ count" + in)).contains("only with --exec");
+    assertThat(run(2, "run --as-file --split lines --exec cat" + in)).contains("is not cut");
+    assertThat(run(1, "run --as-file --unpack" + in + " --exec", "cat {}")).contains("--unpack");
+    assertThat(run(1, "run --as-file" + in + " --exec", "cat '{}'")).contains("single quotes");
+  }
+
+  private JobId lastJob() {
+    return lab.node().jobs().list().getFirst().job().id();
+  }
+
+  private void put(String key, String text) {
+    Lab.put(lab.node(), "lab/" + key, text);
+  }
+
+  /// @param more words that contain spaces
+  private String run(int status, String line, String... more) {
+    var out = new ByteArrayOutputStream();
+    var context =
+        new Terminal.ProcessContext(
+            Map.of("MILLRACE_HOME", folder.resolve("home").toString()),
+            folder,
+            () -> ZoneOffset.UTC,
+            false,
+            () -> false);
+    var terminal = new Terminal(InputStream.nullInputStream(), out, out, context, _ -> () -> {});
+    String[] words =
+        Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toArray(String[]::new);
+    int actual = CommandLine.run(words, new HomeAccess(Clock.system()), terminal);
+    assertThat(actual).as("%s: %s", line, out.toString(UTF_8)).isEqualTo(status);
+    return out.toString(UTF_8);
+  }
+}

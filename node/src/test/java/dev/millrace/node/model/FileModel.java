@@ -1,0 +1,323 @@
+package dev.millrace.node.model;
+
+import static dev.millrace.node.model.StoreStep.PLAIN;
+import static dev.millrace.node.model.StoreStep.VAULT;
+import static dev.millrace.node.model.StoreStep.WARD;
+
+import dev.millrace.node.model.StoreStep.Conflicts;
+import dev.millrace.node.model.StoreStep.Lifecycle;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/// The files of a [StoreModel]. A content is the number of the put that stored it.
+final class FileModel {
+  /// A version or a delete marker. No two are equal.
+  sealed interface Entry {
+    int step();
+  }
+
+  record Version(int content, int step, String firstName) implements Entry {}
+
+  /// @param step tells the markers of one deletion
+  /// @param renamed whether the version below it got another name in that step
+  private record Marker(int step, boolean renamed, String firstName) implements Entry {}
+
+  /// Oldest first.
+  private final Map<String, List<Entry>> histories = new TreeMap<>();
+
+  /// The contents that an erasure may take for earlier versions of a renamed file.
+  private final Set<Integer> leftByRenames = new HashSet<>();
+
+  /// The entry that was last added directly above an entry.
+  private final Map<Entry, Entry> successors = new HashMap<>();
+
+  /// The entries of earlier steps are old enough to expire.
+  private int firstYoungStep;
+
+  private int step;
+  private int quotaVersions = Integer.MAX_VALUE;
+
+  static boolean covers(String path, String name) {
+    return path.endsWith("/") ? name.startsWith(path) : name.equals(path);
+  }
+
+  static String moved(String name, String from, String to) {
+    return covers(from, name) ? to + name.substring(from.length()) : name;
+  }
+
+  void nextStep() {
+    step++;
+  }
+
+  void setQuota(int versions) {
+    quotaVersions = versions;
+  }
+
+  /// The names under a path, including those of deleted files. The empty path covers all.
+  List<String> names(String path) {
+    return histories.keySet().stream().filter(it -> path.isEmpty() || covers(path, it)).toList();
+  }
+
+  /// The content of each file that is not deleted.
+  Map<String, Integer> live(String path) {
+    Map<String, Integer> live = new TreeMap<>();
+    for (String name : names(path)) {
+      if (history(name).getLast() instanceof Version(int content, _, _)) {
+        live.put(name, content);
+      }
+    }
+    return live;
+  }
+
+  /// The contents of the versions of one file, oldest first.
+  List<Integer> contents(String name) {
+    return contents(history(name));
+  }
+
+  private static List<Integer> contents(List<Entry> entries) {
+    return entries.stream()
+        .flatMap(
+            it -> it instanceof Version(int content, _, _) ? Stream.of(content) : Stream.empty())
+        .toList();
+  }
+
+  boolean has(int content) {
+    return names("").stream().anyMatch(name -> contents(name).contains(content));
+  }
+
+  int versionCount(String path) {
+    return names(path).stream().mapToInt(name -> contents(name).size()).sum();
+  }
+
+  List<Entry> history(String name) {
+    return histories.getOrDefault(name, List.of());
+  }
+
+  private boolean isLive(String name) {
+    return !live(name).isEmpty();
+  }
+
+  private boolean hasRoom(String path, int versions) {
+    return !path.startsWith(WARD) || versionCount(WARD) + versions <= quotaVersions;
+  }
+
+  /// Returns false when the quota refuses it.
+  boolean put(String name, int content) {
+    if (!hasRoom(name, 1)) {
+      return false;
+    }
+    add(name, new Version(content, step, name));
+    return true;
+  }
+
+  private void add(String name, Entry entry) {
+    history(name).reversed().stream()
+        .limit(name.startsWith(PLAIN) ? 0 : 1)
+        .forEach(it -> successors.put(it, entry));
+    if (name.startsWith(PLAIN)) {
+      histories.remove(name);
+    }
+    if (!name.startsWith(PLAIN) || entry instanceof Version) {
+      histories.computeIfAbsent(name, _ -> new ArrayList<>()).add(entry);
+    }
+  }
+
+  void delete(String path) {
+    live(path).keySet().forEach(name -> add(name, new Marker(step, false, name)));
+  }
+
+  void rename(String from, String to) {
+    if (put(to, contents(from).getLast())) {
+      leftByRenames.addAll(contents(from));
+      add(from, new Marker(step, true, from));
+    }
+  }
+
+  /// The files that a move would replace, by their old names.
+  List<String> conflicts(String from, String to) {
+    return live(from).keySet().stream().filter(name -> isLive(moved(name, from, to))).toList();
+  }
+
+  /// Whether two files would get one history, of which either or both may be deleted.
+  private boolean sharesAName(String from, String to) {
+    return names(from).stream().anyMatch(name -> !contents(moved(name, from, to)).isEmpty());
+  }
+
+  /// Returns false when the move is refused, which changes nothing. Files that would be skipped
+  /// count for that too.
+  boolean move(String from, String to, Conflicts answer) {
+    List<String> conflicts = conflicts(from, to);
+    List<String> names =
+        names(from).stream()
+            .filter(name -> answer == Conflicts.REPLACE || !conflicts.contains(name))
+            .toList();
+    int versions = versionCount(from);
+    if ((answer == Conflicts.CANCEL && sharesAName(from, to))
+        || from.startsWith(VAULT)
+        || (from.startsWith(PLAIN) && !hasRoom(to, versions))
+        || (to.startsWith(PLAIN)
+            && names(from).stream().anyMatch(name -> history(name).size() > 1))) {
+      return false;
+    }
+    for (String name : names) {
+      String target = moved(name, from, to);
+      if (conflicts.contains(name)) {
+        delete(target);
+      }
+      // The history of a deleted file goes below a file that is there.
+      int position = isLive(target) ? 0 : history(target).size();
+      histories.computeIfAbsent(target, _ -> new ArrayList<>()).addAll(position, history(name));
+      histories.remove(name);
+    }
+    return true;
+  }
+
+  List<String> deleted(String path) {
+    return names(path).stream().filter(name -> !isLive(name)).toList();
+  }
+
+  void restore(String path) {
+    List<String> deleted = deleted(path);
+    int last = deleted.stream().mapToInt(this::deletedAt).max().orElseThrow();
+    deleted.stream()
+        .filter(name -> deletedAt(name) == last)
+        .forEach(name -> history(name).removeLast());
+  }
+
+  private int deletedAt(String name) {
+    return ((Marker) history(name).getLast()).step;
+  }
+
+  /// @param beneath whether the deleted files under a newer file go too
+  void emptyTrash(String path, boolean beneath) {
+    if (!path.startsWith(VAULT)) {
+      deleted(path).forEach(histories::remove);
+      names(path).stream()
+          .filter(_ -> beneath)
+          .forEach(name -> history(name).removeAll(buried(name)));
+    }
+  }
+
+  /// The entries of the deleted files under a live file, unless their last content has come back.
+  List<Entry> buried(String name) {
+    List<Entry> history = history(name);
+    List<Entry> buried = new ArrayList<>();
+    List<Integer> kept = new ArrayList<>();
+    for (int end = history.size(), start = end - 1; start >= 0; start--) {
+      if (history.get(start) instanceof Version
+          && (start == 0 || history.get(start - 1) instanceof Marker)) {
+        List<Entry> file = history.subList(start, end);
+        if (kept.isEmpty() || kept.contains(contents(file).getLast())) {
+          kept.addAll(contents(file));
+        } else {
+          buried.addAll(file);
+        }
+        end = start;
+      }
+    }
+    return buried;
+  }
+
+  /// Adds the versions and delete markers by which the files become these.
+  void become(Map<String, Integer> wanted) {
+    Map<String, Integer> before = live("");
+    before.keySet().stream().filter(name -> !wanted.containsKey(name)).forEach(this::delete);
+    wanted.forEach((name, content) -> {
+      if (!content.equals(before.get(name))) {
+        add(name, new Version(content, step, name));
+      }
+    });
+  }
+
+  /// Where an entry is, unless it is destroyed.
+  Optional<String> nameOf(Entry entry) {
+    return names("").stream().filter(name -> history(name).contains(entry)).findAny();
+  }
+
+  /// Whether the entry that replaced another is still in the history of a name.
+  boolean hasSuccessor(Entry entry, String name) {
+    return history(name).stream().anyMatch(it -> it.equals(successors.get(entry)));
+  }
+
+  void age() {
+    firstYoungStep = step;
+  }
+
+  void expire(Lifecycle rule) {
+    for (String name : names(rule.folder())) {
+      List<Entry> before = List.copyOf(history(name));
+      for (int i = 0; i + 1 < before.size(); i++) {
+        if (Math.max(before.get(i).step(), before.get(i + 1).step()) < firstYoungStep) {
+          history(name).remove(before.get(i));
+        }
+      }
+      if (contents(name).isEmpty()) {
+        histories.remove(name);
+      } else if (rule.current() && before.getLast().step() < firstYoungStep) {
+        delete(name);
+      }
+    }
+  }
+
+  /// The contents that an erasure destroys. Those of the named files go, unless they were renamed
+  /// to a file that lives elsewhere. Any other content stays, unless it is from before a rename.
+  ///
+  /// @param exists decides in these two cases, unless the content is that of a file which is not
+  ///   deleted
+  Set<Integer> doomed(String path, IntPredicate exists) {
+    Set<Integer> own = new HashSet<>();
+    Set<Integer> doubtful = new HashSet<>(leftByRenames);
+    for (String name : names(path)) {
+      boolean renamed = false;
+      for (Entry entry : history(name).reversed()) {
+        switch (entry) {
+          case Marker marker -> renamed = marker.renamed;
+          case Version(int content, _, _) -> (renamed ? doubtful : own).add(content);
+        }
+      }
+    }
+    doubtful.removeIf(content -> exists.test(content) || isKeptElsewhere(content, path));
+    own.addAll(doubtful);
+    return own;
+  }
+
+  /// Whether a content is that of a live file, and is below the marker of a rename wherever the
+  /// path has it. An earlier version may have been a copy of any other file.
+  private boolean isKeptElsewhere(int content, String path) {
+    return live("").containsValue(content)
+        && names(path).stream().map(this::history).allMatch(it -> isOnlyRenamed(it, content));
+  }
+
+  private static boolean isOnlyRenamed(List<Entry> history, int content) {
+    for (int i = 0; i < history.size(); i++) {
+      if (history.get(i) instanceof Version version
+          && version.content == content
+          && !(i + 1 < history.size() && history.get(i + 1) instanceof Marker it && it.renamed)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// An older version does not take the place of a destroyed one.
+  void destroy(Set<Integer> doomed) {
+    for (String name : names("")) {
+      List<Entry> history = history(name);
+      Entry newest = history.getLast();
+      history.removeIf(it -> it instanceof Version(int content, _, _) && doomed.contains(content));
+      if (contents(history).isEmpty()) {
+        histories.remove(name);
+      } else if (!history.getLast().equals(newest) && isLive(name)) {
+        add(name, new Marker(step, false, name));
+      }
+    }
+  }
+}

@@ -1,0 +1,250 @@
+package dev.millrace.node.model;
+
+import static dev.millrace.node.model.StoreStep.ADMINISTRATOR;
+import static dev.millrace.node.model.StoreStep.Conflicts.CANCEL;
+import static dev.millrace.node.model.StoreStep.Via.API;
+import static dev.millrace.node.model.StoreStep.Via.CONSOLE;
+import static dev.millrace.node.model.StoreStep.Via.S3;
+import static dev.millrace.node.model.StoreStep.WARD;
+import static java.util.stream.Collectors.joining;
+
+import dev.millrace.client.operation.SnapshotFileOperations.OnDifference;
+import dev.millrace.node.model.StoreStep.AddRule;
+import dev.millrace.node.model.StoreStep.Analyse;
+import dev.millrace.node.model.StoreStep.Attack;
+import dev.millrace.node.model.StoreStep.Backup;
+import dev.millrace.node.model.StoreStep.Delete;
+import dev.millrace.node.model.StoreStep.EmptyTrash;
+import dev.millrace.node.model.StoreStep.Erase;
+import dev.millrace.node.model.StoreStep.Grant;
+import dev.millrace.node.model.StoreStep.Lifecycle;
+import dev.millrace.node.model.StoreStep.Move;
+import dev.millrace.node.model.StoreStep.Put;
+import dev.millrace.node.model.StoreStep.PutBack;
+import dev.millrace.node.model.StoreStep.PutResultsBack;
+import dev.millrace.node.model.StoreStep.Quota;
+import dev.millrace.node.model.StoreStep.Rename;
+import dev.millrace.node.model.StoreStep.Rewind;
+import dev.millrace.node.model.StoreStep.RunJob;
+import dev.millrace.node.model.StoreStep.Share;
+import dev.millrace.node.model.StoreStep.Sweep;
+import dev.millrace.node.model.StoreStep.Wait;
+import dev.millrace.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Features hold against each other. After each of many random steps, a node agrees with a
+/// [StoreModel] on what exists, who reads which bytes, and what `access` and the quota say. A step
+/// that has a plan must do what that said ([PlanCheck]).
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class StoreModelTest {
+  private static final int STEPS = 25;
+
+  /// The steps up to the first difference.
+  private record Failure(List<StoreStep> steps, String difference) {}
+
+  private ModelNode node;
+  private int sequences;
+
+  @BeforeAll
+  void start(@TempDir Path home) throws IOException {
+    node = new ModelNode(home);
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void aNodeAgreesWithTheModelAfterEachStep() {
+    var random = new SplittableRandom(Seeds.seed("StoreModelTest"));
+    Assertions.assertAll(
+        IntStream.range(0, Seeds.rounds(3))
+            .mapToObj(round -> () -> check(StoreStep.sequence(STEPS, round % 3 > 0, random))));
+  }
+
+  /// What once went wrong with moves, in the steps of the model.
+  static Stream<List<StoreStep>> stories() {
+    var adams = new Put(API, "ward/bed1/a", 1);
+    var next = new Put(S3, "ward/bed1/a", 2);
+    var discharge = new Move(CONSOLE, "ward/bed1/", "ward/home/", CANCEL);
+    return Stream.of(
+        List.of(
+            new Put(API, "ward/home/a", 3),
+            new Delete(API, "ward/home/a"),
+            adams,
+            discharge,
+            new Move(API, "ward/bed1/", "ward/home/", CANCEL),
+            new Move(CONSOLE, "ward/bed1/", "ward/home/", StoreStep.Conflicts.SKIP)),
+        List.of(
+            adams,
+            new AddRule(1, ADMINISTRATOR, "ward/"),
+            discharge,
+            next,
+            new Erase(CONSOLE, "ward/bed1/")),
+        List.of(
+            adams,
+            new Rename(S3, "ward/bed1/a", "ward/home/a"),
+            next,
+            new Erase(API, "ward/bed1/")),
+        List.of(
+            adams,
+            new Grant("anna", "ward/bed1/"),
+            discharge,
+            next,
+            new Share(1, ADMINISTRATOR, "ward/bed1/", "bert")),
+        List.of(
+            new Put(API, "plain/inbox/a", 1),
+            new Put(API, "ward/bed1/a", 2),
+            new Move(CONSOLE, "ward/bed1/", "plain/inbox/", CANCEL)),
+        List.of(
+            adams,
+            next,
+            new Quota(2),
+            new AddRule(1, ADMINISTRATOR, "ward/bed1/"),
+            discharge,
+            new Erase(API, "ward/home/")));
+  }
+
+  /// What once went wrong on a bad day.
+  static Stream<List<StoreStep>> recoveries() {
+    var adams = new Put(API, "ward/bed1/a", 1);
+    var next = new Put(API, "ward/bed1/a", 2);
+    var backup = new Backup();
+    var discharge = new Move(CONSOLE, "ward/bed1/", "ward/home/", StoreStep.Conflicts.REPLACE);
+    var delete = new Delete(API, "ward/bed1/a");
+    return Stream.of(
+        List.of(
+            adams,
+            backup,
+            next,
+            new PutBack(CONSOLE, WARD, OnDifference.SKIP),
+            new PutBack(CONSOLE, WARD, OnDifference.RENAME),
+            new PutBack(API, WARD, OnDifference.RENAME)),
+        List.of(
+            adams,
+            backup,
+            discharge,
+            next,
+            new Share(1, ADMINISTRATOR, "ward/bed1/", StoreStep.EVERYONE),
+            new PutBack(API, WARD, OnDifference.REPLACE)),
+        List.of(adams, next, new Wait(), new Lifecycle("ward/home/", true), discharge),
+        List.of(
+            adams,
+            delete,
+            new Put(API, "ward/bed1/b", 2),
+            new Move(API, "ward/bed1/", "vault/old/", CANCEL),
+            new EmptyTrash(CONSOLE, "vault/old/")),
+        List.of(
+            adams,
+            backup,
+            new Attack("ward/bed1/a", 2),
+            new Attack("ward/bed1/b", 3),
+            new Lifecycle(WARD, false),
+            new Wait(),
+            new Rewind(WARD, true)),
+        List.of(adams, new Put(API, "ward/home/a", 2), backup, discharge, new Rewind(WARD, false)),
+        List.of(adams, delete, next, new EmptyTrash(CONSOLE, "ward/bed1/")),
+        List.of(
+            adams,
+            new Put(API, "ward/bed1/b", 2),
+            new RunJob(3, "ward/bed1/"),
+            new Analyse(4, "ward/bed1/a"),
+            backup,
+            new PutResultsBack(5),
+            new Erase(API, "ward/bed1/a"),
+            new PutResultsBack(6)));
+  }
+
+  @ParameterizedTest
+  @MethodSource({"stories", "recoveries"})
+  void aNodeAgreesWithTheModelInAStory(List<StoreStep> steps) {
+    check(steps);
+  }
+
+  private void check(List<StoreStep> steps) {
+    run(steps)
+        .map(failure -> Boolean.getBoolean("millrace.no-shrinking") ? failure : shrunk(failure))
+        .ifPresent(failure -> {
+          throw new AssertionError(
+              failure.steps.stream().map(Object::toString).collect(joining("\n", "\n", "\n"))
+                  + failure.difference);
+        });
+  }
+
+  /// Leaves out ever shorter runs of steps, as long as the rest still fails.
+  private Failure shrunk(Failure first) {
+    Failure best = first;
+    for (int length = Math.max(1, best.steps.size() / 2); length > 0; length /= 2) {
+      for (int end = best.steps.size() - 1; end >= length; end -= length) {
+        List<StoreStep> fewer = new ArrayList<>(best.steps);
+        fewer.subList(end - length, end).clear();
+        best = run(fewer).orElse(best);
+        end = Math.min(end, best.steps.size() - 1 + length);
+      }
+    }
+    return best;
+  }
+
+  private Optional<Failure> run(List<StoreStep> steps) {
+    var model = new StoreModel();
+    List<StoreStep> done = new ArrayList<>();
+    try (var driver = new StoreDriver(node, ++sequences)) {
+      var before = new ObservedStore(node, driver, false);
+      var told = new Told(Optional.empty(), "");
+      for (StoreStep step : steps.stream().flatMap(it -> Stream.of(it, new Sweep())).toList()) {
+        boolean sweeps = step instanceof Sweep;
+        if (!model.accepts(step)) {
+          told = new Told(Optional.empty(), "");
+          continue;
+        }
+        var records = new StoredNames(node, driver, step);
+        Told answer = driver.run(step);
+        if (!sweeps) {
+          done.add(step);
+          told = answer;
+        }
+        var store = new ObservedStore(node, driver, step.toString().contains(S3.name()));
+        var plan = new PlanCheck(told, before, store);
+        List<String> breaches = model.recovery().breaches(step, told, store.live()).toList();
+        model.apply(step, store::exists, store.live());
+        String difference =
+            Stream.of(
+                    breaches.stream(),
+                    sweeps ? plan.ofSweep() : plan.ofStep(step),
+                    lacking("only in the model: ", model.facts(), store.facts()),
+                    lacking("only in the node: ", store.facts(), model.facts()),
+                    records.againstTheirFates())
+                .flatMap(lines -> lines)
+                .collect(joining("\n"));
+        if (!difference.isEmpty()) {
+          return Optional.of(new Failure(done, difference + "\nthe node answered: " + told));
+        }
+        before = store;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Stream<String> lacking(String label, Set<String> facts, Set<String> others) {
+    return facts.stream().filter(it -> !others.contains(it)).map(label::concat);
+  }
+}

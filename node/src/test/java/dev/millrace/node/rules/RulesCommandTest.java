@@ -1,0 +1,61 @@
+package dev.millrace.node.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.node.fixture.HomeCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `millrace rules`, as a person types it at a home without a running node.
+@Tag("slow")
+final class RulesCommandTest {
+  @TempDir Path folder;
+
+  private String run(int status, String line) {
+    return HomeCommands.run(folder, line, status);
+  }
+
+  @Test
+  void aRuleIsEditedAndPruned() throws IOException {
+    Files.writeString(
+        folder.resolve("a.csv"), AbstractRulesTest.TABLE.replace("2026-03-14T", "03/04/2026 "));
+    run(0, "mb lab");
+    run(0, "put a.csv mr://lab/in/a.csv");
+    run(0, "rules add beds mr://lab/in/ -o mr://lab/out/ analyse --template vitals");
+    assertThat(run(0, "rules show beds")).contains("failed: in/a.csv", "day-first");
+    assertThat(run(0, "rules edit beds --answer clock.format=day-first"))
+        .contains("1 done, 0 failed");
+    assertThat(run(0, "cat mr://lab/out/a/report.json")).contains("\"vitals\"");
+    assertThat(run(0, "rules edit beds")).contains("nothing to change");
+    assertThat(run(2, "rules edit beds --priority high"))
+        .contains("does not work with this program");
+    assertThat(run(2, "rules edit beds --quiet-time soon")).contains("such as 30s");
+
+    run(0, "rules edit beds mr://lab/in/ sort -o mr://lab/sorted/");
+    run(0, "rm mr://lab/in/a.csv");
+    run(0, "rules wait");
+    assertThat(run(0, "rules show beds")).contains("orphan: sorted/a.csv", "rules prune beds");
+    assertThat(run(0, "rules prune beds")).contains("removed 1 output");
+    run(0, "rules edit beds --each-version --quiet-time 1h");
+    run(0, "rules edit beds --no-each-version --prune");
+    assertThat(run(0, "rules show beds"))
+        .contains("options: --quiet-time 3600s --prune")
+        .doesNotContain("orphan");
+
+    run(0, "put a.csv mr://lab/in/b.csv");
+    assertThat(run(0, "rules retry beds")).contains("0 done");
+    run(0, "rules edit beds --quiet-time 2s");
+    run(0, "put a.csv mr://lab/in/c.csv");
+    run(0, "rules wait");
+    assertThat(run(0, "ls mr://lab/sorted/")).contains("b.csv", "c.csv");
+
+    run(0, "users add anna");
+    run(0, "users grant anna mr://lab/ read,write,delete");
+    run(0, "rules edit beds --owner anna");
+    assertThat(run(0, "users rm anna")).contains("the rule beds of anna has stopped");
+  }
+}

@@ -1,0 +1,398 @@
+package dev.millrace.node.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AttentionOperations;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.HealthOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.client.operation.RuleOperations.RuleDetails;
+import dev.millrace.client.operation.RuleOperations.RuleInput;
+import dev.millrace.client.operation.RuleOperations.RuleState;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.model.CompanionRule;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.WithFiles;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.net.StorePause;
+import dev.millrace.node.fixture.Lab;
+import dev.millrace.records.Records;
+import dev.millrace.records.feed.Feed;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Which files a rule takes, and when it works.
+public final class RulesTest extends AbstractRulesTest {
+  @Test
+  void rulesFollowEachOtherOverOldNewAndChangedFiles() {
+    put("in/old", "old");
+    add("pack", "in/", "packed/", COMPRESS);
+    add("unpack", "packed/**.zst", "out/", DECOMPRESS);
+    settle("pack");
+    List.of("in/sub/new", "in/new.part", "in/.new.Xa3f", "in/~$new", "in/_temporary/0", "inner")
+        .forEach(key -> put(key, "first"));
+    call(RuleOperations.ADVANCE_RULE, "pack");
+    put("in/sub/new", "second");
+
+    assertThat(settle("pack").rule().done()).isEqualTo(2);
+    settle("unpack");
+    assertThat(versions("out/")).containsExactly("out/old", "out/sub/new");
+    assertThat(get("out/sub/new")).isEqualTo("second");
+    assertThatThrownBy(() -> add("back", "out/", "in/again/", COMPRESS))
+        .hasMessageContaining("back -> pack -> unpack -> back");
+  }
+
+  @Test
+  void aRuleThatCouldNeverWorkIsRefused() {
+    assertThatThrownBy(() -> add("a", "in/", "in/out/", COMPRESS)).hasMessageContaining("cycle");
+    assertThatThrownBy(() -> add("a", "in", "out/", COMPRESS)).hasMessageContaining("one file");
+    assertThatThrownBy(() -> add("a b", "in/", "out/", COMPRESS)).hasMessageContaining("name");
+    assertThatThrownBy(
+            () -> add("a", "in/", "out/", new Program.Instruction("compress", List.of("--wrong"))))
+        .hasMessageContaining("--wrong");
+    add("a", "in/*.log", "in/out/", COMPRESS);
+    Lab.assertFails(ErrorCode.RECORD_EXISTS, () -> add("a", "x/", "y/", COMPRESS));
+    assertThatThrownBy(() -> add("b", "other/", "in/out/", COMPRESS))
+        .hasMessageContaining("replace each other's outputs");
+    add("b", "in/*.txt", "in/out/", COMPRESS);
+    add("c", "a--with/", "c/", COMPRESS);
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void aRuleNeedsItsFurtherFiles() {
+    var with = ProgramSettings.NONE.withFiles(List.of(new WithFiles(Lab.LAB, "ref/", List.of())));
+    var command =
+        new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of(), with);
+    assertThatThrownBy(() -> add("a", "in/", "out/", command))
+        .hasMessageContaining("--with mr://lab/ref/");
+    Lab.put(lab.node(), "lab/ref/genome", "acgt");
+    add("a", "in/", "out/", command);
+  }
+
+  @Test
+  void aFileThatFailsIsNamedAndStopsNoOther() {
+    put("raw/a", "a");
+    put("raw/c", "c");
+    add("pack", "raw/", "in/", COMPRESS);
+    settle("pack");
+    put("in/b.zst", "not compressed");
+    add("unpack", "in/", "out/", DECOMPRESS);
+
+    assertThat(settle("unpack").failures())
+        .extracting(it -> it.key().value())
+        .containsExactly("in/b.zst");
+    assertThat(alerts()).singleElement().asString().contains("in/b.zst");
+    delete("in/b.zst");
+    put("raw/b", "b");
+    settle("pack");
+    assertThat(settle("unpack").rule().done()).isEqualTo(3);
+    assertThat(versions("out/")).containsExactly("out/a", "out/b", "out/c");
+    assertThat(alerts()).isEmpty();
+  }
+
+  @Test
+  void aRecordingWaitsForItsSignalsAndIsAnalysedOnce() {
+    lab.node()
+        .call(
+            RuleOperations.ADD_RULE,
+            new RuleDefinition(
+                "beds",
+                bucket,
+                "in/",
+                List.of(),
+                List.of(),
+                bucket,
+                "out/",
+                Optional.of("standard"),
+                Optional.empty()));
+    put("in/bed.csv", TABLE);
+    put("in/doubt.csv", TABLE.replace("2026-03-14T", "03/04/2026 "));
+    put("in/wave.hea", "wave 1 1 4\nsignals.dat 16 200/bpm 16 0 0 0 0 HR\n");
+    RuleDetails first = settle("beds");
+    assertThat(first.incomplete())
+        .extracting(RuleInput::reason)
+        .containsExactly("it waits for signals.dat");
+    assertThat(first.failures()).singleElement().asString().contains("doubt.csv", "day-first");
+
+    put("in/signals.dat", "AAAAAAAA");
+    assertThat(settle("beds").rule().done()).isEqualTo(2);
+    assertThat(get("out/cohort.csv")).contains("\nbed,", "\nwave,", "\ndoubt,");
+    List<String> written = versions("out/");
+    call(RuleOperations.RETRY_RULE, "beds");
+    settle("beds");
+    assertThat(versions("out/")).isEqualTo(written);
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void anInputWaitsForItsCompanionAndFollowsIt() {
+    var settings =
+        ProgramSettings.NONE
+            .withEach(true)
+            .withCompanions(CompanionRule.parse(List.of("*.fq=*_2.fq")));
+    var whole = new Program.Cut(Program.Cut.Unit.WHOLE, 0, "");
+    add(
+        "join",
+        "in/",
+        "out/",
+        new Program.Executable(
+            "cat {} $MILLRACE_COMPANION", whole, Optional.empty(), false, List.of(), settings));
+    put("in/a.fq", "1");
+    put("in/b_2.fq", "4");
+    assertThat(settle("join").rule().done()).isZero();
+    put("in/a_2.fq", "2");
+    put("in/b.fq", "3");
+    assertThat(settle("join").incomplete()).isEmpty();
+    put("in/b_2.fq", "5");
+    settle("join");
+
+    assertThat(get("out/a.fq") + get("out/b.fq")).isEqualTo("1235");
+    assertThat(versions("out/")).containsExactly("out/a.fq", "out/b.fq", "out/b.fq");
+  }
+
+  @Test
+  void arrivalsOutlastAPauseALostFeedAndARestartAndShareAJob() {
+    add("pack", "in/", "out/", COMPRESS);
+    settle("pack");
+    call(RuleOperations.PAUSE_RULE, "pack");
+    IntStream.range(0, 20).forEach(i -> put("in/" + i, "text"));
+    new Records(lab.node().catalog())
+        .change(RecordChange.delete(FeedEntry.KIND, FeedEntry.recordKey(bucket, 1)));
+    assertThat(settle("pack").rule().waiting()).isEqualTo(20);
+    int jobs = lab.node().jobs().list().size();
+
+    call(RuleOperations.RESUME_RULE, "pack");
+    call(RuleOperations.ADVANCE_RULE, "pack");
+    forgetSubmissions();
+    lab.restart();
+
+    assertThat(settle("pack").rule().done()).isEqualTo(20);
+    assertThat(versions("out/")).hasSize(20);
+    assertThat(lab.node().jobs().list()).hasSize(jobs + 1);
+  }
+
+  /// Forgets the submissions, as if the process had died right after it submitted its job.
+  private static void forgetSubmissions() {
+    StoredRecord progress =
+        records().stream()
+            .filter(it -> it.kind().equals("rule-progress"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(text(progress)).contains("\"submitted\":true");
+    new Records(lab.node().catalog())
+        .change(
+            RecordChange.put(
+                progress.kind(),
+                progress.key(),
+                Bytes.copyOf(text(progress).replace("true", "false").getBytes(UTF_8))));
+  }
+
+  @Test
+  void aRuleHasThePresentRightsAndQuotaOfItsOwner() {
+    Millrace anna = lab.user("anna");
+    var rights = new AccountOperations.Rights("anna", bucket, "", Set.of(Right.READ, Right.WRITE));
+    lab.node().call(AccountOperations.GRANT, rights);
+    anna.call(RuleOperations.ADD_RULE, definition("pack", "in/", "out/", COMPRESS));
+    put("in/a", "text");
+
+    lab.node().call(AccountOperations.REVOKE, rights);
+    assertBlocked("lacks the right");
+    lab.node().call(AccountOperations.GRANT, rights);
+    enableAnna(false);
+    assertBlocked("disabled");
+    assertThat(call(RuleOperations.GET_RULE, "pack").rule().waiting()).isOne();
+    assertThat(alerts()).singleElement().asString().contains("anna");
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .startsWith("rule pack is blocked: owner anna");
+    enableAnna(true);
+    limitFiles(1);
+    assertBlocked("quota");
+    limitFiles(2);
+
+    assertThat(settle("pack").rule().done()).isOne();
+    assertThat(anna.jobs().list()).hasSize(1);
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void aRuleWhoseProgramIsGoneIsBlockedAndFailsNoFile() {
+    add("pack", "in/", "out/", COMPRESS);
+    StoredRecord rule =
+        records().stream().filter(it -> it.kind().equals("rule")).findFirst().orElseThrow();
+    byte[] changed = text(rule).replace("compress", "removed-plug-in").getBytes(UTF_8);
+    new Records(lab.node().catalog())
+        .change(RecordChange.put(rule.kind(), rule.key(), Bytes.copyOf(changed)));
+    put("in/a", "text");
+
+    assertBlocked("removed-plug-in");
+    assertThat(call(RuleOperations.GET_RULE, "pack").rule().waiting()).isOne();
+  }
+
+  @Test
+  void aNewBucketOfTheSameNameAndARestoredStoreNeedAConfirmation() {
+    add("pack", "in/", "out/", COMPRESS);
+    lab.node().files().deleteBucket(bucket);
+    lab.node().files().createBucket(bucket, Optional.empty());
+    put("in/a", "text");
+    assertBlocked("made again");
+    call(RuleOperations.RESUME_RULE, "pack");
+
+    var records = new Records(lab.node().catalog());
+    records.change(RecordChange.put(StorePause.KIND, StorePause.KEY, Bytes.EMPTY));
+    assertBlocked("restored");
+    records.change(RecordChange.delete(StorePause.KIND, StorePause.KEY));
+    assertThat(settle("pack").rule().done()).isOne();
+  }
+
+  @Test
+  void anErasureLeavesNoNameAndNoOutput() {
+    add("pack", "in/", "out/", COMPRESS);
+    put("in/miller", "secret");
+    put("in/other", "other");
+    settle("pack");
+    var erase =
+        new EraseOperations.Erase(
+            new KeyScope(bucket, "in/miller"),
+            EraseOperations.Group.OWN,
+            List.of(),
+            false,
+            Optional.empty(),
+            Optional.empty());
+    var answer = lab.node().call(EraseOperations.ERASE, erase);
+    while (answer.erasure().isEmpty()) {
+      answer = lab.node().call(EraseOperations.ERASE, erase.withTicket(answer.ticket()));
+    }
+
+    assertThat(records()).noneMatch(record -> (record.key() + text(record)).contains("miller"));
+    assertThat(settle("pack").rule().done()).isOne();
+    assertThat(versions("out/")).containsExactly("out/other.zst");
+  }
+
+  @Test
+  void theFeedKeepsChangesInOrderForItsSlowestSubscriber() {
+    var feed = new Feed(lab.node().catalog(), bucket);
+    put("unseen", "");
+    var records = new Records(lab.node().catalog());
+    records.change(feed.subscription("slow"));
+    records.change(feed.subscription("fast"));
+    ObjectInfo file = Lab.put(lab.node(), bucket + "/a", "text");
+    lab.node().files().delete(bucket, file.key(), Optional.empty());
+    lab.node().files().destroy(file.ref());
+    new Records(lab.node().catalog()).change(Feed.advance(feed.cursor("fast").orElseThrow(), 3));
+    feed.trim();
+
+    assertThat(feed.read(0, 10).entries())
+        .extracting(FeedEntry::type)
+        .containsExactly(
+            FeedEntry.Type.CREATED, FeedEntry.Type.DELETE_MARKER_CREATED, FeedEntry.Type.REMOVED);
+    feed.unsubscribe("slow");
+    assertThat(feed.read(0, 10).missed()).isEqualTo(3);
+    feed.unsubscribe("fast");
+    put("unseen", "");
+  }
+
+  private void assertBlocked(String problem) {
+    RuleStatus rule = settle("pack").rule();
+    assertThat(rule.state()).isEqualTo(RuleState.BLOCKED);
+    assertThat(rule.problem().orElseThrow()).contains(problem);
+    assertThat(rule.running() + rule.done()).isZero();
+  }
+
+  private static void enableAnna(boolean enabled) {
+    lab.node()
+        .call(
+            AccountOperations.CHANGE_USER,
+            new AccountOperations.ChangeUser(
+                "anna", Optional.empty(), Optional.of(enabled), Optional.empty()));
+  }
+
+  private void limitFiles(long files) {
+    lab.node()
+        .call(
+            QuotaOperations.SET_BUCKET,
+            new QuotaOperations.SetBucketQuota(bucket, Optional.empty(), Optional.of(files)));
+  }
+
+  private static List<String> problems() {
+    return lab.node().admin().ledger(false).problems().stream()
+        .filter(problem -> !problem.reminder())
+        .map(Problem::what)
+        .toList();
+  }
+
+  @Test
+  void aResultThatDoesNotFitBlocksTheRuleUntilThereIsRoom() {
+    Millrace reader = lab.user("reader");
+    Millrace stranger = lab.user("stranger");
+    lab.node()
+        .call(
+            AccountOperations.GRANT,
+            new AccountOperations.Rights("reader", bucket, "in/bed/", Set.of(Right.READ)));
+    add("pack", "in/", "out/", new Program.Instruction("sort", List.of()));
+    put("in/bed/large", "line\n".repeat(1001));
+    limitBytes(10_009);
+    assertBlocked("quota");
+    int jobs = lab.node().jobs().list().size();
+    call(RuleOperations.RESUME_RULE, "pack");
+    assertBlocked("quota");
+    assertThat(problems()).singleElement().asString().contains("pack is blocked: quota");
+    assertThat(reader.call(AttentionOperations.LIST, Operation.NONE).items())
+        .singleElement()
+        .asString()
+        .contains("are waiting");
+    assertThat(stranger.call(AttentionOperations.LIST, Operation.NONE).items()).isEmpty();
+    assertThat(stranger.call(HealthOperations.HEALTH, Operation.NONE).copiesComplete()).isTrue();
+    assertThat(lab.node().jobs().list().size()).isBetween(jobs, jobs + 1);
+    limitBytes(10_100);
+    assertThat(settle("pack").rule().done()).isOne();
+    assertThat(problems()).isEmpty();
+  }
+
+  /// The quota grows by one file at a time, so it refuses the result and then each summary.
+  @Test
+  void aRuleIsIdleOnlyWhenAllItsResultsFit() {
+    addAnalysis("pack", "in/", "out/");
+    put("in/a.csv", TABLE);
+    RuleStatus rule;
+    int files = 0;
+    do {
+      limitFiles(++files);
+      rule = settle("pack").rule();
+      assertThat(rule.failed()).isZero();
+    } while (rule.state() == RuleState.BLOCKED && files < 30);
+    assertThat(rule.problem()).isEmpty();
+    assertThat(files("out/"))
+        .contains("out/a/report.json", "out/cohort.csv", "out/report.json")
+        .hasSize(files - 1);
+  }
+
+  private void limitBytes(long bytes) {
+    lab.node()
+        .call(
+            QuotaOperations.SET_BUCKET,
+            new QuotaOperations.SetBucketQuota(bucket, Optional.of(bytes), Optional.empty()));
+  }
+}

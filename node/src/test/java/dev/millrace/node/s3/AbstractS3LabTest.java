@@ -1,0 +1,93 @@
+package dev.millrace.node.s3;
+
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
+import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.model.BucketName;
+import dev.millrace.node.fixture.Lab;
+import dev.millrace.node.fixture.TestServers;
+import dev.millrace.s3.S3Server;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A [Lab] with its S3 endpoint, which the tests of one class share.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+public abstract class AbstractS3LabTest {
+  public static final String DENIED = "403 AccessDenied";
+  public static final String UNKNOWN = "403 InvalidAccessKeyId";
+
+  public Lab lab;
+  private S3Server server;
+
+  @BeforeAll
+  final void open(@TempDir Path home) {
+    lab = new Lab(home);
+    serve();
+  }
+
+  public final void restart() {
+    server.close();
+    lab.restart();
+    serve();
+  }
+
+  private void serve() {
+    server = TestServers.startS3(lab.node().service().s3());
+  }
+
+  @AfterAll
+  final void close() {
+    server.close();
+    lab.close();
+  }
+
+  /// Adds a user with a key, and with the files `in/a` and `out/a` in the user's bucket.
+  public final IssuedAccessKey user(String name) {
+    Millrace user = lab.user(name);
+    Lab.put(lab.node(), name + "/in/a", "inside");
+    Lab.put(lab.node(), name + "/out/a", "outside");
+    return user.call(AccessKeyOperations.CREATE, new CreateKey(Optional.empty(), ""));
+  }
+
+  public final int s3Port() {
+    return server.port();
+  }
+
+  public final S3Requests request(String line) {
+    return new S3Requests(server.port(), line);
+  }
+
+  public final String outcome(IssuedAccessKey who, String line) {
+    return request(line).signed(who).outcome();
+  }
+
+  /// Sets the policy of the key's own bucket, for whose ARN `ARN` stands.
+  public final String setPolicy(IssuedAccessKey owner, String... statements) {
+    return request("PUT /" + owner.user() + "?policy")
+        .signed(owner)
+        .send(policy(owner.user(), statements))
+        .outcome();
+  }
+
+  public static String policy(String bucket, String... statements) {
+    return ("{'Statement':[{" + String.join("},{", statements) + "}]}")
+        .replace('\'', '"')
+        .replace("ARN", "arn:aws:s3:::" + bucket);
+  }
+
+  public final void revokeAll(String name) {
+    lab.node()
+        .call(
+            AccountOperations.REVOKE,
+            new AccountOperations.Rights(
+                name, new BucketName(name), "", EnumSet.allOf(Right.class)));
+  }
+}

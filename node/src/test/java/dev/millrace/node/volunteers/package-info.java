@@ -1,0 +1,5 @@
+/// Tests of jobs that run on volunteer machines.
+@NullMarked
+package dev.millrace.node.volunteers;
+
+import org.jspecify.annotations.NullMarked;
