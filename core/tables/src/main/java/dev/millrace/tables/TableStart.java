@@ -113,6 +113,7 @@ public record TableStart(
                 : first;
       }
     }
+    first = Math.max(first, frontMatterRows(rows));
     if (first == rows.size()) {
       throw new BadRecording(file, "it is empty", "export it again");
     }
@@ -129,6 +130,23 @@ public record TableStart(
         search.isUnits(at + 1) ? rows.get(last).cells() : List.of(),
         rows.get(last).number(),
         rows.subList(last + 1, rows.size()));
+  }
+
+  /// Counts the rows of YAML front matter, which is a block of settings between two lines of `---`.
+  /// A header between two such lines has no settings, and doesn't count.
+  private static int frontMatterRows(List<Rows.Line> rows) {
+    if (rows.isEmpty() || !rows.getFirst().text().strip().matches("-{3,}")) {
+      return 0;
+    }
+    int settings = 0;
+    for (int i = 1; i + 1 < rows.size(); i++) {
+      String text = rows.get(i).text().strip();
+      if (text.matches("-{3,}|\\.{3}")) {
+        return 2 * settings >= i ? i + 1 : 0;
+      }
+      settings += text.matches("- .*|\\p{L}[^:=,;]*(?:=.*|:|:\\s.*)") ? 1 : 0;
+    }
+    return 0;
   }
 
   /// Returns a copy in which the first rows of data belong to the title.

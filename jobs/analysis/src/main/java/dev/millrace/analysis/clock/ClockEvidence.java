@@ -33,6 +33,11 @@ public final class ClockEvidence {
           "(?:19|20)\\d\\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\\d|3[01])(?:[012]\\d(?:[0-5]\\d(?:[0-5]\\d(?:\\d{3})?)?)?)?");
 
   private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSS";
+
+  /// Matches a unit that says that the clock counts something, but not how long that is.
+  private static final Pattern UNKNOWN_TICK =
+      Pattern.compile("(?i).*(?:tick|count|frame|cycle|sample|jiff|\\d ?k?hz|/ ?\\d).*");
+
   private static final int MAX_NUMBERS = 2000;
   private static final List<TimeFormat> UNITS =
       List.of(
@@ -63,7 +68,13 @@ public final class ClockEvidence {
   /// @param waves whether a column has the name of a wave, which needs 50 or more samples per
   ///   second
   /// @param perSecond the rate that the title or the template states
-  public record Hints(String unit, boolean plainName, boolean waves, OptionalDouble perSecond) {}
+  /// @param tickSeconds the length of the unit, if the header states a fraction of a second
+  public record Hints(
+      String unit,
+      boolean plainName,
+      boolean waves,
+      OptionalDouble perSecond,
+      Optional<Double> tickSeconds) {}
 
   public ClockEvidence(String file) {
     this.file = file;
@@ -155,6 +166,11 @@ public final class ClockEvidence {
     }
     Optional<TimeFormat> unit = unitInCells.or(() -> Units.ofTime(hints.unit()));
     double middle = values.stream().sorted().toList().get(values.size() / 2);
+    if (unit.isEmpty() && hints.tickSeconds().isPresent()) {
+      double seconds = middle * hints.tickSeconds().get();
+      return (seconds >= 1e9 && seconds < 1e10 ? TimeFormat.EPOCH_SECONDS : TimeFormat.SECONDS)
+          .word();
+    }
     // A clock that counts from 1970 shows a year from 2001 to 2286.
     Optional<TimeFormat> epoch =
         Stream.of(TimeFormat.values())
@@ -167,6 +183,11 @@ public final class ClockEvidence {
             .findFirst();
     if (compactDates.count() * 10 > numbers.count() * 9 && unit.isEmpty()) {
       return compactDate(epoch.orElse(TimeFormat.SECONDS));
+    }
+    if (unit.isEmpty() && epoch.isPresent() && UNKNOWN_TICK.matcher(hints.unit()).matches()) {
+      warnings.accept(
+          "the time unit '%s' is not known, so the time is read as %s: state the unit in the header, as in 'time [s/256]'"
+              .formatted(hints.unit(), epoch.get().word()));
     }
     return epoch.or(() -> unit).orElseGet(() -> withoutUnit(hints, warnings)).word();
   }

@@ -10,6 +10,7 @@ import java.util.Optional;
 /// @param utc whether times without an offset are in UTC, whatever the zone is
 /// @param mark the decimal mark
 /// @param decimalsAfterColon whether `0:00:01:50` is a second and a half, and not 1.05 seconds
+/// @param scale multiplies a numeric time, such as 1/256 for a clock that counts in `s/256`
 public record RowClock(
     Basis basis,
     String format,
@@ -18,7 +19,8 @@ public record RowClock(
     Optional<String> zone,
     boolean utc,
     char mark,
-    boolean decimalsAfterColon) {
+    boolean decimalsAfterColon,
+    double scale) {
   public enum Basis {
     /// Each row has its time.
     TIMES,

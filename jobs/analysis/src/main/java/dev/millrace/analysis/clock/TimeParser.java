@@ -43,7 +43,10 @@ public final class TimeParser {
     Optional<TimeFormat> named = TimeFormat.of(clock.format());
     this.clock = clock;
     this.format = named.orElse(TimeFormat.YEAR_FIRST);
-    this.unitMicros = format == TimeFormat.SAMPLES ? 1e6 / clock.perSecond() : format.unitMicros();
+    this.unitMicros =
+        format == TimeFormat.SAMPLES
+            ? 1e6 / clock.perSecond()
+            : format.unitMicros() * clock.scale();
     this.pattern = named.isPresent() ? Optional.empty() : Optional.of(strict(clock.format()));
   }
 

@@ -92,7 +92,7 @@ final class BeatLabeller {
     private final double[] intervals = beats.stream().mapToDouble(Qrs::intervalSeconds).toArray();
     private final int[] runs = FastRuns.lengths(intervals);
     private final Regularity regularity = new Regularity(beats, intervals, runs);
-    private final boolean[] fibrillation = FibrillationDetector.detect(intervals);
+
     private final double[] usual = usualIntervals();
 
     void pass(int end) {
@@ -105,7 +105,9 @@ final class BeatLabeller {
                 && previous == BeatLabel.NORMAL
                 && intervals[i] > 0
                 && (kind == Beat.Kind.IRREGULAR || !(intervals[i] >= LONGEST_NN * usual[i]));
-        boolean fast = label.isEarly() || (runs[i] > 0 && kind == Beat.Kind.REGULAR);
+        boolean fast =
+            label.isEarly()
+                || (runs[i] > 0 && kind == Beat.Kind.REGULAR && !regularity.followsBreathing(i));
         next.accept(
             new Beat(
                 beat.seconds(),
@@ -114,7 +116,7 @@ final class BeatLabeller {
                 label,
                 normal,
                 fast,
-                fibrillation[i] && regularity.isIrregular(i),
+                regularity.isFibrillating(i),
                 kind));
 
         previous = label;
@@ -136,9 +138,11 @@ final class BeatLabeller {
         return BeatLabel.OTHER;
       }
       if (beats.get(i).hasOtherShape()) {
-        return isEarlyOfOtherShape(i, kind) ? BeatLabel.EARLY_OTHER_SHAPE : BeatLabel.OTHER;
+        return beats.get(i).inWideTachycardia() || isEarlyOfOtherShape(i, kind)
+            ? BeatLabel.EARLY_OTHER_SHAPE
+            : BeatLabel.OTHER;
       }
-      if (kind == Beat.Kind.IRREGULAR) {
+      if (kind == Beat.Kind.IRREGULAR || regularity.followsBreathing(i)) {
         return BeatLabel.NORMAL;
       }
       if (runs[i] > MAX_EARLY_RUN) {

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /// early by comparison with its neighbours. A run begins or ends suddenly, and its other end takes
 /// a few beats at most; effort and breathing change the rate gradually.
 final class FastRuns {
-  /// A faster rhythm of more beats is the usual one.
+  /// A faster rhythm of more beats is the usual one, unless it starts at full speed.
   static final int MAX_BEATS = 2000;
 
   /// The intervals of a run have at most this share of those before it.
@@ -40,6 +40,9 @@ final class FastRuns {
 
   private static final double RECOVERED = 0.94;
   private static final int MAX_RAMP_BEATS = 20;
+
+  /// Exercise doesn't reach this interval, 130 beats per minute, from one beat to the next.
+  private static final double PAROXYSMAL_SECONDS = 60.0 / 130;
 
   private final double[] intervals;
   private final int[] lengths;
@@ -86,6 +89,9 @@ final class FastRuns {
       int end = sudden ? end(start, Medians.of(before)) : start;
       if (end > start) {
         if (suddenEnds
+            || ((end == intervals.length || Double.isNaN(intervals[end]))
+                && end - start > MAX_RAMP_BEATS
+                && isParoxysmal(start, Medians.of(before)))
             || (end < intervals.length && intervals[end] < SUDDEN * intervals[end - 1])) {
           Arrays.fill(lengths, start, end, end - start);
         }
@@ -106,6 +112,12 @@ final class FastRuns {
       sum += intervals[end];
     }
     int count = end - start;
+    if (count > MAX_BEATS && isParoxysmal(start, usual)) {
+      while (end < intervals.length && intervals[end] <= limit) {
+        end++;
+      }
+      return end;
+    }
     boolean sudden = end == intervals.length || !(intervals[end] < SUDDEN * intervals[end - 1]);
     boolean seen = intervals[start - 1] > 0 || (end < intervals.length && intervals[end] > 0);
     if (!sudden && count > SHORT_RUN && intervals[start - 1] > 0) {
@@ -117,6 +129,13 @@ final class FastRuns {
     return count >= 2 && sudden && seen && (count <= SHORT_RUN || sum / count < SLOWEST_SECONDS)
         ? end
         : start;
+  }
+
+  /// Whether a run is at full speed from its first beats on.
+  private boolean isParoxysmal(int start, double usual) {
+    return intervals[start - 1] > 0
+        && Medians.of(intervals, start, BEFORE)
+            < Math.min(PAROXYSMAL_SECONDS, CLEARLY_FAST * usual);
   }
 
   /// The first beat from `from` on at which the usual rhythm is back, or `start` if that takes

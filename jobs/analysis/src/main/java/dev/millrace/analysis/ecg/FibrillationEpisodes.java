@@ -9,7 +9,7 @@ import java.util.function.DoubleFunction;
 
 /// Joins the beats of atrial fibrillation into episodes. Not thread-safe.
 final class FibrillationEpisodes {
-  private static final double MIN_SECONDS = 30;
+  static final double MIN_SECONDS = 30;
 
   /// A shorter break does not end an episode.
   private static final double BREAK_SECONDS = 10;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 ///
 /// The *jitter* of an interval is its relative distance from the most similar of the three before
 /// it. Early beats leave the median jitter low, even when every second or third beat is one. Deep
-/// breathing raises it, but keeps the P waves.
+/// breathing raises it, but keeps the P waves and has an [IntervalPattern].
 final class Regularity {
   private static final int LAGS = 3;
   private static final int REACH = 20;
@@ -37,11 +37,21 @@ final class Regularity {
 
   private static final int PACED_REACH = 4;
 
+  /// Below this jitter, a rhythm is a steady one with early beats, and not atrial fibrillation.
+  private static final double MIN_FIBRILLATION_JITTER = 0.02;
+
+  private static final double MIN_PLAIN_SHARE = 0.8;
+
+  /// Breathing doesn't shorten an interval to less than this share of the median.
+  private static final double SHORTEST_BY_BREATHING = 0.65;
+
   private final List<Qrs> beats;
   private final double[] medians;
   private final double[] jitter;
   private final double[] atrial;
   private final boolean[] irregular;
+  private final boolean[] breathing;
+  private final boolean[] fibrillating;
   private final double[] paced;
 
   /// @param intervals those of the beats
@@ -56,11 +66,23 @@ final class Regularity {
             plain, Arrays.stream(plain).mapToDouble(i -> beats.get(i).atrialLikeness()).toArray());
     this.irregular = findIrregular();
     this.paced = findPaced(intervals);
+    double[] plainIntervals = new double[intervals.length];
+    Arrays.setAll(plainIntervals, i -> i > 0 && endsPlainInterval(i) ? intervals[i] : Double.NaN);
+    var pattern = new IntervalPattern(plainIntervals);
+    this.breathing = new boolean[intervals.length];
+    for (int i = 0; i < intervals.length; i++) {
+      if (irregular[i] && !(atrial[i] < WITHOUT_P) && pattern.isSmooth(i)) {
+        irregular[i] = false;
+        breathing[i] = intervals[i] > SHORTEST_BY_BREATHING * medians[i];
+      }
+    }
     for (int i = 0; i < runs.length; i += Math.max(1, runs[i])) {
       if (runs[i] > 2 * LAGS) {
         judgeRun(i, Math.min(i + runs[i], runs.length), intervals);
       }
     }
+    this.fibrillating = findFibrillation(intervals, plain, pattern);
+    markEpisodesIrregular();
   }
 
   Beat.Kind kind(int beat) {
@@ -73,9 +95,14 @@ final class Regularity {
     return irregular[beat] ? Beat.Kind.IRREGULAR : Beat.Kind.REGULAR;
   }
 
-  /// Whether the rhythm around a beat is irregular, also in noise.
-  boolean isIrregular(int beat) {
-    return irregular[beat];
+  /// Whether a beat is in atrial fibrillation, even if the signal is noisy.
+  boolean isFibrillating(int beat) {
+    return fibrillating[beat];
+  }
+
+  /// Whether deep breathing explains the length of a beat's interval.
+  boolean followsBreathing(int beat) {
+    return breathing[beat];
   }
 
   /// The median jitter around a beat. NaN if the series has too few intervals.
@@ -138,6 +165,61 @@ final class Regularity {
       }
     }
     return found;
+  }
+
+  /// Accepts the detector's result unless there is another explanation for the varying intervals: a
+  /// pattern, steady P waves, or early beats.
+  private boolean[] findFibrillation(double[] intervals, int[] plain, IntervalPattern pattern) {
+    boolean[] found = FibrillationDetector.detect(intervals);
+    if (IntStream.range(0, found.length).noneMatch(i -> found[i])) {
+      return found;
+    }
+    boolean[] inPlain =
+        FibrillationDetector.detect(Arrays.stream(plain).mapToDouble(i -> intervals[i]).toArray());
+    double[] confirmed =
+        around(
+            plain, IntStream.range(0, plain.length).mapToDouble(i -> inPlain[i] ? 1 : 0).toArray());
+    double[] patterns = new double[found.length];
+    Arrays.setAll(
+        patterns,
+        i -> pattern.isSmooth(i) || pattern.isPeriodic(i) ? 1 : found[i] ? 0 : Double.NaN);
+    // A long fibrillation has brief patterns by chance.
+    double[] lastingPatterns = Medians.around(patterns, 4 * REACH);
+    double[] lastingJitter = Medians.around(jitter, 2 * REACH);
+    for (int i = 0; i < found.length; i++) {
+      boolean scattered =
+          confirmed[i] > 0
+              && isMostlyPlain(i)
+              && lastingJitter[i] > MIN_FIBRILLATION_JITTER
+              && !(atrial[i] >= STEADY_P);
+      boolean patterned = patterns[i] > 0 && lastingPatterns[i] > 0;
+      found[i] &=
+          (irregular[i] && atrial[i] < WITHOUT_P) || ((irregular[i] || scattered) && !patterned);
+    }
+    return found;
+  }
+
+  /// Among frequent ventricular beats, the few plain intervals are far apart, and look random.
+  private boolean isMostlyPlain(int beat) {
+    int from = Math.max(1, beat - 2 * REACH);
+    int to = Math.min(beats.size(), beat + 2 * REACH);
+    return IntStream.range(from, to).filter(this::endsPlainInterval).count()
+        >= MIN_PLAIN_SHARE * (to - from);
+  }
+
+  /// No beat within an episode of fibrillation is early, even if its jitter is low.
+  private void markEpisodesIrregular() {
+    int from = 0;
+    for (int i = 0; i <= fibrillating.length; i++) {
+      if (i == fibrillating.length || !fibrillating[i]) {
+        if (i > from
+            && beats.get(i - 1).seconds() - beats.get(from).seconds()
+                >= FibrillationEpisodes.MIN_SECONDS) {
+          Arrays.fill(irregular, from, i, true);
+        }
+        from = i + 1;
+      }
+    }
   }
 
   /// A fast run may be too short to move the medians around it.

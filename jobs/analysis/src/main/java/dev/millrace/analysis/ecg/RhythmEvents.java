@@ -15,13 +15,20 @@ import java.util.stream.Stream;
 final class RhythmEvents {
   private static final int RUN_BEATS = 3;
 
+  /// A ventricular run of this many beats goes on across a few fast beats with another label, which
+  /// are fusion beats or noise.
+  private static final int ESTABLISHED_BEATS = 15;
+
+  private static final int MAX_BRIDGED_BEATS = 4;
+
   private final DoubleFunction<String> clock;
   private final Rates tenSeconds = new Rates(10);
   private final Rates minute = new Rates(60);
   private final Runs fast =
       new Runs(
-          Comparator.comparing(RhythmEvents::isFast).thenComparing(EcgSummary.Run::isSustained));
-  private final Runs ventricular = new Runs(Comparator.comparing(RhythmEvents::isFast));
+          Comparator.comparing(RhythmEvents::isFast).thenComparing(EcgSummary.Run::isSustained), 0);
+  private final Runs ventricular =
+      new Runs(Comparator.comparing(RhythmEvents::isFast), MAX_BRIDGED_BEATS);
   private long ventricularBeats;
   private long supraventricularBeats;
   private long pauses;
@@ -117,22 +124,34 @@ final class RhythmEvents {
   /// Keeps the worst run. A long, slow one must not hide a fast one.
   private final class Runs {
     private final Comparator<EcgSummary.Run> order;
+    private final int maxBridged;
+    private int bridged;
     private long beats;
     private double start;
     private double end;
     private Optional<EcgSummary.Run> worst = Optional.empty();
 
-    Runs(Comparator<EcgSummary.Run> order) {
+    Runs(Comparator<EcgSummary.Run> order, int maxBridged) {
+      this.maxBridged = maxBridged;
       this.order = order.thenComparingLong(EcgSummary.Run::beats);
     }
 
     void add(Beat beat, boolean inRun) {
+      if (!inRun
+          && beats >= ESTABLISHED_BEATS
+          && bridged < maxBridged
+          && 60 / beat.intervalSeconds() > EcgSummary.Run.FAST_RATE) {
+        bridged++;
+        return;
+      }
       if (!inRun || Double.isNaN(beat.intervalSeconds())) {
         endRun();
       }
       if (inRun) {
         start = beats++ == 0 ? beat.seconds() : start;
         end = beat.seconds();
+        beats += bridged;
+        bridged = 0;
       }
     }
 
@@ -144,6 +163,7 @@ final class RhythmEvents {
         worst = Stream.concat(worst.stream(), run.stream()).max(order);
       }
       beats = 0;
+      bridged = 0;
     }
 
     Optional<EcgSummary.Run> longest() {

@@ -1,5 +1,6 @@
 package dev.millrace.analysis.job;
 
+import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.TemplateScript;
 import dev.millrace.model.InstructionInfo;
@@ -42,9 +43,10 @@ public final class AnalyseInstruction implements Instruction {
     return INFO;
   }
 
+  /// The version rises with [Report#CHECKS], so a result that a rule must recompute is never green.
   @Override
   public long semantics() {
-    return 4;
+    return Report.CHECKS + 2L;
   }
 
   @Override

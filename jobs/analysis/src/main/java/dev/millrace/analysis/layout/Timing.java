@@ -8,6 +8,7 @@ import dev.millrace.analysis.clock.TimeReader;
 import dev.millrace.analysis.ecg.LeadNames;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
 import dev.millrace.tables.BadRecording;
 import dev.millrace.tables.CsvWriter;
 import dev.millrace.tables.DateText;
@@ -97,7 +98,11 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
     return stated.orElseGet(() ->
         times.format(
             new ClockEvidence.Hints(
-                timeUnit, TimeColumns.hasPlainName(heading), hasWaves(evidence), rate),
+                timeUnit,
+                TimeColumns.hasPlainName(heading),
+                hasWaves(evidence),
+                rate,
+                heading.unit().flatMap(Units::tickSeconds)),
             warnings));
   }
 
@@ -160,7 +165,12 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             evidence.template().clock().flatMap(Template.Timing::zone),
             utc,
             evidence.survey().decimal().mark(),
-            evidence.survey().clock().hasDecimalsAfterColon());
+            evidence.survey().clock().hasDecimalsAfterColon(),
+            TimeFormat.of(format)
+                .filter(named -> named.unitMicros() == 1e6 && basis == RowClock.Basis.TIMES)
+                .flatMap(_ -> sample.heading(time.columns().getLast()).unit())
+                .flatMap(Units::tickSeconds)
+                .orElse(1.0));
     var parser = new TimeParser(clock);
     var reader = new TimeReader(evidence.file(), clock);
     Map<List<String>, List<SampleClock.Sample>> series = new LinkedHashMap<>();

@@ -50,6 +50,11 @@ record Title(
           "(?i)(?:^\\W*|\")(?:labels|columns?|channels?|signals?|leads?|ableitung)"
               + IS
               + "(\\p{L}[^]]*)");
+
+  /// Matches the name in one entry of a YAML list of channels.
+  private static final Pattern LISTED_NAME =
+      Pattern.compile("(?i)^[\\s-]+(?:name|label): ?[\"']?([^\"']*[^\"'\\s])");
+
   private static final Pattern SENSORS = Pattern.compile("(?i)\"sensors?" + IS + "([^]]*)");
   private static final Pattern UNIT =
       Pattern.compile("(?i)^\\W*(?:units?|einheit)" + IS + "([^\\s,;\"]+)");
@@ -60,6 +65,7 @@ record Title(
             ofLines(
                 Stream.concat(start.title().stream().map(Rows.Line::text), start.units().stream())
                     .filter(line -> line.length() < MAX_LINE_CHARS)
+                    .map(line -> line.replaceAll(" {2,}", " "))
                     .toList()));
   }
 
@@ -78,6 +84,12 @@ record Title(
             .filter(Title::isRate)
             .findFirst();
     List<String> names = new ArrayList<>(list(lines, NAMES));
+    if (names.isEmpty()) {
+      lines.stream()
+          .map(LISTED_NAME::matcher)
+          .filter(Matcher::find)
+          .forEach(match -> names.add(match.group(1)));
+    }
     // The sensors' columns come after those of the device itself.
     List<String> sensors = list(lines, SENSORS);
     for (int i = 1; i <= Math.min(sensors.size(), names.size()); i++) {

@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// Cuts runs of samples without a gap into overlapping blocks, and finds the beats of each.
@@ -25,6 +27,7 @@ final class Blocks {
   private final QrsFinder.Listener listener;
   private final double[][] block;
   private final List<Standstills> standstills;
+  private final Map<Integer, BeatTemplate> lastNormal = new HashMap<>();
   private final int marginCount;
   private int count;
   private int summed;
@@ -87,7 +90,7 @@ final class Blocks {
     }
     double startSeconds = (start + (factor - 1) / 2.0) / hertz;
     Deque<Oscillations.Span> spans = new ArrayDeque<>(Oscillations.find(leads, startSeconds));
-    for (Qrs beat : Morphology.measure(leads, LeadChoice.beats(leads), startSeconds)) {
+    for (Qrs beat : Morphology.measure(leads, LeadChoice.beats(leads), startSeconds, lastNormal)) {
       while (!spans.isEmpty() && spans.getFirst().fromSeconds() <= beat.seconds()) {
         pass(spans.removeFirst(), untilSeconds);
       }

@@ -3,11 +3,21 @@ package dev.millrace.analysis.qrs;
 import dev.millrace.analysis.qrs.LeadChoice.Chosen;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Compares each beat of a block with the usual shape of the beats nearby. All leads count, and a
 /// lead counts less where it is noisy.
+///
+/// A long ventricular tachycardia is itself the usual shape nearby. Its beats are therefore
+/// compared with normal beats from elsewhere in the block or, failing that, from an earlier block.
+/// If there are none, rate and width decide alone. See decision 226.
 final class Morphology {
   /// This many successive beats are compared with the same usual shape.
   private static final int GROUP = 32;
@@ -25,24 +35,23 @@ final class Morphology {
 
   /// Another shape has at least this distance, and these multiples of the models' distance and of
   /// the noise.
-  private static final double OTHER_DISTANCE = 0.45;
+  private static final double OTHER_DISTANCE = BeatTemplate.OTHER_DISTANCE;
 
   private static final double TIMES_SCATTER = 2.5;
   private static final double TIMES_NOISE = 2.5;
   private static final double MIN_SCATTER = 0.1;
   private static final double SPIKE_DOUBT = 0.1;
 
-  /// A stretch of another shape is a ventricular run if its interval and its frequency are under
-  /// these shares of those in the whole block.
-  private static final double RUN_INTERVAL = 0.92;
+  /// The deviation of a ventricular beat when there is no normal beat to measure it against.
+  private static final double ASSUMED_DEVIATION = 2;
 
-  private static final double RUN_HERTZ = 0.9;
+  /// In ventricular tachycardia, most intervals differ from the previous one by less than this
+  /// share.
+  private static final double STEADY = 0.08;
 
   /// The mark of a beat may be on another of its peaks, so it is also compared in shifted
   /// positions.
   private static final double SHIFT_SECONDS = 0.06;
-
-  private static final double WIDE_HERTZ = 7.5;
 
   /// The share of the leads that must show the spike of a pacemaker.
   private static final double SPIKE_LEADS = 0.25;
@@ -63,6 +72,7 @@ final class Morphology {
   private final double[] deviations;
   private final double[] weights;
   private final double[] atrial;
+  private final BitSet inWideTachycardia = new BitSet();
 
   private Morphology(List<Lead> leads, List<Chosen> beats) {
     this.leads = leads;
@@ -75,9 +85,17 @@ final class Morphology {
   }
 
   /// The beats of a block that begins at `startSeconds`.
-  static List<Qrs> measure(List<Lead> leads, List<Chosen> beats, double startSeconds) {
+  ///
+  /// @param lastNormal the latest normal beat of each lead by its index, which this call updates
+  static List<Qrs> measure(
+      List<Lead> leads,
+      List<Chosen> beats,
+      double startSeconds,
+      Map<Integer, BeatTemplate> lastNormal) {
     Morphology morphology = new Morphology(leads, beats);
-    leads.forEach(morphology::compareIn);
+    for (int i = 0; i < leads.size() && !beats.isEmpty(); i++) {
+      lastNormal.compute(i, (lead, known) -> morphology.compareIn(leads.get(lead), known));
+    }
     return morphology.results(startSeconds);
   }
 
@@ -104,48 +122,106 @@ final class Morphology {
     return own < 0 ? beat.seconds() : lead.seconds(own);
   }
 
-  private void compareIn(Lead lead) {
+  /// Measures all beats in one lead, and returns its latest normal beat.
+  private @Nullable BeatTemplate compareIn(Lead lead, @Nullable BeatTemplate earlier) {
     double[] times = beats.stream().mapToDouble(beat -> secondsIn(lead, beat)).toArray();
-    int[] ofBlock = times.length == 0 ? new int[0] : models(0, times.length, 0);
+    BeatTemplate ofBlock = template(lead, times, models(0, times.length, 0));
+    List<BeatTemplate> groups =
+        IntStream.iterate(0, start -> start < times.length, start -> start + GROUP)
+            .mapToObj(
+                start -> template(lead, times, models(start - GROUP, start + 2 * GROUP, start)))
+            .toList();
+    BeatTemplate latest = earlier;
+    Optional<BeatTemplate> slowest =
+        groups.stream().anyMatch(BeatTemplate::mayBeWideTachycardia)
+            ? slowest(lead, times)
+            : Optional.empty();
     for (int start = 0; start < times.length; start += GROUP) {
-      int[] nearby = models(start - GROUP, start + 2 * GROUP, start);
-      int[] chosen = isVentricularRun(lead, times, nearby, ofBlock) ? ofBlock : nearby;
-      List<Shape> models = shapes(lead, times, chosen);
-      List<Shape> modelsBefore =
-          IntStream.of(chosen).mapToObj(model -> Shape.before(lead.trace, times[model])).toList();
-      Shape shape = Shape.median(models);
-      Shape before = Shape.median(modelsBefore);
-      double scatter = Medians.of(models.stream().mapToDouble(shape::distance).toArray());
-      double limit = Math.max(OTHER_DISTANCE, TIMES_SCATTER * scatter);
-      for (int i = start; i < Math.min(start + GROUP, times.length); i++) {
-        double doubt =
-            Math.max(MIN_SCATTER, scatter)
-                + lead.noise(times[i])
-                + SPIKE_DOUBT * lead.spikesNear(times[i]);
-        double weight = 1 / (doubt * doubt * doubt);
-        deviations[i] +=
-            weight
-                * distance(lead.trace, times[i], shape)
-                / Math.max(limit, TIMES_NOISE * lead.noise(times[i]));
-        weights[i] += weight;
-        atrial[i] = Math.max(atrial[i], before.correlation(Shape.before(lead.trace, times[i])));
+      BeatTemplate own = groups.get(start / GROUP);
+      List<BeatTemplate> known =
+          own.mayBeWideTachycardia()
+              ? Stream.concat(Stream.ofNullable(latest), slowest.stream()).toList()
+              : List.of();
+      // A bundle branch block has the same wide shape at a normal rate.
+      boolean habitual = known.stream().anyMatch(own::resembles);
+      Optional<BeatTemplate> normal =
+          Stream.concat(Stream.of(ofBlock), known.stream())
+              .filter(own::isVentricularBeside)
+              .findFirst();
+      int end = Math.min(start + GROUP, times.length);
+      boolean byWidth = normal.isEmpty() && !habitual && own.isWideTachycardia() && isSteady(end);
+      for (int i = start; i < end; i++) {
+        compare(lead, i, times[i], normal.orElse(own), byWidth);
+      }
+      if (byWidth || (normal.isPresent() && own.mayBeWideTachycardia())) {
+        // The first and last beats of the run may be a minority in the adjacent groups.
+        inWideTachycardia.set(Math.max(0, start - GROUP), end + GROUP);
+        latest = normal.orElse(latest);
+      } else if (normal.isEmpty() && own.isUniform() && (habitual || !own.isWideTachycardia())) {
+        latest = own;
       }
     }
+    return latest;
   }
 
-  private static List<Shape> shapes(Lead lead, double[] times, int[] beats) {
-    return IntStream.of(beats).mapToObj(beat -> Shape.at(lead.trace, times[beat])).toList();
-  }
-
-  /// Whether the beats nearby are faster and wider than those of the block, and of another shape.
-  /// In a long run they would otherwise be their own models.
-  private boolean isVentricularRun(Lead lead, double[] times, int[] nearby, int[] ofBlock) {
-    if (!(medianInterval(nearby) < RUN_INTERVAL * medianInterval(ofBlock))) {
-      return false;
+  /// @param byWidth whether the template is ventricular, so that the beats which match it deviate
+  private void compare(
+      Lead lead, int beat, double seconds, BeatTemplate template, boolean byWidth) {
+    double limit =
+        Math.max(
+            Math.max(OTHER_DISTANCE, TIMES_SCATTER * template.scatter()),
+            TIMES_NOISE * lead.noise(seconds));
+    double doubt =
+        Math.max(MIN_SCATTER, template.scatter())
+            + lead.noise(seconds)
+            + SPIKE_DOUBT * lead.spikesNear(seconds);
+    double weight = 1 / (doubt * doubt * doubt);
+    double distance = distance(lead.trace, seconds, template.shape());
+    weights[beat] += weight;
+    if (byWidth) {
+      deviations[beat] +=
+          distance < limit && !isNarrowInAnyLead(beats.get(beat)) ? weight * ASSUMED_DEVIATION : 0;
+    } else {
+      deviations[beat] += weight * distance / limit;
+      atrial[beat] =
+          Math.max(atrial[beat], template.before().correlation(Shape.before(lead.trace, seconds)));
     }
-    Shape own = Shape.median(shapes(lead, times, nearby));
-    Shape common = Shape.median(shapes(lead, times, ofBlock));
-    return own.hertz() < RUN_HERTZ * common.hertz() && own.distance(common) > OTHER_DISTANCE;
+  }
+
+  private boolean isNarrowInAnyLead(Chosen beat) {
+    return leads.stream()
+        .anyMatch(lead -> {
+          int own = lead.match(beat.seconds());
+          return own >= 0
+              && lead.isClear(own)
+              && Shape.at(lead.trace, lead.seconds(own)).hertz() > BeatTemplate.NARROW_HERTZ;
+        });
+  }
+
+  private BeatTemplate template(Lead lead, double[] times, int[] models) {
+    return BeatTemplate.of(
+        lead.trace,
+        IntStream.of(models).mapToDouble(beat -> times[beat]).toArray(),
+        medianInterval(models));
+  }
+
+  /// Returns the slowest few successive beats of the block, if they can be normal ones.
+  private Optional<BeatTemplate> slowest(Lead lead, double[] times) {
+    return IntStream.range(0, times.length / MEAN_BEATS)
+        .mapToObj(part -> IntStream.range(part * MEAN_BEATS, (part + 1) * MEAN_BEATS).toArray())
+        .filter(some -> IntStream.of(some).noneMatch(beat -> isPoor(beats.get(beat))))
+        .max(Comparator.comparingDouble(this::medianInterval))
+        .map(some -> template(lead, times, some))
+        .filter(slow -> slow.isUniform() && !slow.mayBeWideTachycardia());
+  }
+
+  /// Whether the group that ends before a beat has a regular rhythm, unlike atrial fibrillation.
+  private boolean isSteady(int end) {
+    return Medians.of(
+            IntStream.range(Math.max(1, end - GROUP), end)
+                .mapToDouble(i -> Math.abs(1 - intervals[i - 1] / intervals[i]))
+                .toArray())
+        < STEADY;
   }
 
   private double medianInterval(int[] some) {
@@ -183,6 +259,7 @@ final class Morphology {
     List<Qrs> results = new ArrayList<>();
     for (int i = 0; i < beats.size(); i++) {
       Chosen beat = beats.get(i);
+      Qrs.Pacing pacing = pacing(beat);
       results.add(
           new Qrs(
               startSeconds + beat.seconds(),
@@ -191,7 +268,10 @@ final class Morphology {
               deviations[i] / weights[i],
               atrial[i],
               noisy[i] > 0,
-              pacing(beat)));
+              pacing,
+              inWideTachycardia.get(i)
+                  && !(intervals[i] > (1 + STEADY) * BeatTemplate.FAST_SECONDS)
+                  && pacing != Qrs.Pacing.SPIKE));
     }
     return results;
   }
@@ -211,6 +291,6 @@ final class Morphology {
       return Qrs.Pacing.SPIKE;
     }
     Shape shape = Shape.at(leads.get(beat.lead()).trace, beat.seconds());
-    return shape.hertz() < WIDE_HERTZ ? Qrs.Pacing.WIDE : Qrs.Pacing.NONE;
+    return shape.hertz() < BeatTemplate.WIDE_HERTZ ? Qrs.Pacing.WIDE : Qrs.Pacing.NONE;
   }
 }

@@ -10,6 +10,8 @@ package dev.millrace.analysis.qrs;
 /// @param atrialLikeness the correlation of the place of its P wave with that of the beats nearby;
 ///   NaN without a signal
 /// @param noisy whether even the best lead is too poor to trust it
+/// @param inWideTachycardia whether it is one of so many fast, wide beats that they are the local
+///   rhythm
 public record Qrs(
     double seconds,
     int lead,
@@ -17,7 +19,8 @@ public record Qrs(
     double deviation,
     double atrialLikeness,
     boolean noisy,
-    Pacing pacing) {
+    Pacing pacing,
+    boolean inWideTachycardia) {
   /// What a beat shows of a pacemaker.
   public enum Pacing {
     NONE,
@@ -29,12 +32,13 @@ public record Qrs(
 
   /// A beat of which only the timing is known.
   public static Qrs timed(double seconds, double intervalSeconds) {
-    return new Qrs(seconds, 0, intervalSeconds, 0, Double.NaN, false, Pacing.NONE);
+    return new Qrs(seconds, 0, intervalSeconds, 0, Double.NaN, false, Pacing.NONE, false);
   }
 
   /// Returns this beat as the first one after a stretch without a signal.
   public Qrs withoutInterval() {
-    return new Qrs(seconds, lead, Double.NaN, deviation, atrialLikeness, noisy, pacing);
+    return new Qrs(
+        seconds, lead, Double.NaN, deviation, atrialLikeness, noisy, pacing, inWideTachycardia);
   }
 
   public boolean hasOtherShape() {

@@ -49,7 +49,14 @@ final class LikelySetting {
         && BEDTIME.matcher(clock.rewrite(person.from().orElse("0"))).matches()) {
       return Optional.of(Template.Setting.SLEEP);
     }
-    return pulse && hours >= 8 && !signs.contains("SpO2")
+    boolean rests =
+        Stream.concat(
+                ecg.flatMap(EcgSummary::meanRate).stream(),
+                Stream.of("HR", "PULSE")
+                    .flatMap(name -> Stream.ofNullable(person.signs().get(name)))
+                    .flatMap(sign -> sign.values().mean().stream()))
+            .allMatch(mean -> mean <= EcgSummary.Run.FAST_RATE);
+    return pulse && rests && hours >= 8 && !signs.contains("SpO2")
         ? Optional.of(Template.Setting.DAILY_LIFE)
         : Optional.empty();
   }

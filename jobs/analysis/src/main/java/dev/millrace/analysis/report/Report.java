@@ -48,7 +48,7 @@ public record Report(
     Optional<Template.Setting> setting,
     Optional<String> proposedTemplate) {
   /// The edition of the checks. A report of an earlier one can't show that nothing stands out.
-  public static final int CHECKS = 2;
+  public static final int CHECKS = 3;
 
   public static final String FILE = "report.json";
 

@@ -30,6 +30,9 @@ public record NameWords(Set<Term> terms, boolean understood) {
     OXIMETRY,
     LEVEL,
     SUPPLY,
+    INSPIRED,
+    VENTILATOR,
+    SITE,
     BLOOD,
     PRESSURE,
     BLOOD_PRESSURE,
@@ -56,7 +59,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
   private static final Pattern HUMP =
       Pattern.compile("(?<=[\\p{Ll}\\d])(?=\\p{Lu}(?!2))|(?<=\\p{Lu})(?=\\p{Lu}\\p{Ll})");
   private static final Pattern IGNORED =
-      Pattern.compile("(?i)\\p{M}|(?:/|per[ _]?)min(?:ute)?|(?<=\\br)-(?=r\\b)");
+      Pattern.compile("(?i)\\p{M}|room(?=[ _-]?air)|(?:/|per[ _]?)min(?:ute)?|(?<=\\br)-(?=r\\b)");
 
   /// Matches names such as `NBPs` or `ART-M`.
   private static final Pattern ONE_LETTER_PART =
@@ -86,6 +89,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
         ONE_LETTER_PART
             .matcher(text)
             .replaceAll(match -> match.group(1) + PARTS.get(Column.fold(match.group(2))));
+    text = text.replaceAll("(?i)fi02", "fio2");
     Set<Term> terms = EnumSet.noneOf(Term.class);
     boolean understood = true;
     for (Matcher word = WORD.matcher(text); word.find(); ) {
@@ -96,7 +100,24 @@ public record NameWords(Set<Term> terms, boolean understood) {
       }
     }
     terms.remove(Term.NEUTRAL);
-    return new NameWords(terms, understood);
+    return new NameWords(terms, understood).inContext();
+  }
+
+  /// Resolves the words whose meaning depends on the others.
+  private NameWords inContext() {
+    Set<Term> resolved = EnumSet.copyOf(terms);
+    resolved.removeAll(Set.of(Term.INSPIRED, Term.VENTILATOR, Term.SITE));
+    if (has(Term.INSPIRED, Term.VENTILATOR)
+        && has(Term.OXYGEN)
+        && !has(Term.SATURATION, Term.OXIMETRY, Term.BLOOD, Term.PULSE)) {
+      resolved.remove(Term.LEVEL);
+      resolved.add(Term.SUPPLY);
+      return new NameWords(resolved, true);
+    }
+    if (has(Term.INSPIRED) || (has(Term.SITE) && has(Term.TEMPERATURE))) {
+      resolved.add(Term.OTHER);
+    }
+    return new NameWords(resolved, understood && !has(Term.VENTILATOR, Term.SITE));
   }
 
   /// Cuts a text into known words and digits, longest words first. False if that is not possible.

@@ -48,6 +48,16 @@ public final class Units {
           "days",
           TimeFormat.DAYS);
 
+  /// Matches the words around the unit in `in ms` or `minutes since admission`.
+  private static final Pattern AROUND_TIME_UNIT =
+      Pattern.compile("(?i)^(?:in|elapsed|unix|epoch) |(?:,| since| from| after| elapsed)\\b.*");
+
+  /// Matches `s/256`, `1/256 s`, `0.1 s` and `10 ms`. In `4 ms`, the number is more likely the
+  /// sampling interval.
+  private static final Pattern TICK =
+      Pattern.compile(
+          "[x×*]? ?(?<times>10{0,6}|0[.,]0{0,6}1)? ?(?:/ ?(?<before>[1-9]\\d{0,8})(?:th)?)? ?(?<unit>\\p{L}+)(?: ?/ ?(?<after>[1-9]\\d{0,8}))?");
+
   private Units() {}
 
   private static Map.Entry<Pattern, String> spelling(String written, String unit) {
@@ -85,6 +95,29 @@ public final class Units {
 
   /// The format of a time that is counted in a unit.
   public static Optional<TimeFormat> ofTime(String written) {
-    return known(written).map(OF_TIME::get);
+    return known(AROUND_TIME_UNIT.matcher(written).replaceAll("")).map(OF_TIME::get);
+  }
+
+  /// Returns the length in seconds of a unit such as `s/256`, which is a fraction of a second that
+  /// [#ofTime] doesn't know.
+  public static Optional<Double> tickSeconds(String written) {
+    String text =
+        AROUND_TIME_UNIT
+            .matcher(written.toLowerCase(Locale.ROOT))
+            .replaceAll("")
+            .replaceFirst("^(?:cs|centisec(?:ond)?s?)$", "s/100")
+            .replaceFirst("^(?:ds|decisec(?:ond)?s?)$", "s/10");
+    Matcher tick = TICK.matcher(text);
+    if (!tick.matches() || ofTime(text).isPresent()) {
+      return Optional.empty();
+    }
+    double factor = factor(tick, "times") / factor(tick, "before") / factor(tick, "after");
+    return ofTime(tick.group("unit"))
+        .map(unit -> factor * unit.unitMicros() / 1e6)
+        .filter(seconds -> seconds < 1);
+  }
+
+  private static double factor(Matcher tick, String group) {
+    return tick.group(group) == null ? 1 : Double.parseDouble(tick.group(group).replace(',', '.'));
   }
 }

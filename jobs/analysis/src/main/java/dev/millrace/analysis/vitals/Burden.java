@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Burden {
   /// A value that is further from the next one is a spot check: it says nothing about the time
   /// between them.
-  private static final long SPOT_MICROS = 90 * 60_000_000L;
+  static final long SPOT_MICROS = 90 * 60_000_000L;
 
   private final Extremes course = new Extremes();
   private final Column column;
@@ -24,12 +24,14 @@ final class Burden {
   private final Episodes below;
   private final Episodes nearlyBelow;
   private final Episodes above;
+  private final RestingRate[] resting;
   private final @Nullable Oximetry oximetry;
   private long observedMicros;
   private long spotMicros;
   private long heldSinceMicros;
   private double[] held = new double[1];
   private int heldCount;
+  private boolean heldIsSpot;
   private double lowest = Double.POSITIVE_INFINITY;
   private long lowestMicros;
   private double highest = Double.NEGATIVE_INFINITY;
@@ -41,15 +43,18 @@ final class Burden {
     this.below = Episodes.below(tables, person, column);
     this.nearlyBelow = Episodes.nearlyBelow(tables, person, column);
     this.above = Episodes.above(tables, person, column);
+    this.resting = RestingRate.of(column, tables).toArray(RestingRate[]::new);
     this.oximetry =
         column.news2().equals(Optional.of(Column.Parameter.SPO2)) ? new Oximetry() : null;
   }
 
-  void add(long micros, double value) throws IOException {
+  /// @param spot whether the value is a spot check even if another follows soon
+  void add(long micros, double value, boolean spot) throws IOException {
     if (micros != heldSinceMicros) {
       holdUntil(micros, false);
     }
     heldSinceMicros = micros;
+    heldIsSpot = spot;
     held = heldCount < held.length ? held : Arrays.copyOf(held, 2 * heldCount);
     held[heldCount++] = value;
     course.add(micros, value);
@@ -90,10 +95,13 @@ final class Burden {
 
   private void holdUntil(long micros, boolean single) throws IOException {
     long whole = micros - heldSinceMicros;
-    boolean spot = whole > SPOT_MICROS;
+    boolean spot = heldIsSpot || whole > SPOT_MICROS;
     for (int i = 0; i < heldCount; i++) {
       long length = heldCount == 1 ? whole : whole / heldCount + (i < whole % heldCount ? 1 : 0);
       observedMicros += length;
+      for (RestingRate check : resting) {
+        check.add(heldSinceMicros, held[i], length);
+      }
       if (spot) {
         spotMicros += length;
         length = 0;
@@ -159,7 +167,12 @@ final class Burden {
     boolean mild = below.worst().stream().allMatch(episode -> episode.severity() == Severity.MILD);
     Stream<Report.Episode> low =
         Stream.concat(nearlyBelow.worst().stream().limit(mild ? 1 : 0), below.worst().stream());
-    return Stream.concat(low.limit(mostOfLimit), above.worst().stream().limit(mostOfLimit))
+    Stream<Report.Episode> high =
+        Stream.concat(
+                Stream.of(resting).flatMap(check -> check.finish().stream()).limit(1),
+                above.worst().stream())
+            .sorted(Report.Episode.WORST_FIRST);
+    return Stream.concat(low.limit(mostOfLimit), high.limit(mostOfLimit))
         .sorted(Report.Episode.WORST_FIRST)
         .toList();
   }

@@ -39,6 +39,7 @@ public final class ChartedTexts {
   private final Timeline timeline;
   private final BitSet notes = new BitSet();
   private final BitSet supplies = new BitSet();
+  private final BitSet fractions = new BitSet();
   private final BitSet filled = new BitSet();
 
   /// Holds the last text of each field that needs no second look. Most rows repeat it.
@@ -52,6 +53,8 @@ public final class ChartedTexts {
     this.timeline = timeline;
     this.seen = new String[columns.size()];
     for (int field = 0; field < columns.size(); field++) {
+      fractions.set(
+          field, Column.fold(columns.get(field).name()).matches(".*(?:fi[o0]2|fraction).*"));
       notes.set(field, hasNotes(columns.get(field)));
       supplies.set(field, columns.get(field).news2().equals(Optional.of(Column.Parameter.OXYGEN)));
     }
@@ -104,7 +107,11 @@ public final class ChartedTexts {
         boolean flow =
             News2Codes.isFlow(text)
                 || Column.fold(columns.get(field).unit().orElse("")).startsWith("l");
-        oxygen.add(amount, flow, litres -> quote(text, litres, micros));
+        boolean fraction = fractions.get(field) && !flow && amount > 0.2 && amount <= 1;
+        oxygen.add(
+            fraction ? Math.rint(100 * amount) : amount,
+            flow,
+            litres -> quote(text, litres, micros));
       }
     }
   }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The course of one sign of one person. Not thread-safe.
@@ -36,6 +37,7 @@ final class SignSeries {
   private final Burden burden;
   private final Lapses lapses;
   private final Trend trend = new Trend();
+  private final Sittings sittings = new Sittings();
   private final List<Sample> ahead = new ArrayList<>();
   private final long[] steps = new long[NEARBY_STEPS];
 
@@ -157,6 +159,7 @@ final class SignSeries {
   private void takeAhead(int needed) throws IOException {
     if (!measured) {
       measured = true;
+      sittings.detect(stepsAhead(0, LOOK_AHEAD).toArray());
       useInterval(medianStep(0, LOOK_AHEAD));
       long adjacent =
           ahead.stream()
@@ -186,12 +189,14 @@ final class SignSeries {
   /// The median of up to `most` steps after a waiting cell. 0 without any.
   private long medianStep(int from, int most) {
     long[] sorted =
-        IntStream.range(from + 1, Math.min(ahead.size(), from + 1 + most))
-            .mapToLong(i -> ahead.get(i).micros() - ahead.get(i - 1).micros())
-            .filter(step -> step > 0)
-            .sorted()
-            .toArray();
+        stepsAhead(from, most).filter(step -> !sittings.isRepeat(step)).sorted().toArray();
     return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];
+  }
+
+  private LongStream stepsAhead(int from, int most) {
+    return IntStream.range(from + 1, Math.min(ahead.size(), from + 1 + most))
+        .mapToLong(i -> ahead.get(i).micros() - ahead.get(i - 1).micros())
+        .filter(step -> step > 0);
   }
 
   private void useInterval(long micros) {
@@ -200,6 +205,10 @@ final class SignSeries {
   }
 
   private void addStep(long micros) {
+    sittings.add(micros);
+    if (sittings.isRepeat(micros)) {
+      return;
+    }
     steps[(int) (stepCount++ % NEARBY_STEPS)] = micros;
     if (micros != intervalMicros) {
       long[] sorted = steps.clone();
@@ -234,7 +243,7 @@ final class SignSeries {
       lastValue = value;
       zerosInGap = 0;
       windows.add(micros, value);
-      burden.add(micros, value);
+      burden.add(micros, value, sittings.active());
       trend.add(tables.timeline().seconds(micros), value);
       draw(micros, value);
     }

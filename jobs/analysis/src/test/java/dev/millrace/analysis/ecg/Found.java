@@ -8,6 +8,7 @@ import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.Template;
 import dev.millrace.client.operation.CohortOperations.Assessment;
 import dev.millrace.tables.CsvWriter;
 import java.io.IOException;
@@ -32,10 +33,19 @@ record Found(
     return afterGap(0, hertz, leads);
   }
 
+  static Found inLead(Template template, double hertz, double[] lead) {
+    return analyse(template, 0, hertz, lead);
+  }
+
   static Found afterGap(long missing, double hertz, double[]... leads) {
+    return analyse(BuiltIn.STANDARD, missing, hertz, leads);
+  }
+
+  private static Found analyse(Template template, long missing, double hertz, double[]... leads) {
     return of((output, findings) -> {
+      findings.setting(template.setting());
       List<String> names = List.of("I", "II", "III").subList(0, leads.length);
-      var ecg = new EcgAnalysis(names, hertz, CsvWriter::plain, BuiltIn.STANDARD, output, findings);
+      var ecg = new EcgAnalysis(names, hertz, CsvWriter::plain, template, output, findings);
       ecg.skip(missing);
       double[] row = new double[leads.length];
       for (int i = 0; i < leads[0].length; i++) {

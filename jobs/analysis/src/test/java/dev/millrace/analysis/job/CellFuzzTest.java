@@ -29,7 +29,8 @@ final class CellFuzzTest extends FuzzTarget {
                   Optional.empty(),
                   false,
                   '.',
-                  true))
+                  true,
+                  1))
           .map(TimeParser::new)
           .toList();
 

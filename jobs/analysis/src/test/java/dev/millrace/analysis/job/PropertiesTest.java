@@ -357,6 +357,39 @@ final class PropertiesTest {
             Source.of("in.csv", table.getBytes(UTF_8)), BuiltIn.named(template).orElseThrow()));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"standard", "vitals", "sleep", "daily-life"})
+  void aLongerEventIsNeverMilderUpToTheWholeDay(String name) {
+    Template template = BuiltIn.named(name).orElseThrow();
+    for (String ill : List.of("35,15", "108,15", "133,15", "190,15", "72,33")) {
+      int before = GREEN;
+      for (int rows : List.of(1, 10, 120, 1000, 2880)) {
+        int from = (2880 - rows) / 2;
+        String table =
+            "Time,HR,RESP,SpO2\n"
+                + lines(
+                    2880,
+                    i ->
+                        at(30L * i)
+                            + ","
+                            + (i >= from && i < from + rows ? ill : "72,15")
+                            + ","
+                            + (96 + i % 3));
+        int rank = rank(Result.of(Source.of("in.csv", table.getBytes(UTF_8)), template));
+        assertThat(rank)
+            .as("%s in %s rows", ill, rows)
+            .isGreaterThanOrEqualTo(rows >= 1000 ? Math.max(LOOK, before) : before);
+        before = rank;
+      }
+    }
+  }
+
+  @Test
+  void anHourOfSportIsGreenInDailyLife() {
+    assertThat(rankOfRates("daily-life", i -> (i > 200 && i < 560 ? 133 : 70) + i % 3))
+        .isEqualTo(GREEN);
+  }
+
   @Test
   void zerosWithoutARecoveryAreNotGreen() {
     assertThat(rankOfRates("standard", i -> i > 300 && i < 400 && i % 19 > 0 ? 0 : 72))

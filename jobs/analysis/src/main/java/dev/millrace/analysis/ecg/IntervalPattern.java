@@ -1,0 +1,92 @@
+package dev.millrace.analysis.ecg;
+
+/// Tests whether the RR intervals around a beat follow a pattern, which those of atrial
+/// fibrillation don't. See decision 226.
+///
+/// It compares the mean absolute difference between intervals that are 1, 2, … beats apart (a
+/// variogram). In fibrillation, all lags give about the same difference. In a breathing cycle such
+/// as 800, 900, 1100, 1000, 850 ms, the difference is 120 ms at lag 1, 180 ms at lag 2, and 0 at
+/// lag 5. Unlike an autocorrelation, these figures hardly react to a change in the mean rate.
+final class IntervalPattern {
+  private static final int MAX_LAG = 8;
+  private static final int WIDE_REACH = 64;
+
+  /// A pattern must also show in this smaller window, so that it can't hide a brief episode.
+  private static final int NARROW_REACH = 20;
+
+  /// The ratio of lag 2 to lag 1 that a long fibrillation stays under.
+  private static final double SMOOTH_RATIO = 1.1;
+
+  /// The ratio of the best lag to the mean of all lags that a long fibrillation stays over.
+  private static final double PERIODIC_RATIO = 0.89;
+
+  /// Divided by the square root of the number of intervals, this is the margin for chance.
+  private static final double CHANCE = 1.7;
+
+  /// For each lag, the cumulative sums of the differences.
+  private final double[][] sums;
+
+  /// The cumulative number of intervals that are in those sums.
+  private final int[] counts;
+
+  /// @param intervals the one before each beat, or NaN to leave it out
+  IntervalPattern(double[] intervals) {
+    this.sums = new double[MAX_LAG + 1][intervals.length + 1];
+    this.counts = new int[intervals.length + 1];
+    double[] known = new double[intervals.length];
+    int size = 0;
+    for (int i = 0; i < intervals.length; i++) {
+      boolean counted = intervals[i] > 0 && size >= MAX_LAG;
+      counts[i + 1] = counts[i] + (counted ? 1 : 0);
+      for (int lag = 1; lag <= MAX_LAG; lag++) {
+        sums[lag][i + 1] =
+            sums[lag][i] + (counted ? Math.abs(intervals[i] - known[size - lag]) : 0);
+      }
+      if (intervals[i] > 0) {
+        known[size++] = intervals[i];
+      }
+    }
+  }
+
+  /// Whether the intervals rise and fall gradually, as in respiratory sinus arrhythmia.
+  boolean isSmooth(int beat) {
+    return smoothness(beat, WIDE_REACH) > SMOOTH_RATIO + margin(beat)
+        && smoothness(beat, NARROW_REACH) > SMOOTH_RATIO;
+  }
+
+  /// Whether the intervals repeat every few beats, as with fast breathing or trigeminy.
+  boolean isPeriodic(int beat) {
+    return bestLagRatio(beat, WIDE_REACH) < PERIODIC_RATIO - margin(beat)
+        && bestLagRatio(beat, NARROW_REACH) < PERIODIC_RATIO - margin(beat) / 2;
+  }
+
+  private double smoothness(int beat, int reach) {
+    return sum(2, beat, reach) / sum(1, beat, reach);
+  }
+
+  private double bestLagRatio(int beat, int reach) {
+    double least = Double.POSITIVE_INFINITY;
+    double total = 0;
+    for (int lag = 1; lag <= MAX_LAG; lag++) {
+      double sum = sum(lag, beat, reach);
+      least = Math.min(least, sum);
+      total += sum;
+    }
+    return least * MAX_LAG / total;
+  }
+
+  private double margin(int beat) {
+    int end = end(beat, WIDE_REACH);
+    return CHANCE / Math.sqrt(counts[end] - counts[Math.max(0, end - 2 * WIDE_REACH)]);
+  }
+
+  private double sum(int lag, int beat, int reach) {
+    int end = end(beat, reach);
+    return sums[lag][end] - sums[lag][Math.max(0, end - 2 * reach)];
+  }
+
+  /// A window that would cross an end of the series is moved inside it.
+  private int end(int beat, int reach) {
+    return Math.min(counts.length - 1, Math.max(beat, reach) + reach);
+  }
+}

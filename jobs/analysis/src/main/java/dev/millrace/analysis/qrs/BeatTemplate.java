@@ -1,0 +1,100 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/// The typical beat of a stretch of one lead.
+///
+/// @param before the shape where a P wave would be
+/// @param scatter the median distance of the beats from `shape`
+/// @param intervalSeconds their median RR interval, or NaN
+/// @param hasP whether fast beats clearly follow a P wave
+record BeatTemplate(
+    Shape shape, Shape before, double scatter, double intervalSeconds, boolean hasP) {
+  /// Shapes that are further apart than this belong to different kinds of beat.
+  static final double OTHER_DISTANCE = 0.45;
+
+  /// A beat is wide if its [Shape#hertz] is lower than this.
+  static final double WIDE_HERTZ = 7.5;
+
+  /// The interval at 100 beats per minute.
+  static final double FAST_SECONDS = 0.6;
+
+  /// A ventricular run has less than these shares of the normal interval and frequency.
+  private static final double RUN_INTERVAL = 0.92;
+
+  private static final double RUN_HERTZ = 0.9;
+
+  /// Beats above this frequency are narrow, even if earlier ones were narrower still.
+  static final double NARROW_HERTZ = 9;
+
+  /// Up to 120 beats per minute, sinus rhythm with a bundle branch block is common, so only very
+  /// wide beats without a P wave are suspicious by themselves.
+  private static final double VERY_FAST_SECONDS = 0.5;
+
+  private static final double VERY_WIDE_HERTZ = 6.5;
+
+  /// A P wave rises by this share of the QRS amplitude within half of its width.
+  private static final double MIN_P_SHARE = 0.02;
+
+  private static final double P_HALF_SECONDS = 0.045;
+
+  /// @param times those of at least one beat
+  static BeatTemplate of(Trace trace, double[] times, double intervalSeconds) {
+    List<Shape> shapes = DoubleStream.of(times).mapToObj(time -> Shape.at(trace, time)).toList();
+    Shape shape = Shape.median(shapes);
+    return new BeatTemplate(
+        shape,
+        Shape.median(DoubleStream.of(times).mapToObj(time -> Shape.before(trace, time)).toList()),
+        Medians.of(shapes.stream().mapToDouble(shape::distance).toArray()),
+        intervalSeconds,
+        intervalSeconds < FAST_SECONDS && hasP(trace, times));
+  }
+
+  /// Looks for a narrow, upright wave 110 to 220 ms before most beats.
+  private static boolean hasP(Trace trace, double[] times) {
+    return IntStream.rangeClosed(11, 22)
+        .anyMatch(step ->
+            Medians.of(
+                    DoubleStream.of(times)
+                        .map(time ->
+                            prominence(trace, time - step / 100.0)
+                                / trace.range(time - 0.1, time + 0.1))
+                        .toArray())
+                > MIN_P_SHARE);
+  }
+
+  private static double prominence(Trace trace, double seconds) {
+    return trace.smooth(seconds)
+        - Math.max(trace.smooth(seconds - P_HALF_SECONDS), trace.smooth(seconds + P_HALF_SECONDS));
+  }
+
+  /// Whether these beats are faster and wider than the normal ones, and have another shape.
+  boolean isVentricularBeside(BeatTemplate normal) {
+    return intervalSeconds < RUN_INTERVAL * normal.intervalSeconds
+        && shape.hertz() < RUN_HERTZ * normal.shape.hertz()
+        && !resembles(normal);
+  }
+
+  boolean resembles(BeatTemplate other) {
+    return shape.distance(other.shape) <= OTHER_DISTANCE;
+  }
+
+  /// Whether the beats are alike, which noise and flat lines are not.
+  boolean isUniform() {
+    return scatter < OTHER_DISTANCE && shape.size() > 0;
+  }
+
+  boolean mayBeWideTachycardia() {
+    return isUniform() && intervalSeconds < FAST_SECONDS && shape.hertz() < NARROW_HERTZ;
+  }
+
+  /// Whether the rate and the width suggest ventricular tachycardia without any comparison.
+  boolean isWideTachycardia() {
+    return mayBeWideTachycardia()
+        && (intervalSeconds < VERY_FAST_SECONDS
+            ? shape.hertz() < WIDE_HERTZ
+            : shape.hertz() < VERY_WIDE_HERTZ && !hasP);
+  }
+}

@@ -1,0 +1,117 @@
+package dev.millrace.analysis.vitals;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.client.operation.CohortOperations.Severity;
+import java.util.List;
+import java.util.Optional;
+
+/// Finds the longest time in which a heart rate or respiratory rate never comes down to a resting
+/// level. Not thread-safe.
+///
+/// The limits for daily life allow for exercise, but exercise ends. Rest is judged by half-hour
+/// means, so that one false low reading doesn't count as rest.
+final class RestingRate {
+  private static final long HOUR_MICROS = 3_600_000_000L;
+  private static final long WINDOW_MICROS = HOUR_MICROS / 2;
+
+  /// The person may have rested during a longer gap.
+  private static final long MAX_GAP_MICROS = 4 * HOUR_MICROS;
+
+  private final double level;
+  private final long allowedMicros;
+  private final Timeline timeline;
+  private Span window = new Span();
+  private Span elevated = new Span();
+  private Optional<Report.Episode> longest = Optional.empty();
+  private long endMicros = Long.MAX_VALUE;
+
+  /// Consecutive values, with their integral above the level.
+  private static final class Span {
+    long fromMicros;
+    long observedMicros;
+    double excess;
+    double highest;
+    long highestMicros;
+
+    void add(long startMicros, long lengthMicros, double area, double peak, long peakMicros) {
+      fromMicros = observedMicros == 0 ? startMicros : fromMicros;
+      observedMicros += lengthMicros;
+      excess += area;
+      if (peak > highest) {
+        highest = peak;
+        highestMicros = peakMicros;
+      }
+    }
+  }
+
+  private RestingRate(double level, int hours, Timeline timeline) {
+    this.level = Math.rint(level);
+    this.allowedMicros = hours * HOUR_MICROS;
+    this.timeline = timeline;
+  }
+
+  /// Returns the checks that a sign needs. A template with a higher limit than `daily-life`, such
+  /// as one for children, raises the levels in proportion.
+  static List<RestingRate> of(Column column, SignTables tables) {
+    boolean pulse = column.news2().equals(Optional.of(Column.Parameter.PULSE));
+    if (tables.setting() != Template.Setting.DAILY_LIFE
+        || column.high().isEmpty()
+        || !(pulse || column.news2().equals(Optional.of(Column.Parameter.RESPIRATION)))) {
+      return List.of();
+    }
+    double scale = Math.max(1, column.high().get() / (pulse ? 140 : 40));
+    return List.of(
+        new RestingRate(scale * (pulse ? 100 : 24), 8, tables.timeline()),
+        new RestingRate(scale * (pulse ? 120 : 30), 4, tables.timeline()));
+  }
+
+  /// Adds a value that holds for `lengthMicros`. A spot check counts only for a part of that time.
+  void add(long micros, double value, long lengthMicros) {
+    if (micros - MAX_GAP_MICROS > endMicros) {
+      endWindow();
+      elevated = new Span();
+    }
+    long observed = Math.min(lengthMicros, Burden.SPOT_MICROS);
+    window.add(micros, observed, (value - level) * observed, value, micros);
+    endMicros = micros + lengthMicros;
+    if (window.observedMicros >= WINDOW_MICROS) {
+      endWindow();
+    }
+  }
+
+  private void endWindow() {
+    if (window.excess > 0) {
+      elevated.add(
+          window.fromMicros,
+          window.observedMicros,
+          window.excess,
+          window.highest,
+          window.highestMicros);
+      double seconds = Math.max(elevated.observedMicros, endMicros - elevated.fromMicros) / 1e6;
+      if (elevated.observedMicros >= allowedMicros
+          && seconds > longest.map(Report.Episode::seconds).orElse(0.0)) {
+        longest =
+            Optional.of(
+                new Report.Episode(
+                    Severity.MODERATE,
+                    false,
+                    level,
+                    timeline.seconds(elevated.fromMicros),
+                    seconds,
+                    SignTables.rounded(elevated.excess / 60e6),
+                    timeline.point(elevated.highest, elevated.highestMicros)));
+      }
+    } else {
+      elevated = new Span();
+    }
+    window = new Span();
+  }
+
+  /// Returns the longest time without rest, if it is too long to be exercise.
+  Optional<Report.Episode> finish() {
+    endWindow();
+    return longest;
+  }
+}
