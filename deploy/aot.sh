@@ -6,42 +6,87 @@
 #   built        the folder that gets aot/. That has three caches for each JDK: one for a home by itself,
 #                one for commands that only talk to a node, and one for clusters. A file is empty when its
 #                training failed
-#   lock_file    an existing file or folder that is locked during a build
-#   lock_folder  the lock where there is no flock
+#
+# They also define `caches_match_jars`, and `reset_caches`, which deletes caches that don't match.
 
 aot=$built/aot/$jdk_version.aot
 client_aot=$built/aot/$jdk_version-client.aot
 cluster_aot=$built/aot/$jdk_version-cluster.aot
 
-# Runs typical commands and lets the JVM store the classes that it loaded and the profile that it
-# took: once without a running node, and once with one. Without the caches Millrace only starts more
-# slowly, so a failure here just leaves an empty file.
-train_aot() {
+# is_due CACHE: true if the cache is missing, or if its training failed more than a day ago.
+is_due() {
+  [ ! -s "$1" ] && { [ ! -e "$1" ] || [ -n "$(find "$1" -mmin +1440 2> /dev/null)" ]; }
+}
+
+# needs_training single|cluster: true if a cache for this kind of use should be built.
+needs_training() {
+  [ "${MILLRACE_TRAINING:-}" != off ] && [ -w "$built" ] || return 1
+  ! caches_match_jars || is_due "$aot" || is_due "$client_aot" || { [ "$1" = cluster ] && is_due "$cluster_aot"; }
+}
+
+# request_training single|cluster: has deploy/prepare build the missing caches, normally in the background.
+# shellcheck disable=SC2016,SC3067
+request_training() {
+  needs_training "$1" || return 0
+  if [ "${MILLRACE_TRAINING:-}" = wait ]; then
+    "$root/deploy/prepare" "$1" || :
+  elif [ -O "$built" ]; then
+    # The training must not keep the caller's pipes or locks open. Only bash can close descriptors above 9.
+    (
+      setsid nice bash -c 'for fd in /proc/self/fd/*; do fd=${fd##*/}; ((fd < 3)) || exec {fd}>&-; done; exec "$@"' \
+        bash "$root/deploy/prepare" "$1" "$$" &
+    ) < /dev/null > /dev/null 2>&1 || :
+  fi
+}
+
+# train single|cluster [PID]: builds the missing caches. With PID it runs in the background: it gives way to
+# any other training, and first waits up to a minute for that process to exit.
+train() {
+  needs_training "$1" || return 0
+  exec 7< "$built"
+  if [ -n "${2:-}" ]; then
+    flock -n 7 || return 0
+    # A new session is scheduled as a group, whatever its processes' priorities are.
+    echo 10 > /proc/self/autogroup || :
+    echo 1000 > /proc/self/oom_score_adj || :
+    timeout 60 tail --pid="$2" -f /dev/null || :
+  else
+    echo "Building the JVM cache …" >&2
+    ! command -v flock > /dev/null || flock 7
+  fi
+  # The installation may have been deleted or rebuilt during the wait.
+  [ -d "$built" ] && { caches_match_jars || reset_caches; } || return 0
   training=$built/training.$$
-  rm -rf "$built/aot" "$built"/training.*
+  rm -rf "$built"/training.*
+  trap 'rm -rf "$training"' EXIT
+  trap 'exit 1' HUP INT TERM
   mkdir -p "$training" "$built/aot"
-  training_sample 2000 > "$training/sample"
-  if ! run_training Training "$training/home" "$jvm_options" "$training/cache" \
-    > "$built/training.log" 2>&1 < /dev/null; then
-    : > "$training/cache"
-  fi
-  if ! train_client >> "$built/training.log" 2>&1 < /dev/null; then
-    : > "$training/client-cache"
-  fi
-  [ -s "$training/client-cache" ] || : > "$training/client-cache"
-  [ -s "$training/cache" ] || : > "$training/cache"
-  mv -f "$training/client-cache" "$client_aot"
-  mv -f "$training/cache" "$aot"
-  rm -rf "$training"
+  : > "$training/started"
+  build_cache "$aot" 2000 run_training Training "$training/home" "$jvm_options" "$training/cache" || return 0
+  build_cache "$client_aot" 2000 train_client || return 0
+  [ "$1" != cluster ] || build_cache "$cluster_aot" 400 train_cluster || :
+}
+
+# build_cache CACHE SAMPLE-SIZE COMMAND…: runs a training and publishes its cache. Millrace only starts more
+# slowly without one, so a failed training just leaves an empty file. If the jars were replaced in the
+# meantime, nothing is published and the function fails.
+build_cache() {
+  is_due "$1" || return 0
+  cache=$1
+  training_sample "$2" > "$training/sample"
+  shift 2
+  "$@" >> "$built/training.log" 2>&1 < /dev/null 7<&- || rm -f "$training/cache"
+  [ -n "$(find "$program/lib/millrace-node.jar" ! -cnewer "$training/started")" ] || return 1
+  [ -e "$training/cache" ] || : > "$training/cache"
+  mv -f "$training/cache" "$cache"
 }
 
 train_client() {
-  # Where the launcher is killed this node stays behind for a while: without the lock of the build.
   (
     export MILLRACE_HOME="$training/up"
     unset MILLRACE_JAVA_OPTS
-    exec_java 400 "$jvm_options" dev.millrace.node.Main up --port 0
-  ) 9<&- &
+    exec_java 1000 "$jvm_options" dev.millrace.node.Main up --port 0
+  ) &
   training_node=$!
   training_waited=0
   until [ -e "$training/up/node" ] || [ "$training_waited" -ge 60 ] || ! kill -0 "$training_node"; do
@@ -49,36 +94,15 @@ train_client() {
     sleep 1
   done
   training_status=0
-  run_training Training "$training/up" "$quick_options" "$training/client-cache" || training_status=1
+  run_training Training "$training/up" "$quick_options" "$training/cache" || training_status=1
   kill "$training_node" && wait "$training_node"
   return "$training_status"
 }
 
-lacks_cluster_aot() {
-  [ ! -e "$cluster_aot" ] && [ -w "$built/aot" ] && [ "${MILLRACE_TRAINING:-}" != off ]
-}
-
-# Makes the cache for clusters, unless it is there. That happens at the first use of a cluster, so that
-# a person with one machine does not wait for it.
-train_cluster() {
-  lacks_cluster_aot || return 0
-  lock_build || return 1
-  if [ ! -e "$cluster_aot" ]; then
-    echo "Building the JVM cache for clusters …" >&2
-    training=$built/training.$$
-    rm -rf "$built"/training.[0-9]*
-    mkdir -p "$training"
-    training_sample 400 > "$training/sample"
-    (
-      export MILLRACE_DIRECT=always
-      run_training ClusterTraining "$training/first" "$jvm_options $cluster_options" "$training/cache" &&
-        [ -s "$training/cache" ]
-    ) >> "$built/training.log" 2>&1 < /dev/null || { rm -f "$training/cache" && : > "$training/cache"; }
-    mv -f "$training/cache" "$cluster_aot"
-    rm -rf "$training"
-  fi
-  unlock_build
-}
+train_cluster() (
+  export MILLRACE_DIRECT=always
+  run_training ClusterTraining "$training/first" "$jvm_options $cluster_options" "$training/cache"
+)
 
 # training_sample N: a text of N times about 80 KB. 2,000 times is enough for the JVM to treat the inner
 # loops as hot, and 400 times for a command to use a plan.
@@ -120,35 +144,5 @@ exec_java() {
 run_training() (
   export MILLRACE_HOME="$2"
   unset MILLRACE_JAVA_OPTS
-  exec_java 300 "$3" -XX:AOTCacheOutput="$4" "dev.millrace.node.$1" "$training/sample"
+  exec_java 900 "$3" -XX:AOTCacheOutput="$4" "dev.millrace.node.$1" "$training/sample"
 )
-
-# The kernel releases a flock when its last holder has ended for any reason. Maven inherits the lock, so
-# no second build starts while the Maven of a killed launcher still runs. Without flock (macOS) a folder
-# is the lock, and the message names a folder that a dead process left.
-lock_build() {
-  if command -v flock > /dev/null; then
-    exec 9< "$lock_file"
-    flock -n 9 && return
-    echo "Waiting for another process that is building Millrace …" >&2
-    flock 9
-    return
-  fi
-  until mkdir "$lock_folder" 2> /dev/null; do
-    lock_holder=$(cat "$lock_folder/pid" 2> /dev/null) || lock_holder=
-    if [ -n "$lock_holder" ] && ! kill -0 "$lock_holder" 2> /dev/null; then
-      echo "millrace: build: process $lock_holder died while it was building: remove $lock_folder" >&2
-      return 1
-    fi
-    sleep 1
-  done
-  echo "$$" > "$lock_folder/pid"
-}
-
-unlock_build() {
-  if command -v flock > /dev/null; then
-    exec 9<&-
-  else
-    rm -rf "$lock_folder"
-  fi
-}

@@ -23,18 +23,19 @@ is_stale() {
       "$root"/*/src/main "$root"/*/*/src/main -newer "$built/stamp" 2> /dev/null)" ]
 }
 
-# True when Maven has run since the last `adopt_jars`, or this JDK has no cache. When the folder is not
-# writable, Millrace runs without native/ and aot/.
-is_untrained() {
-  [ -w "$built" ] && { has_new_jars || lacks_aot; }
+# True when Maven has run since the last `adopt_jars`. When the folder is not writable, Millrace runs
+# without native/ and aot/.
+needs_adoption() {
+  [ -w "$built" ] && ! caches_match_jars
 }
 
-has_new_jars() {
-  [ ! "$built/commit" -nt "$built/stamp" ]
+caches_match_jars() {
+  [ "$built/commit" -nt "$built/stamp" ]
 }
 
-lacks_aot() {
-  [ ! -e "$aot" ] && [ "${MILLRACE_TRAINING:-}" != off ]
+# In a checkout that is left to `adopt_jars`, which holds the build lock.
+reset_caches() {
+  return 1
 }
 
 # Maven writes the jars again at every build. When their content is the same, native/ and aot/ stay. The
@@ -58,12 +59,8 @@ build_millrace() {
   if is_stale; then
     run_maven || build_status=1
   fi
-  if [ "$build_status" -eq 0 ] && is_untrained; then
-    ! has_new_jars || adopt_jars
-    if lacks_aot; then
-      echo "Building the JVM cache (about a minute and a half on two cores) …" >&2
-      train_aot
-    fi
+  if [ "$build_status" -eq 0 ] && needs_adoption; then
+    adopt_jars
   fi
   unlock_build
   return "$build_status"
@@ -87,12 +84,14 @@ run_maven() {
   if [ -d "$built/lib" ]; then
     echo "Building Millrace (its sources have changed) …" >&2
   else
-    echo "Building Millrace (first use, about three minutes in all on two cores) …" >&2
+    echo "Building Millrace (first use, a minute or two) …" >&2
   fi
   rm -f "$built/stamp"
   : > "$built/started"
+  # In so short a build, the optimizing compiler would cost more CPU time than it saves.
+  maven_opts="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m ${MAVEN_OPTS:--XX:+UseParallelGC}"
   # The status of a pipeline is that of its last command, so a failure removes a file.
-  (cd "$root" && JAVA_HOME=$jdk mvn -B -ntp -Dstyle.color=never -Dfast -Dmaven.test.skip=true \
+  (cd "$root" && JAVA_HOME=$jdk MAVEN_OPTS=$maven_opts mvn -B -ntp -Dstyle.color=never -Dfast -Dmaven.test.skip=true \
     -pl node -am package || rm -f "$built/started") 2>&1 < /dev/null | tee "$built/build.log" | show_progress >&2
   if [ ! -e "$built/started" ]; then
     rm -f "$built/stamp"
@@ -160,3 +159,33 @@ take_out_duckdb() (
     "$jdk/bin/jar" xf "$built"/lib/duckdb_jdbc-*.jar org "$library_duckdb" &&
     "$jdk/bin/jar" c0f driver.jar org && rm -r org && mv "$1/unpacked" "$1/native/duckdb"
 )
+
+# The kernel releases a flock when its last holder has ended for any reason. Maven inherits the lock, so
+# no second build starts while the Maven of a killed launcher still runs. Without flock (macOS) a folder
+# is the lock, and the message names a folder that a dead process left.
+lock_build() {
+  if command -v flock > /dev/null; then
+    exec 9< "$lock_file"
+    flock -n 9 && return
+    echo "Waiting for another process that is building Millrace …" >&2
+    flock 9
+    return
+  fi
+  until mkdir "$lock_folder" 2> /dev/null; do
+    lock_holder=$(cat "$lock_folder/pid" 2> /dev/null) || lock_holder=
+    if [ -n "$lock_holder" ] && ! kill -0 "$lock_holder" 2> /dev/null; then
+      echo "millrace: build: process $lock_holder died while it was building: remove $lock_folder" >&2
+      return 1
+    fi
+    sleep 1
+  done
+  echo "$$" > "$lock_folder/pid"
+}
+
+unlock_build() {
+  if command -v flock > /dev/null; then
+    exec 9<&-
+  else
+    rm -rf "$lock_folder"
+  fi
+}

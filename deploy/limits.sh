@@ -29,6 +29,17 @@ is_below() {
   [ "$1" -lt "$2" ]
 }
 
+# check_libc FOLDER: refuses a system whose C library is musl. FOLDER holds the dynamic loaders. A glibc system
+# may have musl installed as well.
+check_libc() {
+  set -- "$1"/ld-musl-*
+  if [ -e "$1" ] && ! getconf GNU_LIBC_VERSION > /dev/null 2>&1; then
+    echo "millrace: this system uses musl (as Alpine Linux does), but Millrace's native libraries need glibc:" \
+      "use a distribution such as Debian, Ubuntu or RHEL, or Millrace's container image" >&2
+    return 1
+  fi
+}
+
 check_limits() {
   # The JVM raises its limit of files to the hard limit, so this one counts. Some shells use -u for the
   # number of processes, and others -p. A crash writes no core file.

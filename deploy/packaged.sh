@@ -34,25 +34,14 @@ is_own_cache() {
 if ! is_own_cache || ! { [ -d "$built" ] || (umask 077 && mkdir -p "$built") 2> /dev/null; }; then
   built=/dev/null/none # can't exist
 fi
-lock_file=$built
-lock_folder=$built/lock
 . "$root/deploy/aot.sh"
 
 # True when the caches were made for these jars. The stamp has their time.
-is_trained() {
+caches_match_jars() {
   jar=$program/lib/millrace-node.jar
-  [ -e "$aot" ] && [ -e "$built/stamp" ] && [ ! "$jar" -nt "$built/stamp" ] && [ ! "$jar" -ot "$built/stamp" ]
+  [ -e "$built/stamp" ] && [ ! "$jar" -nt "$built/stamp" ] && [ ! "$jar" -ot "$built/stamp" ]
 }
 
-prepare_caches() {
-  if is_trained || [ ! -w "$built" ]; then
-    return 0
-  fi
-  lock_build || return 1
-  if ! is_trained; then
-    echo "Building the JVM cache …" >&2
-    train_aot
-    touch -r "$program/lib/millrace-node.jar" "$built/stamp"
-  fi
-  unlock_build
+reset_caches() {
+  rm -rf "$built/aot" && touch -r "$program/lib/millrace-node.jar" "$built/stamp"
 }

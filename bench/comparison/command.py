@@ -2,6 +2,7 @@
 
 import argparse
 import fnmatch
+import os
 import signal
 import subprocess
 import sys
@@ -120,7 +121,8 @@ def compare_work(rows: Sequence[str], other: Path, options: argparse.Namespace) 
 
 def prepare(checkout: Path, measured: bool) -> None:
     """Lets the launcher build what is missing."""
-    subprocess.run([checkout / "millrace", "--version"], stdout=subprocess.DEVNULL, check=True)
+    env = {"MILLRACE_TRAINING": "wait", **os.environ}
+    subprocess.run([checkout / "millrace", "--version"], env=env, stdout=subprocess.DEVNULL, check=True)
     caches = checkout / BUILT / "aot"
     if measured and any(not file.stat().st_size for file in caches.glob("*.aot") if "cluster" not in file.name):
         raise Failed(f"{caches}: a JVM cache is empty, which would count as more work: delete this folder")

@@ -65,6 +65,8 @@ final class Fork implements AutoCloseable {
     var builder =
         new ProcessBuilder(
             "setsid", Path.of(System.getProperty("java.home"), "bin/java").toString());
+    // A background training would outlive the test. The runner has prepared the caches.
+    builder.environment().put("MILLRACE_TRAINING", "off");
     if (!optimized) {
       builder.command().addAll(List.of(QUICK_COMPILER, "-XX:ReservedCodeCacheSize=240m"));
       builder.environment().put("MILLRACE_JAVA_OPTS", QUICK_COMPILER);

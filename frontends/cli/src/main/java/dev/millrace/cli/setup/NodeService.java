@@ -32,6 +32,11 @@ public final class NodeService {
   private final Path launcher;
   private final Path home;
   private final String user;
+
+  /// The assignment of `JAVA_HOME` for a checkout, whose JDK the service might not find by itself.
+  /// A package has its own runtime.
+  private final Optional<String> javaHome;
+
   private boolean wasActive;
 
   /// Describes the service, without changing anything on the machine.
@@ -47,6 +52,9 @@ public final class NodeService {
     // A checkout builds itself, which only its owner can do.
     boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
     this.user = hasData() ? owner(home) : checkout ? owner(launcher) : OWN_USER;
+    this.javaHome =
+        Optional.of("JAVA_HOME=" + System.getProperty("java.home"))
+            .filter(it -> checkout && PLAIN.matcher(it).matches());
   }
 
   public Path home() {
@@ -142,6 +150,8 @@ public final class NodeService {
     List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--", "env"));
     command.addAll(
         List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), "MILLRACE_UNIT=" + UNIT));
+    command.add("MILLRACE_TRAINING=off"); // The service builds the AOT caches when it has started.
+    javaHome.ifPresent(command::add);
     command.add(launcher.toString());
     command.addAll(words);
     return tools.run(command);
@@ -190,7 +200,8 @@ public final class NodeService {
             .formatted(user, home, launcher);
     try {
       Files.createDirectories(units().resolve(UNIT_FILE + ".d"));
-      Files.writeString(dropIn(), text);
+      Files.writeString(
+          dropIn(), text + javaHome.map("Environment=\"%s\"\n"::formatted).orElse(""));
       if (!Files.exists(root.resolve("lib/systemd/system").resolve(UNIT_FILE))) { // the .deb has it
         Files.copy(
             launcher.resolveSibling("deploy").resolve(UNIT_FILE),

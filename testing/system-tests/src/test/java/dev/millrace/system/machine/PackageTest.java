@@ -50,7 +50,7 @@ final class PackageTest {
       #!/bin/sh
       [ -n "\\${AS_ROOT:-}" ] || become='$become'
       exec \\${become:-} env -i HOME="$PWD/own" PATH="$PWD/absent:/usr/bin:/bin" \\\\
-        \\$VARIABLE "$PWD/un packed/bin/millrace" "\\$@"
+        MILLRACE_TRAINING=off \\$VARIABLE "$PWD/un packed/bin/millrace" "\\$@"
       END
       chmod +x user
       """;
@@ -98,8 +98,9 @@ final class PackageTest {
     String commit = cli.shell("git -C \"${MILLRACE%/*}\" rev-parse --short=8 HEAD").out().strip();
     succeed(cli, UNPACK);
     assertThat(succeed(cli, INSTALL).out()).startsWith("millrace ");
-    assertThat(succeed(cli, "./user run compress in -o own/out").err())
-        .contains("Building the JVM cache");
+    succeed(cli, "VARIABLE=MILLRACE_TRAINING= ./user run compress in -o own/out");
+    assertThat(succeed(cli, "find own/.cache -name '*.aot'").out()).isEmpty();
+    succeed(cli, "flock own/.cache/millrace/* true"); // waits for the background training
     succeed(cli, "zstd -dc own/out | cmp - in");
     assertThat(succeed(cli, "./user sql --unsandboxed --csv 'select 6 * 7 as n'").out())
         .isEqualTo("n\n42\n");
@@ -123,13 +124,11 @@ final class PackageTest {
 
     followTutorials(cli);
 
+    succeed(cli, "VARIABLE=MILLRACE_TRAINING=wait ./user local --help");
     Path said = temp.resolve("said");
     Process local =
         cli.builder(List.of("./user", "local", "3")).redirectError(said.toFile()).start();
     try (BufferedReader out = local.inputReader()) {
-      // Other commands must wait for it during the training too.
-      succeed(cli, "until find own -path '*/local/starting' | grep -q .; do sleep 0.2; done");
-      assertThat(succeed(cli, "find own/.cache -name '*-cluster.aot'").out()).isEmpty();
       boolean ready = out.lines().anyMatch(line -> line.startsWith("ready"));
       assertThat(ready).as(Files.readString(said)).isTrue();
       succeed(cli, "./user run compress in | zstd -dc | cmp - in");
@@ -143,7 +142,9 @@ final class PackageTest {
 
     // Jars with other times need other caches. Here their training fails, which is no obstacle.
     succeed(cli, "touch -d yesterday 'un packed'/lib/*.jar");
-    assertThat(cli.shell("VARIABLE=JAVA_TOOL_OPTIONS=-Xbad ./user version").err())
+    assertThat(
+            cli.shell("VARIABLE='MILLRACE_TRAINING=wait JAVA_TOOL_OPTIONS=-Xbad' ./user version")
+                .err())
         .contains("Building the JVM cache");
     assertThat(succeed(cli, "./user version").err()).isEmpty();
   }

@@ -38,7 +38,9 @@ final class SetupTest {
         *is-active*) exit 3 ;;
         enable*--now*millrace-node)
           grep -q '^Delegate=yes' "$unit" || exit 1
-          eval "export $(sed -n 's/^Environment=//p' "$unit.d/setup.conf")"
+          unset JAVA_HOME
+          eval "$(sed -n 's/^Environment=/export /p' "$unit.d/setup.conf")"
+          [ -x "${JAVA_HOME:?}/bin/javac" ] || exit 1
           eval "$(sed -n 's/^ExecStart=//p' "$unit.d/setup.conf") --detach" 2> /dev/null ;;
       esac
       END

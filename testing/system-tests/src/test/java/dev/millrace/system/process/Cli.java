@@ -184,6 +184,7 @@ public record Cli(Path home, Path work, List<String> wrapper, Path launcher) {
     ProcessBuilder builder = new ProcessBuilder(command).directory(work.toFile());
     builder.environment().put("MILLRACE_HOME", home.toString());
     builder.environment().put("LC_ALL", "C.UTF-8");
+    builder.environment().put("MILLRACE_TRAINING", "off");
     builder.environment().put("MILLRACE_LOG_STDERR", "1");
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     return builder;
