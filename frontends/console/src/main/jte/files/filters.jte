@@ -2,7 +2,8 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.files.SearchPages.View view
 !{var search = view.search();}
-<form class="filters" action="/find" aria-label="Filters">
+<form class="filters" action="/find" aria-label="Filters" autocomplete="off" data-filters>
+  @if(search.deleted())<input type="hidden" name="trash" value="1">@endif
   <input type="hidden" name="find" value="${search.words()}">
   <input type="hidden" name="near" value="${search.near()}">
   <div class="field">
@@ -22,8 +23,8 @@
       @endfor
     </select>
   </div>
-  <div class="field"><label for="find-from">Changed from</label><input class="input" id="find-from" name="from" type="date" value="${search.from()}"></div>
-  <div class="field"><label for="find-to">Changed until</label><input class="input" id="find-to" name="to" type="date" value="${search.to()}"></div>
+  <div class="field"><label for="find-from">${search.deleted() ? "Deleted" : "Changed"} from</label><input class="input" id="find-from" name="from" type="date" value="${search.from()}"></div>
+  <div class="field"><label for="find-to">${search.deleted() ? "Deleted" : "Changed"} until</label><input class="input" id="find-to" name="to" type="date" value="${search.to()}"></div>
   <div class="field">
     <label for="find-sort">Sort by</label>
     <select class="input" id="find-sort" name="sort">
@@ -36,3 +37,4 @@
   </div>
   <button class="button" type="submit">Apply</button>
 </form>
+<p class="selection-hint" id="filters-changed" role="status" hidden>The filters have changed. Choose Apply to see the matching files.</p>

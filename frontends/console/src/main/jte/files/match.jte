@@ -3,8 +3,9 @@
 @import dev.millrace.model.KeyPaths
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.FindOperations.Match match
+@param boolean deleted
 !{var formats = request.formats();}
-!{var item = dev.millrace.console.files.SearchPages.item(match).orElse(null);}
+!{var item = deleted ? null : dev.millrace.console.files.SearchPages.item(match).orElse(null);}
 !{var name = formats.name(KeyPaths.name(match.place()));}
 !{var above = KeyPaths.parent(match.place());}
 !{var folder = Folder.containing(match.bucket(), match.path());}
@@ -12,7 +13,9 @@
 <tr data-item="${item}">
   <td class="table__check">@if(item != null)<label><input type="checkbox" name="items" value="${item}" data-bytes="${match.sizeBytes().map(Object::toString).orElse(null)}" aria-label="Select ${name}"></label>@endif</td>
   <th class="table__name" scope="row">
-    @if(file == null)
+    @if(deleted)
+      <a class="file" href="${folder.url("", "deleted", 1, "file", file == null ? "" : match.path())}">@template.frame.icon("delete")<span>${name}</span></a>
+    @elseif(file == null)
       <a class="file file--folder" href="${folder.url()}">@template.frame.icon("folder")<span>${name}</span></a>
     @elseif(match.share().isPresent())
       <a class="file" href="/received/${match.share().get()}" hx-boost="false">@template.frame.icon("download")<span>${name}</span></a>
@@ -22,7 +25,7 @@
     @if(match.share().isPresent())
       <span class="file__place">Shared with you</span>
     @elseif(!above.isEmpty())
-      <a class="file__place" href="${Folder.parse(above).url()}" draggable="false">${formats.name(above)}</a>
+      <a class="file__place" href="${Folder.parse(above).url("", "deleted", deleted ? "1" : "")}" draggable="false">${formats.name(above)}</a>
     @endif
   </th>
   <td class="num wide-only">${match.sizeBytes().map(formats::size).orElse("")}</td>

@@ -24,7 +24,7 @@
         <p class="selection-hint" id="search-state" role="status">
           ${view.shown() == 0 ? "No matches" : view.shown() == 1 ? "1 match" : view.shown() + " matches"}${view.continues() ? " so far" : first && page.next().isEmpty() ? "" : " on this page"}.
           @if(page.complete())
-            Searched ${search.in().isEmpty() ? "everything that you may read" : "all that you may read in " + formats.name(search.in())}.
+            Searched all ${search.deleted() ? "deleted" : "current"} files that you may read${search.in().isEmpty() ? "" : " in " + formats.name(search.in())}.
           @elseif(view.continues())
             Searching further …
           @elseif(search.sort().isEmpty())
@@ -32,6 +32,7 @@
           @else
             Not everything was searched, because that takes too long. Sort by folder, or choose one under Where.
           @endif
+          <a href="${search.opposite().url("")}">${search.deleted() ? "Search current files" : "Search deleted files"}</a>
         </p>
         <div class="selection" role="group" aria-label="Actions for the selection">
           <p role="status"><b></b> <span></span></p>
@@ -46,16 +47,16 @@
           <caption class="sr-only">Matches</caption>
           <thead>
             <tr>
-              <th class="table__check" scope="col"><label><span class="sr-only">Select all on this page</span><input type="checkbox" data-select-all></label></th>
+              <th class="table__check" scope="col"><label><span class="sr-only">Select all on this page</span><input type="checkbox" data-select-all disabled="${search.deleted()}"></label></th>
               <th class="table__name" scope="col">Name</th>
               <th class="num wide-only" scope="col">Size</th>
-              <th class="wide-only" scope="col">Changed</th>
+              <th class="wide-only" scope="col">${search.deleted() ? "Deleted" : "Changed"}</th>
               <th class="table__menu" scope="col"><span class="sr-only">Actions</span></th>
             </tr>
           </thead>
           <tbody>
             @for(var match : page.matches())
-              @template.files.match(request, match)
+              @template.files.match(request, match, search.deleted())
             @endfor
             @if(view.continues())
               <tr hx-get="${Url.of(view.url(page.next().get()), "shown", view.shown(), "first", first ? "1" : "")}" hx-trigger="load" hx-select="#listing tbody > tr" hx-select-oob="#search-state:innerHTML,#search-pages" hx-swap="outerHTML" hx-params="none" hidden></tr>

@@ -40,6 +40,9 @@
                   <td>${link.limit().map(limit -> formats.number(link.downloads()) + " of " + formats.count(limit, "download")).orElse(formats.count(link.downloads(), "download"))}</td>
                 @endif
                 <td class="num">
+                  @if(!link.items().isEmpty())
+                    <a class="button" href="/links/${link.id()}/files" aria-label="Show files in the link to ${place}">Show files</a>
+                  @endif
                   @if(link.url().isPresent())
                     <button class="button" type="button" hx-get="/links/${link.id()}" aria-label="Copy or change the link to ${place}">Copy or change</button>
                   @endif

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
 import dev.millrace.client.Files;
+import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
@@ -14,10 +15,12 @@ import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.console.ConsoleUser.Answer;
 import dev.millrace.records.Handlers;
@@ -164,6 +167,16 @@ final class ConsoleEverydayTest {
       step = console.node().call(FindOperations.FIND, find.step(step.next(), 0));
     }
     assertThat(step.matches()).extracting(FindOperations.Match::path).containsExactly("hay/needle");
+
+    // The first deleted file has its history split between two pages of versions.
+    String split = IntStream.range(0, 2001).mapToObj(i -> "hay/" + i).sorted().toList().get(999);
+    for (String key : List.of(split, "hay/needle")) {
+      mark.post("/files/mark/delete", "file", key);
+    }
+    console.put("mark", split, "a new file with the same name");
+    assertThat(mark.get("/find?find=hay&trash=1&sort=name").html().select("a.file").eachText())
+        .containsExactly(KeyPaths.name(split), "needle");
+    assertThat(jane.get("/find?find=hay&trash=1&sort=name").text()).contains("No matches");
   }
 
   @Test
@@ -179,7 +192,7 @@ final class ConsoleEverydayTest {
     assertThat(names("&kind=document&in=jane&from=2020-01-01")).containsExactly("blot-b.pdf");
     assertThat(names("&to=2020-01-01")).isEmpty();
     assertThat(jane.get("/find?find=blot").text())
-        .contains("Searched everything")
+        .contains("Searched all current files", "Search deleted files")
         .doesNotContain("private");
     for (String bad : List.of("from=soon", "kind=x", "near=%20", "in=/")) {
       assertThat(jane.get("/find?find=blot&" + bad).status()).as(bad).isEqualTo(400);
@@ -263,6 +276,74 @@ final class ConsoleEverydayTest {
         .anyMatch(it -> it.action().equals("download"));
     console.erase(JANE, "cells/1.bmp");
     assertThat(jane.get(url).status()).isEqualTo(404);
+  }
+
+  @Test
+  void aTwelveBitPngIsStretchedAndSaysSo() throws IOException {
+    var image = new BufferedImage(2, 1, BufferedImage.TYPE_USHORT_GRAY);
+    image.getRaster().setSample(1, 0, 0, 4095);
+    var bytes = new ByteArrayOutputStream();
+    ImageIO.write(image, "png", bytes);
+    console
+        .node()
+        .files()
+        .put(
+            Files.PutRequest.of(JANE, new ObjectKey("deep.png")),
+            new ByteArrayInputStream(bytes.toByteArray()));
+    String url = jane.get("/files/jane?file=deep.png").one("[hx-get*=picture]").attr("hx-get");
+    assertThat(jane.get(url).text()).contains("0 is shown as black and 4095 as white");
+    assertThat(console.add("outsider", Role.USER).get(url).status()).isEqualTo(404);
+  }
+
+  @Test
+  void lifecycleRulesAndLocksAppearInDetailsSettingsAndLinks() {
+    ConsoleUser admin = console.add("keeper", Role.ADMINISTRATOR);
+    var vault = new BucketName("vault");
+    var year = new BucketSettings.DefaultRetention(ObjectLock.Mode.COMPLIANCE, 1, true);
+    console
+        .node()
+        .files()
+        .objects()
+        .createBucket(vault, BucketSettings.VERSIONED.locking(Optional.of(year)));
+    var rule =
+        new LifecycleRule(
+            "scratch",
+            true,
+            new LifecycleRule.Filter(
+                Optional.of("tmp/"), List.of(), Optional.empty(), Optional.empty(), false),
+            Optional.of(
+                new LifecycleRule.Expiration(Optional.of(2L), Optional.empty(), Optional.empty())),
+            Optional.empty(),
+            Optional.empty());
+    console.node().service().as(Caller.HOME).bucketRules().setLifecycle(vault, List.of(rule));
+    console.put("vault", "tmp/a", "x");
+    console.put("vault", "b", "x");
+
+    assertThat(admin.get("/files/vault?folder=tmp/&file=tmp/a").text())
+        .contains("“scratch” will move it to the trash", "Locked until");
+    assertThat(admin.get("/files/vault?file=b").text()).contains("No expiry date", "Locked until");
+    assertThat(admin.get("/settings").text())
+        .contains(
+            "2 days (lifecycle rule 'scratch', prefix tmp/) all others: For ever",
+            "locked for 1 year");
+    assertThat(admin.post("/files/vault/share?folder=tmp/", "file", "tmp/a", "days", "30").text())
+        .contains("expires before the link", "A lifecycle rule")
+        .doesNotContain("Keep it");
+  }
+
+  @Test
+  void onlyItsOwnerRemovesAFileFromALink() {
+    ConsoleUser owner = console.add("sharer", Role.USER);
+    Stream.of("one", "two").forEach(key -> console.put("sharer", key, key));
+    owner.post("/files/sharer/share", "file", "one", "file", "two", "days", "7");
+    String page = owner.get("/links").one("tbody a[href$=files]").attr("href");
+    String remove = owner.get(page).one("[aria-label*=sharer/one]").attr("hx-post");
+
+    assertThat(mark.get(page).status()).isEqualTo(404);
+    assertThat(mark.post(remove).status()).isEqualTo(404);
+    assertThat(owner.post(remove).text()).contains("Removed sharer/one");
+    assertThat(owner.get(page).html().select("tbody th").eachText()).containsExactly("sharer/two");
+    assertThat(owner.post(remove).status()).isEqualTo(400);
   }
 
   @Test

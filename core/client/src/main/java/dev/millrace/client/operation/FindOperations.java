@@ -19,6 +19,8 @@ public final class FindOperations {
   /// @param after [Found#next] of the step before
   /// @param limit the step ends at the key with which it has this many matches; 0 for the most,
   ///   1,000
+  /// @param deleted true to search the trash instead of the current files. The time of a match is
+  ///   then the time of its deletion, and it has no size
   public record Find(
       Optional<String> words,
       Optional<String> in,
@@ -26,10 +28,23 @@ public final class FindOperations {
       Optional<Long> sinceMillis,
       Optional<Long> beforeMillis,
       Optional<String> after,
-      int limit) {
+      int limit,
+      Optional<Boolean> deleted) {
+    /// A search among the current files.
+    public Find(
+        Optional<String> words,
+        Optional<String> in,
+        Optional<FileKind> kind,
+        Optional<Long> sinceMillis,
+        Optional<Long> beforeMillis,
+        Optional<String> after,
+        int limit) {
+      this(words, in, kind, sinceMillis, beforeMillis, after, limit, Optional.empty());
+    }
+
     /// Returns the request for another step of the same search.
     public Find step(Optional<String> from, int most) {
-      return new Find(words, in, kind, sinceMillis, beforeMillis, from, most);
+      return new Find(words, in, kind, sinceMillis, beforeMillis, from, most, deleted);
     }
 
     /// Whether a match has the kind and the time that are asked for.

@@ -42,6 +42,8 @@ public final class LinkOperations {
   /// @param resultName the name under which the result of a job is downloaded
   /// @param items the files and folders of a link to several, which has no `path` of its own
   /// @param senders the latest names that visitors of an upload link have given, unchecked
+  /// @param itemIds an ID for each of `items`, in the same order. Passing one to [#REVOKE_LINK]
+  ///   removes only that item, and removing the last one revokes the link
   public record Link(
       String id,
       Optional<String> url,
@@ -62,9 +64,56 @@ public final class LinkOperations {
       Optional<Allowance> uploads,
       Optional<String> resultName,
       List<Item> items,
-      List<String> senders) {
+      List<String> senders,
+      List<String> itemIds) {
     public Link {
       rights = Collections.unmodifiableSet(new TreeSet<>(rights));
+    }
+
+    /// A link whose items have no IDs.
+    public Link(
+        String id,
+        Optional<String> url,
+        String user,
+        BucketName bucket,
+        String path,
+        Optional<VersionId> version,
+        boolean folder,
+        State state,
+        long createdMillis,
+        Optional<Long> expiresMillis,
+        Optional<Long> limit,
+        long downloads,
+        boolean hasPassword,
+        boolean deleted,
+        Set<Right> rights,
+        Optional<String> recipient,
+        Optional<Allowance> uploads,
+        Optional<String> resultName,
+        List<Item> items,
+        List<String> senders) {
+      this(
+          id,
+          url,
+          user,
+          bucket,
+          path,
+          version,
+          folder,
+          state,
+          createdMillis,
+          expiresMillis,
+          limit,
+          downloads,
+          hasPassword,
+          deleted,
+          rights,
+          recipient,
+          uploads,
+          resultName,
+          items,
+          senders,
+          List.of());
     }
 
     /// A link to one file or folder, without senders.

@@ -20,6 +20,7 @@ import dev.millrace.client.operation.LinkOperations.Links;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Hosts;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,11 @@ public final class ShareCommand implements Command {
         .flag("Protect the link with the password on standard input", "--password-stdin")
         .value("VERSION", "Share this version instead of the newest one", "--version")
         .flag("ls: the links of all accounts, without their URLs (administrators)", "--all")
-        .actions("BUCKET/KEY --expires --limit --password-stdin --version", "ls --all", "revoke ID")
+        .value("ID", "ls: the files in this link, each with an ID that 'revoke' accepts", "--files")
+        .actions(
+            "BUCKET/KEY --expires --limit --password-stdin --version",
+            "ls --all --files",
+            "revoke ID")
         .words(
             "BUCKET/KEY|ls|revoke ID",
             1,
@@ -53,7 +58,11 @@ public final class ShareCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     switch (arguments.action()) {
-      case "ls" -> list(arguments.flag("--all"), session);
+      case "ls" ->
+          arguments
+              .value("--files")
+              .ifPresentOrElse(
+                  id -> listFiles(id, session), () -> list(arguments.flag("--all"), session));
       case "revoke" -> {
         String id = arguments.word(1);
         var _ = session.call(LinkOperations.REVOKE_LINK, new LinkId(id));
@@ -121,6 +130,19 @@ public final class ShareCommand implements Command {
   private static boolean isFolder(ObjectName name, Session session) {
     ListRequest below = ListRequest.all(name.bucket(), name.path() + "/").limitedTo(1);
     return !name.folder() && !session.files().list(below).entries().isEmpty();
+  }
+
+  private record SharedFile(String id, String place) {}
+
+  private static void listFiles(String id, Session session) {
+    Link link = session.call(LinkOperations.GET_LINK, new LinkId(id));
+    List<String> ids = link.items().isEmpty() ? List.of(link.id()) : link.itemIds();
+    List<SharedFile> files = new ArrayList<>();
+    for (KeyScope place : link.places()) {
+      // Nodes before 0.6.0 don't report the IDs of items.
+      files.add(new SharedFile(ids.isEmpty() ? "-" : ids.get(files.size()), place.toString()));
+    }
+    session.list(files, new Table("ID", "SHARES"), it -> List.of(it.id(), it.place()));
   }
 
   private static void list(boolean all, Session session) {

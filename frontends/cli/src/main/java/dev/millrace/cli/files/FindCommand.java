@@ -44,6 +44,9 @@ public final class FindCommand implements Command {
             "--kind")
         .value("TIME", "Only files that were stored at this time or later", "--since")
         .value("TIME", "Only files that were stored before this time", "--before")
+        .flag(
+            "Search the trash instead. --since and --before then apply to the deletion",
+            "--deleted")
         .value("TARGET", "Search a snapshot at this target of the store's backup", "--backup")
         .value("ID", "The snapshot for --backup (default: the newest)", "--snapshot")
         .words(
@@ -71,7 +74,8 @@ public final class FindCommand implements Command {
             arguments.time("--since", session).map(Instant::toEpochMilli),
             arguments.time("--before", session).map(Instant::toEpochMilli),
             Optional.empty(),
-            0);
+            0,
+            arguments.flag("--deleted") ? Optional.of(true) : Optional.empty());
     Function<Find, Found> search = searchOf(arguments, session);
     Found first = search.apply(find);
     Stream<Match> matches =
@@ -99,6 +103,10 @@ public final class FindCommand implements Command {
         throw new UsageException("option '--snapshot' needs a target: add --backup TARGET");
       }
       return step -> session.call(FindOperations.FIND, step);
+    }
+    if (arguments.flag("--deleted")) {
+      throw new UsageException(
+          "option '--deleted' can't be used with --backup: leave one of them out");
     }
     String target = TargetArguments.address(arguments.value("--backup").orElseThrow(), session);
     String snapshot = arguments.value("--snapshot").orElseGet(() -> newest(target, session));

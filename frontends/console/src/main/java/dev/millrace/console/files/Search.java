@@ -28,8 +28,16 @@ import java.util.function.Consumer;
 /// @param near the path of the folder in which the person typed the words
 /// @param from the first day, as in `2026-03-01`; `to` is the last
 /// @param sort as [Order#parse] reads it. Without it, matches are shown as they are found
+/// @param deleted whether the trash is searched instead of the current files
 public record Search(
-    String words, String in, String near, String kind, String from, String to, String sort) {
+    String words,
+    String in,
+    String near,
+    String kind,
+    String from,
+    String to,
+    String sort,
+    boolean deleted) {
   /// Sorting and selecting need all matches, and give up after this time.
   private static final Duration LONGEST_WALK = Duration.ofSeconds(20);
 
@@ -46,11 +54,17 @@ public record Search(
         query.text("kind"),
         query.text("from"),
         query.text("to"),
-        query.text("sort"));
+        query.text("sort"),
+        !query.text("trash").isEmpty());
   }
 
   Search within(Folder folder) {
-    return new Search(words, folder.path(), folder.path(), kind, from, to, sort);
+    return new Search(words, folder.path(), folder.path(), kind, from, to, sort, deleted);
+  }
+
+  /// The same search in the trash, or among the current files if this one is in the trash.
+  public Search opposite() {
+    return new Search(words, in, near, kind, from, to, sort, !deleted);
   }
 
   /// The address of the search, or of an action on it.
@@ -70,7 +84,9 @@ public record Search(
         "to",
         to,
         "sort",
-        sort);
+        sort,
+        "trash",
+        deleted ? "1" : "");
   }
 
   /// Takes one step, unless the matches are sorted.
@@ -133,7 +149,8 @@ public record Search(
           given(from).map(day -> startMillis(LocalDate.parse(day), zone)),
           given(to).map(day -> startMillis(LocalDate.parse(day).plusDays(1), zone)),
           Optional.empty(),
-          0);
+          0,
+          Optional.of(deleted));
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
       throw invalid("search: its kind or one of its days is not valid: choose them again", e);
     }

@@ -66,6 +66,9 @@ public final class SearchPages {
   }
 
   private static void selectAll(ConsoleRequest request) {
+    if (Search.of(request.query()).deleted()) {
+      throw invalid("selection: deleted files can't be selected here: open their folder");
+    }
     List<String> items = new ArrayList<>();
     boolean complete =
         Search.of(request.query())

@@ -1,5 +1,6 @@
 package dev.millrace.console.share;
 
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.ChangeLink;
 import dev.millrace.client.operation.LinkOperations.LinkId;
@@ -37,21 +38,37 @@ public final class LinkPages {
                       new ListLinks(all, request.query().optional("after"))),
                   all));
         });
-    routes.get(
-        PATH + "/{id}",
-        request ->
-            request.dialog(
-                "share/change",
-                request.call(LinkOperations.GET_LINK, new LinkId(request.path("id")))));
+    routes.get(PATH + "/{id}", request -> request.dialog("share/change", link(request)));
     routes.post(PATH + "/{id}", LinkPages::change);
     routes.post(PATH + "/{id}/keep", FileExpiry::keep);
     routes.get(PATH + "/{id}/revoke", LinkPages::askToRevoke);
-    routes.post(
-        PATH + "/{id}/revoke",
-        request -> {
-          request.call(LinkOperations.REVOKE_LINK, new LinkId(request.path("id")));
-          request.done("Revoked the link.", PATH);
-        });
+    routes.post(PATH + "/{id}/revoke", LinkPages::revoke);
+    routes.get(PATH + "/{id}/files", request -> request.page("share/items", link(request)));
+  }
+
+  private static LinkOperations.Link link(ConsoleRequest request) {
+    return request.call(LinkOperations.GET_LINK, new LinkId(request.path("id")));
+  }
+
+  /// Revokes a link, or removes only the item in the parameter `item`.
+  private static void revoke(ConsoleRequest request) {
+    Optional<String> item = request.query().optional("item");
+    if (item.isEmpty()) {
+      request.call(LinkOperations.REVOKE_LINK, new LinkId(request.path("id")));
+      request.done("Revoked the link.", PATH);
+      return;
+    }
+    LinkOperations.Link link = link(request);
+    int index = link.itemIds().indexOf(item.get());
+    if (index < 0) {
+      throw MillraceException.invalid("link: it no longer has this item: reload the page");
+    }
+    request.call(LinkOperations.REVOKE_LINK, new LinkId(item.get()));
+    request.done(
+        "Removed "
+            + request.formats().name(link.places().get(index).toString())
+            + " from the link.",
+        link.items().size() == 1 ? PATH : PATH + "/" + link.id() + "/files");
   }
 
   private static void change(ConsoleRequest request) {

@@ -2,7 +2,7 @@
 
 import { linkOf, rows, showNeighbour } from "./list.js";
 import { on } from "./page.js";
-import { boxes, select, selectOnly } from "./selection.js";
+import { boxes, confirmVisible, select, selectOnly } from "./selection.js";
 
 /** @type {Record<string, number | undefined>} */
 const STEPS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };
@@ -53,6 +53,9 @@ function inList(event, target) {
     if (row && (key === "F2" || !boxes().some((box) => box.checked))) {
       selectOnly(row);
     }
+    if (key === "Delete" && boxes().some((box) => box.checked) && !confirmVisible(target)) {
+      return true;
+    }
     return boxes().some((box) => box.checked) && press(`.selection [data-key=${key}]:not([hidden])`);
   }
   if (event.ctrlKey || event.metaKey) {
@@ -86,7 +89,7 @@ function handle(event, target) {
   const search = document.querySelector("#find");
   const menu = document.querySelector(":popover-open");
   if (menu) {
-    const items = [...menu.querySelectorAll("a, button")].filter((item) => item instanceof HTMLElement);
+    const items = [...menu.querySelectorAll(":is(a, button):not([hidden])")].filter((item) => item instanceof HTMLElement);
     if (step) {
       items.at((items.findIndex((item) => item === target) + step) % items.length)?.focus();
     }
@@ -103,7 +106,7 @@ function handle(event, target) {
   if (document.querySelector("#viewer")) {
     return plain && press(`#viewer [href][data-key="${CSS.escape(event.key)}"]`);
   }
-  return rows().length > 0 && inList(event, target);
+  return rows().length > 0 && !document.querySelector("#listing[hidden]") && inList(event, target);
 }
 
 on("keydown", "body:not(:has(dialog[open]))", (_, event) => {

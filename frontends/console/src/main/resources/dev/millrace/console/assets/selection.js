@@ -1,6 +1,6 @@
 // The selection of a list, the menu of a row, and moving by dragging.
 
-import { find, on } from "./page.js";
+import { find, on, showProblem } from "./page.js";
 import { formatSize } from "./uploads.js";
 
 const DRAGGED = "application/x-millrace-selection";
@@ -54,6 +54,60 @@ export function selectOnly(row) {
   select((box) => row.contains(box));
 }
 
+/** The selected items on all pages of the list. */
+function selectedItems() {
+  const others = document.querySelector("#other-pages input");
+  const here = boxes().filter((box) => box.checked).map((box) => box.closest("tr")?.dataset.item ?? "");
+  return [...here, ...(others instanceof HTMLInputElement ? others.value.split(" ") : [])].filter(Boolean);
+}
+
+/** @param {Element} row */
+function nameOf(row) {
+  return row.querySelector(".file > span")?.firstChild?.textContent?.trim() ?? "";
+}
+
+/**
+ * Checks that the selection is what the person is looking at when they press Delete. If it is off screen, or another
+ * file is being previewed, this shows the selection instead and returns false.
+ * @param {Element} focused
+ */
+export function confirmVisible(focused) {
+  const ticked = boxes().filter((box) => box.checked).map((box) => box.closest("tr") ?? box);
+  const barBottom = find(document, ".selection", HTMLElement).getBoundingClientRect().bottom;
+  const visible = ticked.map((row) => row.getBoundingClientRect()).some((it) => it.bottom > barBottom && it.top < innerHeight);
+  const atOther = focused.matches("tr:not(:has(:checked)) a.file")
+    || (document.querySelector("#listing tr[aria-current]:not(:has(:checked))") && !ticked.some((row) => row.contains(focused)));
+  if (visible && !atOther) {
+    return true;
+  }
+  ticked[0].scrollIntoView({ block: "center" });
+  find(ticked[0], "a.file", HTMLElement).focus({ preventScroll: true });
+  const more = selectedItems().length - 1;
+  const names = `“${nameOf(ticked[0])}”${more > 0 ? ` and ${more.toLocaleString("en")} more` : ""}`;
+  showProblem(null, [`You have selected ${names}. Press Delete again to delete ${more > 0 ? "them" : "it"}.`]);
+  return false;
+}
+
+/**
+ * Whether a filter shows something other than what the list was made with.
+ * @param {Element} field
+ */
+function isEdited(field) {
+  return field instanceof HTMLSelectElement
+    ? field.selectedIndex !== Math.max(0, [...field.options].findIndex((it) => it.defaultSelected))
+    : field instanceof HTMLInputElement && (field.value !== field.defaultValue || field.validity.badInput);
+}
+
+// Matches are hidden while they don't correspond to the filters. A partly typed date sends no input event.
+for (const type of ["input", "keyup"]) {
+  on(type, "[data-filters]", (form) => {
+    const edited = [...form.querySelectorAll("input, select")].some(isEdited);
+    find(document, "#listing", HTMLElement).hidden = edited;
+    find(document, "#filters-changed", HTMLElement).hidden = !edited;
+    find(form, "button", HTMLElement).classList.toggle("button--primary", edited);
+  });
+}
+
 on("change", "#listing tbody input", showSelection);
 on("htmx:afterSwap", "#other-pages", showSelection);
 on("change", "[data-select-all]", (master) => select(() => master.matches(":checked")));
@@ -88,11 +142,24 @@ on("click", "[data-download]", (button) => {
   form.submit();
 });
 
+/**
+ * Sets what the menu acts on.
+ * @param {HTMLElement} menu
+ * @param {{name: string, value: string}} field
+ * @param {string} title
+ * @param {boolean} several
+ */
+function aimMenu(menu, { name, value }, title, several) {
+  Object.assign(find(menu, "input", HTMLInputElement), { name, value });
+  find(menu, ".menu__title", HTMLElement).textContent = title;
+  menu.querySelectorAll("[data-single]").forEach((it) => it.toggleAttribute("hidden", several));
+  find(menu, "[data-download]", HTMLElement).hidden = !several;
+}
+
 on("click", "[popovertarget=row-form]", (button) => {
   const row = button.closest("tr") ?? button;
   const menu = find(document, "#row-form", HTMLElement);
-  const { name, value } = find(row, "input", HTMLInputElement);
-  Object.assign(find(menu, "input", HTMLInputElement), { name, value });
+  aimMenu(menu, find(row, "input", HTMLInputElement), nameOf(row), false);
   find(menu, "a", HTMLAnchorElement).href = find(row, "[data-bytes-link]", HTMLAnchorElement).href;
   menu.classList.remove("is-at-pointer");
   Object.assign(menu.style, { left: "", top: "" });
@@ -106,6 +173,10 @@ on("contextmenu", "#listing tr:has([popovertarget=row-form])", (row, event) => {
     menu.togglePopover(false);
     button.focus({ preventScroll: true });
     button.click();
+    const items = selectedItems();
+    if (row.querySelector(":checked") && items.length > 1) {
+      aimMenu(menu, { name: "items", value: items.join(" ") }, `${items.length.toLocaleString("en")} selected`, true);
+    }
     menu.classList.add("is-at-pointer");
     menu.style.left = `${Math.min(clientX, innerWidth - menu.offsetWidth)}px`;
     menu.style.top = `${Math.min(clientY, innerHeight - menu.offsetHeight)}px`;
@@ -121,7 +192,7 @@ on("contextmenu", "#listing tr:has([popovertarget=row-form])", (row, event) => {
 
 // A menu closes only after its request has begun, because htmx forgets a button that loses the focus.
 on("htmx:beforeSend", "#row-form", (menu) => menu.hidePopover());
-on("click", ".menu > a", (link) => link.parentElement?.hidePopover());
+on("click", ".menu > :is(a, [data-download])", (link) => link.parentElement?.hidePopover());
 
 /** Rows that are dragged in from another window are not this page's selection. */
 let dragging = false;

@@ -12,6 +12,7 @@ import dev.millrace.client.operation.FindOperations;
 import dev.millrace.client.operation.FindOperations.Find;
 import dev.millrace.client.operation.FindOperations.Found;
 import dev.millrace.client.operation.FindOperations.Match;
+import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListPage;
@@ -34,6 +35,8 @@ import java.util.function.Supplier;
 public final class FileSearch {
   /// After this time a step answers with what it has, so that a page can show it.
   private static final Duration STEP = Duration.ofMillis(400);
+
+  private static final int HISTORY_ENTRIES = 100;
 
   private final Files files;
   private final Find request;
@@ -78,7 +81,7 @@ public final class FileSearch {
 
   private Found run(Supplier<List<Match>> shared) {
     boolean complete = scope.map(this::walk).orElseGet(this::walkBuckets);
-    if (complete && scope.isEmpty()) {
+    if (complete && scope.isEmpty() && !inTrash()) {
       shared.get().stream()
           .filter(file -> query.matches(KeyPaths.name(file.path())) && request.accepts(file))
           .forEach(matches::add);
@@ -109,7 +112,7 @@ public final class FileSearch {
     } else if (!position.startsWith(base)) {
       position = base;
     }
-    ListPage page = files.list(list);
+    ListPage page = read(list);
     while (true) {
       long pageNanos = clock.nanoTime();
       boolean hasTime = pageNanos - startNanos < STEP.toNanos();
@@ -125,16 +128,47 @@ public final class FileSearch {
         visit(base, bucket + entry.key().value(), entry);
       }
       if (next.isEmpty()) {
+        if (inTrash() && page.next().isPresent()) {
+          // The page may have had no deleted file, and the next step must still get further.
+          position = bucket + page.next().get().key();
+        }
         return page.next().isEmpty();
       }
       page = await(next.get());
     }
   }
 
+  private boolean inTrash() {
+    return request.deleted().orElse(false);
+  }
+
+  private ListPage read(ListRequest list) {
+    return inTrash() ? readTrash(list) : files.list(list);
+  }
+
+  /// Reads a page of versions, and returns the delete marker of each file that is in the trash.
+  /// That depends on a key's whole history, so the history of the last key is read to its end.
+  private ListPage readTrash(ListRequest list) {
+    var versions =
+        new ListRequest(list.bucket(), list.prefix(), "", true, list.after(), list.limit());
+    ListPage page = files.list(versions);
+    List<Listed> entries = new ArrayList<>(page.entries());
+    Optional<String> last = page.next().map(ListRequest.Cursor::key);
+    while (last.isPresent() && page.next().map(ListRequest.Cursor::key).equals(last)) {
+      page = files.list(versions.from(page.next().orElseThrow()).limitedTo(HISTORY_ENTRIES));
+      page.entries().stream()
+          .filter(it -> it.key().value().equals(last.get()))
+          .forEach(entries::add);
+    }
+    return new ListPage(
+        KeyHistory.of(entries.stream()).flatMap(it -> it.trash().stream().limit(1)).toList(),
+        List.of(),
+        last.map(key -> new ListRequest.Cursor(key, Optional.empty())));
+  }
+
   /// Reads a page while the one before it is compared.
   private CompletableFuture<ListPage> readAhead(ListRequest list) {
-    return CompletableFuture.supplyAsync(
-        () -> files.list(list), Thread.ofVirtual().name("find")::start);
+    return CompletableFuture.supplyAsync(() -> read(list), Thread.ofVirtual().name("find")::start);
   }
 
   private static ListPage await(CompletableFuture<ListPage> page) {
@@ -146,11 +180,20 @@ public final class FileSearch {
   }
 
   private void visit(String base, String place, Listed entry) {
-    for (String path :
-        query.matchesAlong(place.substring(base.length()), position.substring(base.length()))) {
+    String name = place.substring(base.length());
+    List<String> paths =
+        query.matchesAlong(name, inTrash() ? "" : position.substring(base.length()));
+    if (inTrash() && !paths.isEmpty()) {
+      // A folder with deleted files may still exist, so its deleted files are reported instead.
+      paths = List.of(name);
+    }
+    for (String path : paths) {
       Optional<Listed> file = path.endsWith("/") ? Optional.empty() : Optional.of(entry);
       Match match =
-          Match.at(base + path, file.map(Listed::sizeBytes), file.map(Listed::createdMillis));
+          Match.at(
+              base + path,
+              file.filter(it -> !it.deleteMarker()).map(Listed::sizeBytes),
+              file.map(Listed::createdMillis));
       if (request.accepts(match)) {
         matches.add(match);
       }

@@ -439,6 +439,8 @@ public final class Links {
     Target target = link.target();
     State state = state(link);
     boolean deleted = state == State.ACTIVE && isDeleted(link);
+    List<Row<StoredLink>> items =
+        link.is(BundleRole.HEAD) ? fileLinks.members(link).toList() : List.of();
     return new Link(
         row.key(),
         (link.userId().equals(caller.id())
@@ -462,13 +464,12 @@ public final class Links {
         link.recipient().map(StoredLink.Recipient::name),
         link.uploads(),
         target.bucket().equals(BucketName.RESULTS) ? target.name() : Optional.empty(),
-        !link.is(BundleRole.HEAD)
-            ? List.of()
-            : members(link)
-                .map(StoredLink::target)
-                .map(it -> new LinkOperations.Item(it.bucket(), it.path(), it.version()))
-                .toList(),
-        link.arrivals().map(Arrivals::senders).orElse(List.of()));
+        items.stream()
+            .map(it -> it.value().target())
+            .map(it -> new LinkOperations.Item(it.bucket(), it.path(), it.version()))
+            .toList(),
+        link.arrivals().map(Arrivals::senders).orElse(List.of()),
+        items.stream().map(Row::key).toList());
   }
 
   /// Returns the URL of a link, or nothing if its master key was taken out of the ring. The link

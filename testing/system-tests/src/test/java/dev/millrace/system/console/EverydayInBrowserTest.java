@@ -29,6 +29,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
       look(window);
       keepThePlace(window);
       selectAndMove(window);
+      actOnWhatIsShown(window);
       shareAndReceive(window, visitor);
       upload(window);
     }
@@ -69,7 +70,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
         .contains("lab/Cells/cell.bmp", "\"image\"");
     window.open("/files");
     window.page().keyboard().type("/blot western\n");
-    window.see("2 matches. Searched everything");
+    window.see("2 matches. Searched all current files");
     window.checkBothWidths("find");
     window.follow("western blot.txt");
     window.follow("Open");
@@ -82,6 +83,12 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.see("1 match.");
     window.press("Undo");
     window.see("2 matches.");
+    window.fill("Changed until", "2020-01-01");
+    window.see("The filters have changed");
+    assertThat(window.page().locator("[data-select-all]").isVisible()).isFalse();
+    window.check("filters-changed");
+    window.press("Apply");
+    window.see("No matches.");
   }
 
   private static void look(Window window) {
@@ -162,6 +169,37 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.see("Moved 1 file to Done");
   }
 
+  private static void actOnWhatIsShown(Window window) {
+    Page page = window.page();
+    window.open("/files/admin?folder=lab/Runs/Done/");
+    window.select("run2.txt");
+    window.follow("run70.txt");
+    page.locator("#details:focus").waitFor();
+    keys(window, "Delete");
+    window.see("You have selected “run2.txt”");
+    awaitFocus(window, "run2.txt");
+    window.check("delete-off-screen");
+    keys(window, "Delete");
+    window.see("Undo");
+
+    window.open("/files/admin?folder=lab/Runs/Done/");
+    Stream.of("run3.txt", "run4.txt", "run5.txt").forEach(window::select);
+    window
+        .find(AriaRole.LINK, "run4.txt")
+        .click(new Locator.ClickOptions().setButton(MouseButton.RIGHT));
+    page.locator("#row-form").getByText("3 selected").waitFor();
+    window.check("right-click-selection");
+    page.locator("#row-form").getByText("Delete").click();
+    window.see("Deleted 3 files");
+
+    window.open("/find?find=run&in=admin/lab/Runs/Done/");
+    window.follow("Search deleted files");
+    window.see("4 matches. Searched all deleted files");
+    window.checkBothWidths("find-deleted");
+    window.follow("run2.txt");
+    window.see("Versions");
+  }
+
   private void shareAndReceive(Window window, Window visitor) throws IOException {
     window.open("/find?find=blot");
     window.select("all on this page");
@@ -171,6 +209,16 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     visitor.checkBothWidths("several-files");
     assertThat(visitor.download(visitor.find(AriaRole.LINK, "western blot.txt")))
         .hasContent("Bands are faint");
+    window.open("/links");
+    window.page().getByText("Show files").click();
+    window.see("This link has 2 items");
+    window.checkBothWidths("link-files");
+    window.press("Remove admin/lab/Cells/western blot.txt from the link");
+    window.see("This link has 1 item");
+    visitor.page().reload();
+    assertThat(visitor.page().innerText("body"))
+        .contains("protocol")
+        .doesNotContain("western blot.txt");
 
     window.open("/files/admin");
     window.select("lab");
