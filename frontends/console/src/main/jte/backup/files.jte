@@ -11,7 +11,7 @@
 @template.frame.layout(request = request, title = title, above = view.crumbs().subList(0, view.crumbs().size() - 1), actions = @`
   <button class="button" type="button" hx-get="${dev.millrace.console.backup.BackupPages.url("snapshots", place.target())}">Another day</button>
   @if(inBucket && !entries.isEmpty() && find.isEmpty())
-    <button class="button button--primary" type="button" hx-post="${place.url("/restore-dialog")}">@template.frame.icon("again")Put this folder back</button>
+    <button class="button button--primary" type="button" hx-post="${place.url("/restore-dialog")}">@template.frame.icon("again")Restore this folder</button>
   @endif
 `, content = @`
 <div class="browser">
@@ -39,7 +39,7 @@
         <p class="selection-hint">${inBucket ? "Select files or folders to put them back." : find.isEmpty() ? "Open a bucket to put files back." : "Open a match to put it back."}</p>
         <div class="selection" role="group" aria-label="Actions for the selection">
           <p role="status"><b></b> <span></span></p>
-          <button class="button" formaction="${place.url("/restore-dialog")}">@template.frame.icon("again")Put back</button>
+          <button class="button" formaction="${place.url("/restore-dialog")}">@template.frame.icon("again")Restore</button>
           <button class="button button--quiet button--icon" type="button" aria-label="Clear the selection" data-select-none>@template.frame.icon("close")</button>
         </div>
         <table class="table">

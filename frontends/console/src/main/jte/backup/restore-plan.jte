@@ -5,6 +5,7 @@
 @param dev.millrace.console.backup.PutBack.Question view
 @if(view.report().isEmpty())
   <form method="post" action="${view.action()}" hx-post="${view.action()}" hx-trigger="load delay:300ms">
+    @template.files.previewFields(view.fields())
     <div class="dialog__body">
       <h2 id="dialog-title">Comparing the backup with the store</h2>
       <progress aria-labelledby="dialog-title"></progress>
@@ -14,10 +15,10 @@
 @else
   !{var report = view.report().get();}
   !{var differing = view.choices().differing();}
-  @template.frame.dialog(title = "Put back " + request.formats().count(report.figures().getOrDefault("files", 0L), "file") + "?", action = report.plan().isPresent() ? view.action() : null, submit = "Put back", danger = view.plan().count(Consequence.OVERWRITTEN) > 0, content = @`
-    <input type="hidden" name="seen" value="on">
+  @template.frame.dialog(title = "Restore " + request.formats().count(report.figures().getOrDefault("files", 0L), "file") + "?", action = report.plan().isPresent() ? view.action() : null, submit = "Restore", danger = view.plan().count(Consequence.OVERWRITTEN) > 0, content = @`
+    @template.files.previewFields(view.fields(), view.outdated())
     @template.files.plan(request, view.plan().items())
-    @template.files.moveItems(request = request, title = "What can’t be put back", texts = report.failures())
+    @template.files.moveItems(request = request, title = "What can’t be restored", texts = report.failures())
     @if(view.anyDiffer())
       <div class="choices" role="radiogroup" aria-label="Files that differ">
         <label class="choice"><input type="radio" name="differing" value="SKIP" checked="${differing == OnDifference.SKIP}"><span>Keep the present files<small>Only missing files come back.</small></span></label>
@@ -26,7 +27,7 @@
       </div>
     @endif
     @if(view.anyMoved())
-      <label class="check"><input type="checkbox" name="moved" checked="${!view.choices().skipMoved()}">Put the moved files back too</label>
+      <label class="check"><input type="checkbox" name="moved" checked="${!view.choices().skipMoved()}">Restore the moved files too</label>
     @endif
     @if(view.anyDiffer() || view.anyMoved())
       <p class="small">If you change a choice, you see its plan first.</p>

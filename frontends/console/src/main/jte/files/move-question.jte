@@ -5,10 +5,7 @@
 !{var plan = view.plan();}
 @template.frame.dialog(title = view.verb() + " " + request.formats().count(plan.files(), "file") + "?", action = view.action(), submit = view.verb(), content = @`
   @template.files.selected(view.selection())
-  @for(var field : view.fields().entrySet())
-    <input type="hidden" name="${field.getKey()}" value="${field.getValue()}">
-  @endfor
-  <input type="hidden" name="confirmed" value="on">
+  @template.files.previewFields(view.fields(), view.outdated())
   @if(plan.conflictCount() > 0)
     @template.files.moveItems(request = request, title = "Names that are taken", count = plan.conflictCount(), texts = plan.conflicts().stream().map(it -> request.formats().name(it.toString())).toList())
     <div class="choices" role="radiogroup" aria-label="Files whose names are taken">

@@ -43,7 +43,7 @@
     @if(!view.inputs() && view.open().filter(it -> it.allows(request.caller(), dev.millrace.client.access.Right.WRITE)).isPresent())
       <div class="picker__new">
         <input class="input" name="new-folder" placeholder="New folder" aria-label="New folder" autocomplete="off">
-        <button class="button" type="button" hx-post="/picker/new-folder">@template.frame.icon("plus")Make it</button>
+        <button class="button" type="button" hx-post="/picker/new-folder">@template.frame.icon("plus")Create</button>
       </div>
     @endif
   </div>

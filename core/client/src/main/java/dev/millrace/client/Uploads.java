@@ -24,12 +24,25 @@ public interface Uploads {
   ///
   /// @param modified when the file was last written
   /// @param metadata any text by which the caller knows the upload again; the file does not get it
+  /// @param cutoff of a preview. The upload fails with PRECONDITION_FAILED instead of replacing a
+  ///   different file that was stored after it
   record NewUpload(
       BucketName bucket,
       ObjectKey key,
       long lengthBytes,
       Optional<Instant> modified,
-      String metadata) {}
+      String metadata,
+      Optional<Long> cutoff) {
+    /// An upload that replaces any file with its key.
+    public NewUpload(
+        BucketName bucket,
+        ObjectKey key,
+        long lengthBytes,
+        Optional<Instant> modified,
+        String metadata) {
+      this(bucket, key, lengthBytes, modified, metadata, Optional.empty());
+    }
+  }
 
   /// Begins an upload. The upload of an empty file is finished at once. Fails with NO_SUCH_BUCKET
   /// or TOO_LARGE.

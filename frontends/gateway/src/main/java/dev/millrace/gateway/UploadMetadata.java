@@ -25,14 +25,15 @@ final class UploadMetadata {
   private UploadMetadata() {}
 
   /// The upload that the header describes. Other names than its own are ignored.
-  static NewUpload read(String header, long lengthBytes) {
+  static NewUpload read(String header, long lengthBytes, Optional<Long> cutoff) {
     Map<String, String> values = pairs(header);
     return new NewUpload(
         new BucketName(required(values, "bucket")),
         new ObjectKey(required(values, "key")),
         lengthBytes,
         text(values, "mtime").map(UploadMetadata::time),
-        header);
+        header,
+        cutoff);
   }
 
   private static Map<String, String> pairs(String header) {

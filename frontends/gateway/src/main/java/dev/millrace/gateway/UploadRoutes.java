@@ -40,6 +40,7 @@ final class UploadRoutes {
 
   private static final List<String> PROGRESS_HEADERS =
       List.of("Upload-Offset", "Upload-Expires", ApiNames.VERSION);
+  private static final String CUTOFF = "Millrace-Cutoff";
   private static final String OFFSET = "The position of the first byte of the body";
 
   private static final Answer STATE =
@@ -59,6 +60,10 @@ final class UploadRoutes {
               .requiredHeader("Upload-Length", long.class, "The size of the file")
               .requiredHeader(
                   "Upload-Metadata", String.class, "bucket, key and mtime, as tus encodes them")
+              .header(
+                  CUTOFF,
+                  long.class,
+                  "Don't replace a file that was stored after this preview cutoff")
               .takes(Body.bytes(BYTES_TYPE))
               .answers(
                   Answer.of(CREATED, "Done")
@@ -120,7 +125,9 @@ final class UploadRoutes {
     refuseExtensions(exchange);
     NewUpload request =
         UploadMetadata.read(
-            exchange.header("Upload-Metadata").orElse(""), number(exchange, "Upload-Length"));
+            exchange.header("Upload-Metadata").orElse(""),
+            number(exchange, "Upload-Length"),
+            exchange.header(CUTOFF).map(_ -> number(exchange, CUTOFF)));
     long bodyBytes = exchange.bodyBytes().orElse(0);
     if (bodyBytes > 0 && !hasBytes(exchange)) {
       return otherType();

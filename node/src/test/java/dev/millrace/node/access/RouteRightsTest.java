@@ -104,6 +104,7 @@ final class RouteRightsTest {
           "GET /shares",
           "GET /attention",
           "GET /last-backup",
+          "GET /previews/cutoff",
           "GET /analyses",
           "GET /templates",
           "GET /rules",
@@ -223,6 +224,10 @@ final class RouteRightsTest {
           "POST /history/{bucket}/moves {'prefix':'{key}'}",
           "POST /history/{bucket}/past {'keys':['{key}']}",
           "POST /history/{bucket}/forecast {'writes':[{'key':'{key}'}]}",
+          "POST /previews/{bucket}/changed {'keys':['{key}'],'cutoff':0}",
+          "POST /previews/{bucket}/arrivals {'files':[{'key':'{key}'},{'key':'{key}','source':"
+              + MINE
+              + "}]}",
           "POST /purges {'scope':" + SCOPE + "}",
           "GET /keep/{user}",
           "POST /keep/{bucket} {'byRequests':true}",

@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -81,6 +82,25 @@ public final class ConsoleUser {
         request(url)
             .headers("HX-Request", "true", "Origin", site)
             .POST(HttpRequest.BodyPublishers.ofString(String.join("&", pairs))));
+  }
+
+  /// Uploads a small file as the console's script does.
+  Answer upload(String bucket, String key, String text, String cutoff) {
+    Base64.Encoder base64 = Base64.getEncoder();
+    return send(
+        request("/api/v1/uploads")
+            .header("Origin", origin)
+            .header("Tus-Resumable", "1.0.0")
+            .header("Content-Type", "application/offset+octet-stream")
+            .header("Upload-Length", Integer.toString(text.getBytes(UTF_8).length))
+            .header("Millrace-Cutoff", cutoff)
+            .header(
+                "Upload-Metadata",
+                "bucket "
+                    + base64.encodeToString(bucket.getBytes(UTF_8))
+                    + ",key "
+                    + base64.encodeToString(key.getBytes(UTF_8)))
+            .POST(HttpRequest.BodyPublishers.ofString(text)));
   }
 
   /// Sends a file as `curl -T` does.

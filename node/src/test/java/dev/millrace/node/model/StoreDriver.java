@@ -79,6 +79,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -102,6 +103,7 @@ final class StoreDriver implements AutoCloseable {
   private ConsoleUser console;
   private Optional<String> plan = Optional.empty();
   private long backupMillis;
+  private Consumer<ConsoleUser.Answer> beforeConfirming = _ -> {};
 
   StoreDriver(ModelNode node, int number) {
     this.node = node;
@@ -170,13 +172,18 @@ final class StoreDriver implements AutoCloseable {
     return new Told(plan.map(this::path), path(told));
   }
 
+  /// Calls a listener with each dialog just before it is confirmed.
+  void beforeConfirming(Consumer<ConsoleUser.Answer> listener) {
+    beforeConfirming = listener;
+  }
+
   private Object perform(StoreStep step) {
     return switch (step) {
       case Put it -> put(it);
       case Move it -> move(it);
       case Rename it -> rename(it);
       case Delete it -> delete(it);
-      case Restore it -> post("undelete", it.path()).text();
+      case Restore it -> confirm(post("undelete", it.path())).text();
       case EmptyTrash it ->
           it.via() == Via.CONSOLE
               ? confirm(read(post("purge-dialog", it.folder()))).text()
@@ -419,7 +426,7 @@ final class StoreDriver implements AutoCloseable {
 
   private Object delete(Delete delete) {
     return switch (delete.via()) {
-      case CONSOLE -> post("delete", delete.path(), "confirmed", "on").text();
+      case CONSOLE -> confirm(post("delete", delete.path())).text();
       case API -> api.files().delete(ref(delete.path()).bucket(), ref(delete.path()).key());
       case S3 -> s3("DELETE", delete.path(), "", Map.of());
     };
@@ -498,12 +505,15 @@ final class StoreDriver implements AutoCloseable {
     if (dialog.html().select("form[action] #dialog-title").isEmpty()) {
       return dialog;
     }
+    beforeConfirming.accept(dialog);
     List<String> fields = new ArrayList<>(List.of(more));
     dialog
         .one("form")
         .select("input[type=hidden]")
         .forEach(it -> fields.addAll(List.of(it.attr("name"), it.val())));
-    return finished(console.post(dialog.one("form").attr("action"), fields.toArray(String[]::new)));
+    ConsoleUser.Answer next =
+        finished(console.post(dialog.one("form").attr("action"), fields.toArray(String[]::new)));
+    return next.text().contains("Review the updated preview") ? confirm(next, more) : next;
   }
 
   private ConsoleUser.Answer finished(ConsoleUser.Answer first) {

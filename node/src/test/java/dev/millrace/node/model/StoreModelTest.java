@@ -7,6 +7,7 @@ import static dev.millrace.node.model.StoreStep.Via.CONSOLE;
 import static dev.millrace.node.model.StoreStep.Via.S3;
 import static dev.millrace.node.model.StoreStep.WARD;
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.operation.SnapshotFileOperations.OnDifference;
 import dev.millrace.node.model.StoreStep.AddRule;
@@ -79,6 +80,32 @@ final class StoreModelTest {
     Assertions.assertAll(
         IntStream.range(0, Seeds.rounds(3))
             .mapToObj(round -> () -> check(StoreStep.sequence(STEPS, round % 3 > 0, random))));
+  }
+
+  @Test
+  void aConfirmationCoversOnlyWhatItsPreviewShowed() {
+    var random = new SplittableRandom(Seeds.seed("PreviewRace"));
+    for (int round = 0; round < Seeds.rounds(6); round++) {
+      try (var driver = new StoreDriver(node, ++sequences)) {
+        PreviewRace.random(round, random).check(node, driver);
+      }
+    }
+  }
+
+  @Test
+  void restoringAnOverdueFileFromTheTrashAsksFirst() {
+    try (var driver = new StoreDriver(node, ++sequences)) {
+      List<String> dialogs = new ArrayList<>();
+      driver.beforeConfirming(it -> dialogs.add(it.text()));
+      Stream.of(
+              new Put(API, "ward/a", 1),
+              new Wait(),
+              new Delete(API, "ward/a"),
+              new Lifecycle(WARD, true),
+              new StoreStep.Restore("ward/a"))
+          .forEach(driver::run);
+      assertThat(dialogs).singleElement().asString().contains("overdue");
+    }
   }
 
   /// What once went wrong with moves, in the steps of the model.

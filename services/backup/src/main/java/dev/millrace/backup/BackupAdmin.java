@@ -248,6 +248,7 @@ public final class BackupAdmin {
                 MillraceException.invalid(
                     "backup: 'files' and the action 'get' belong together: give both, and the target"));
     var _ = FileSelection.of(files);
+    files.cutoff().ifPresent(_ -> changes.requireFormat(FeatureFormat.RELEASE_06));
     // A node of 0.3.0 can't read the record of this task, and one of 0.4.0 would ignore the
     // choices.
     changes.requireFormat(

@@ -64,6 +64,23 @@ public record Versions(Catalog catalog) {
         .allMatch(it -> it.key().value().endsWith("/") && it.sizeBytes() == 0);
   }
 
+  /// Whether a file was stored, moved here or put in the trash after a preview's cutoff. Folder
+  /// markers never count. Ask this after reading the version that you are about to act on.
+  ///
+  /// @param cutoff a [CatalogQuery.LastSequence]; absent if there was no preview
+  public boolean changedSince(KeyScope file, Optional<Long> cutoff) {
+    if (cutoff.isEmpty() || file.path().isEmpty()) {
+      return false;
+    }
+    var newest =
+        new CatalogQuery.GetVersion(ObjectRef.current(file.bucket(), new ObjectKey(file.path())));
+    return unlessMissing(() -> catalog.query(newest))
+        .filter(
+            it -> !file.folder() || (it instanceof StoredVersion stored && stored.sizeBytes() > 0))
+        .filter(it -> it.sequence() > cutoff.get())
+        .isPresent();
+  }
+
   /// The versions and delete markers of one key, newest first.
   public List<Listed> history(BucketName bucket, ObjectKey key) {
     return list(KeyScope.of(bucket, key), true, Optional.empty())

@@ -65,6 +65,7 @@ import dev.millrace.service.erase.EraseParts;
 import dev.millrace.service.erase.Erasures;
 import dev.millrace.service.events.StoredBucketEvents;
 import dev.millrace.service.events.TargetAdmin;
+import dev.millrace.service.files.ChangePreviews;
 import dev.millrace.service.files.FileSearch;
 import dev.millrace.service.files.FileUses;
 import dev.millrace.service.files.FolderDeletions;
@@ -345,6 +346,7 @@ public final class Service implements Access, AutoCloseable {
         .addTo(handlers);
     new FileUses(parts.catalog(), guard, links, analyses).addTo(handlers);
 
+    new ChangePreviews(parts.catalog(), guard, parts.clock()).addTo(handlers);
     new Trash(parts.catalog(), guard, links, audit, parts.clock()).addTo(handlers);
     new NameHistories(parts.catalog(), guard, parts.clock()).addTo(handlers);
     new VersionAuthors(parts.catalog(), guard, audit).addTo(handlers);

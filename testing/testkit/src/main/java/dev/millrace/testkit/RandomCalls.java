@@ -324,6 +324,7 @@ public final class RandomCalls {
         new CatalogQuery.VersionsToRewrap(
             values.smallNatural(), values.maybe(values::ref), limit()),
         new CatalogQuery.CountSessions(),
+        new CatalogQuery.LastSequence(),
         new CatalogQuery.FindJobFile(new JobId(new Id128(1, 2))),
         new CatalogQuery.LocateVersion(values.ref()),
         new CatalogQuery.GetRecord("kind", values.text()),
@@ -452,6 +453,7 @@ public final class RandomCalls {
           case CatalogQuery.FindJobFile _, CatalogQuery.FindAcls _ -> new Page<>(List.of(), true);
           case CatalogQuery.JobsInUse _ -> new HashSet<>(values.some(4, values::jobId));
           case CatalogQuery.VersionsToRewrap _ -> page(values::storedVersion);
+          case CatalogQuery.LastSequence _ -> 1L << 40;
           case CatalogQuery.CountSessions _, CatalogQuery.CountStaleCommands _ ->
               values.smallNatural();
         };

@@ -52,12 +52,25 @@ public final class MoveOperations {
   /// @param onConflict absent to refuse a move with a conflict
   /// @param leaveRights whether rights and the statements of policies stay with the old names
   /// @param joinHistories whether a deleted file may become an earlier version of another file
+  /// @param cutoff a [PreviewOperations.Cutoff]. A file is skipped and reported if it or its
+  ///   destination changed after that
   public record Request(
       List<Renamed> renames,
       boolean merge,
       Optional<OnConflict> onConflict,
       boolean leaveRights,
-      boolean joinHistories) {
+      boolean joinHistories,
+      Optional<Long> cutoff) {
+    /// A move that isn't limited by a preview.
+    public Request(
+        List<Renamed> renames,
+        boolean merge,
+        Optional<OnConflict> onConflict,
+        boolean leaveRights,
+        boolean joinHistories) {
+      this(renames, merge, onConflict, leaveRights, joinHistories, Optional.empty());
+    }
+
     /// A move that joins no histories.
     public Request(
         List<Renamed> renames,

@@ -32,6 +32,7 @@ public final class Operations {
     all.addAll(MoveOperations.ALL);
     all.addAll(NetworkOperations.ALL);
     all.addAll(PolicyOperations.ALL);
+    all.addAll(PreviewOperations.ALL);
     all.addAll(QuotaOperations.ALL);
     all.addAll(ResultOperations.ALL);
     all.addAll(RetentionOperations.ALL);

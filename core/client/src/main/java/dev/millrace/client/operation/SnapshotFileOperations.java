@@ -34,6 +34,9 @@ public final class SnapshotFileOperations {
   /// @param versions whether earlier versions come back too
   /// @param replace whether a file may be replaced for good, in a bucket without versions
   /// @param choices absent to replace, and to put moved files back too
+  /// @param cutoff a [PreviewOperations.Cutoff]. Files that changed after it are kept and reported.
+  ///   A dry run with a cutoff repeats a preview, so it doesn't check identical files for damage
+  ///   again
   public record GetFiles(
       Optional<String> snapshot,
       String from,
@@ -42,7 +45,20 @@ public final class SnapshotFileOperations {
       boolean versions,
       boolean replace,
       boolean dryRun,
-      Optional<Choices> choices) {
+      Optional<Choices> choices,
+      Optional<Long> cutoff) {
+    public GetFiles(
+        Optional<String> snapshot,
+        String from,
+        List<String> names,
+        String to,
+        boolean versions,
+        boolean replace,
+        boolean dryRun,
+        Optional<Choices> choices) {
+      this(snapshot, from, names, to, versions, replace, dryRun, choices, Optional.empty());
+    }
+
     public GetFiles(
         Optional<String> snapshot,
         String from,

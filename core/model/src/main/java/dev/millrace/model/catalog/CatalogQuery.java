@@ -213,6 +213,9 @@ public sealed interface CatalogQuery<R> {
   /// How many sessions of commands were opened so far; see [CommandId].
   record CountSessions() implements CatalogQuery<Integer> {}
 
+  /// The highest [ObjectVersion#sequence] so far. Requires feature format 12.
+  record LastSequence() implements CatalogQuery<Long> {}
+
   /// The registry of the cluster; [StoredRegistry#NONE] in the catalog of one machine.
   record GetRegistry() implements CatalogQuery<StoredRegistry> {}
 

@@ -132,6 +132,7 @@ final class BalancerRights {
           CatalogQuery.VersionsToRewrap _,
           CatalogQuery.ListLeases _,
           CatalogQuery.CountStaleCommands _,
+          CatalogQuery.LastSequence _,
           CatalogQuery.GetRegistry _ ->
           false;
     };

@@ -124,6 +124,7 @@ public final class AnswerCodec {
               CatalogQuery.FindJobFile _,
               CatalogQuery.FindAcls _ ->
               AnswerForm.VERSIONS;
+          case CatalogQuery.LastSequence _ -> AnswerForm.SEQUENCE;
           case CatalogQuery.CountSessions _, CatalogQuery.CountStaleCommands _ -> AnswerForm.COUNT;
         };
   }

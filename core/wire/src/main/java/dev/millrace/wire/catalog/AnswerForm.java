@@ -46,6 +46,8 @@ record AnswerForm<R>(
   static final AnswerForm<Integer> COUNT =
       new AnswerForm<>(Answer.KindCase.COUNT, Answer.Builder::setCount, Answer::getCount);
 
+  static final AnswerForm<Long> SEQUENCE =
+      new AnswerForm<>(Answer.KindCase.SEQUENCE, Answer.Builder::setSequence, Answer::getSequence);
   static final AnswerForm<Bucket> BUCKET =
       new AnswerForm<>(
           Answer.KindCase.BUCKET,

@@ -113,6 +113,8 @@ public final class QueryCodec {
       case CatalogQuery.GetRecord get ->
           message.setGetRecord(Query.GetRecord.newBuilder().setKind(get.kind()).setKey(get.key()));
       case CatalogQuery.ListRecords list -> message.setListRecords(GeneralRecordCodec.write(list));
+      case CatalogQuery.LastSequence _ ->
+          message.setLastSequence(Query.LastSequence.getDefaultInstance());
       case CatalogQuery.CountSessions _ ->
           message.setCountSessions(Query.CountSessions.getDefaultInstance());
     }
@@ -206,6 +208,7 @@ public final class QueryCodec {
             old.hasAfter() ? Optional.of(ValueCodec.read(old.getAfter())) : Optional.empty();
         yield new CatalogQuery.VersionsToRewrap(old.getMasterKeyNumber(), after, old.getLimit());
       }
+      case LAST_SEQUENCE -> new CatalogQuery.LastSequence();
       case COUNT_SESSIONS -> new CatalogQuery.CountSessions();
       case GET_RECORD ->
           new CatalogQuery.GetRecord(

@@ -10,19 +10,30 @@ import dev.millrace.client.operation.ChangePlan.Consequence;
 import dev.millrace.client.operation.SnapshotFileOperations.Choices;
 import dev.millrace.client.operation.SnapshotFileOperations.GetFiles;
 import dev.millrace.client.operation.SnapshotFileOperations.OnDifference;
+import dev.millrace.console.files.ChangePreview;
+import dev.millrace.console.files.Folder;
+import dev.millrace.console.files.Picker;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
+import dev.millrace.model.ListRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// "Put back": a dry run makes the plan, and the files follow only the plan that the person has
-/// seen. At first it puts back only what is missing.
+/// Restores files from a backup. A dry run produces the [ChangePreview], and a second one checks it
+/// after the user has confirmed. By default, only missing files are restored.
 public final class PutBack {
   /// The dialog with a plan.
   ///
   /// @param report absent while the dry run goes on
-  public record Question(String action, GetFiles files, Optional<BackupReport> report) {
+  /// @param outdated whether it replaces a preview that was confirmed but is no longer true
+  public record Question(
+      String action,
+      GetFiles files,
+      Optional<BackupReport> report,
+      Map<String, String> fields,
+      boolean outdated) {
     public ChangePlan plan() {
       return report.flatMap(BackupReport::plan).orElse(new ChangePlan(List.of()));
     }
@@ -41,36 +52,52 @@ public final class PutBack {
     }
   }
 
-  private PutBack() {}
+  private final ConsoleRequest request;
+  private final ChangePreview preview;
 
-  static void begin(ConsoleRequest request) {
+  PutBack(ConsoleRequest request) {
+    this.request = request;
+    this.preview = new ChangePreview(request);
+  }
+
+  void begin() {
     var place = SnapshotPages.Place.of(request);
-    Form form = request.form();
-    String to =
-        form.optional("to").map(it -> it.endsWith("/") ? it : it + "/").orElse(place.folder());
     var files =
         new GetFiles(
             Optional.of(place.snapshot()),
             place.folder(),
             SnapshotPages.names(request),
-            to,
-            form.checked("versions"),
+            otherFolder().orElse(place.folder()),
+            request.form().checked("versions"),
             false,
             true);
     show(
-        request,
-        start(request, place.target(), files, new Choices(OnDifference.SKIP, true), true).id());
+        start(place.target(), files, new Choices(OnDifference.SKIP, true), true, Optional.empty())
+            .id(),
+        false);
   }
 
-  /// Waits for a plan, carries it out, or makes another for other choices.
-  static void proceed(ConsoleRequest request) {
+  /// The picked folder, or the one typed into the form of release 0.5. Its bucket must exist.
+  private Optional<String> otherFolder() {
+    Form form = request.form();
+    Optional<Folder> folder =
+        form.checked("elsewhere")
+            ? Optional.of(Picker.target(request))
+            : form.optional("to").map(Folder::parse);
+    folder.ifPresent(
+        it -> request.files().list(ListRequest.all(it.bucket(), it.prefix()).limitedTo(1)));
+    return folder.map(Folder::path);
+  }
+
+  /// Waits for a dry run, or starts another to check a confirmed preview or to show other choices.
+  void proceed() {
     Form form = request.form();
     if (!form.checked("seen")) {
-      show(request, request.path("id"));
+      show(request.path("id"), form.checked("checking"));
       return;
     }
-    BackupTask task = task(request, request.path("id"));
-    GetFiles files = task.request().files().orElseThrow();
+    StartBackupTask planned = task(request.path("id")).request();
+    GetFiles files = planned.files().orElseThrow();
     var chosen =
         new Choices(
             Stream.of(OnDifference.values())
@@ -78,29 +105,54 @@ public final class PutBack {
                 .findAny()
                 .orElse(OnDifference.SKIP),
             !form.checked("moved"));
-    if (files.choices().equals(Optional.of(chosen))) {
-      carryOut(request, task);
-    } else {
-      show(request, start(request, task.request().target(), files, chosen, true).id());
-    }
+    show(
+        start(planned.target(), files, chosen, true, preview.cutoff()).id(),
+        files.choices().equals(Optional.of(chosen)));
   }
 
-  private static void show(ConsoleRequest request, String id) {
-    BackupTask task = task(request, id);
-    var question =
+  /// @param checking whether the dry run repeats a confirmed preview
+  private void show(String id, boolean checking) {
+    BackupTask task = task(id);
+    GetFiles files = task.request().files().orElseThrow();
+    Optional<BackupReport> report = task.report();
+    Optional<ChangePlan> plan = report.flatMap(BackupReport::plan);
+    List<ChangePreview.Section> changes =
+        plan.stream()
+            .flatMap(it -> it.items().stream())
+            .filter(it ->
+                it.consequence() != Consequence.KEPT
+                    && it.consequence() != Consequence.MOVED_SKIPPED)
+            .map(ChangePreview.Section::of)
+            .toList();
+    if (plan.isPresent()
+        && (checking
+            ? preview.covers(changes)
+            : plan.get().warnings().isEmpty() && report.orElseThrow().failures().isEmpty())) {
+      var _ =
+          start(
+              task.request().target(),
+              files,
+              files.choices().orElseThrow(),
+              false,
+              preview.cutoff());
+      request.done("Restoring the files.", BackupPages.PATH);
+      return;
+    }
+    Map<String, String> fields =
+        report.isPresent()
+            ? preview.dialogFields(changes, Map.of("seen", "on"))
+            : preview.nextFields(checking ? Map.of("checking", "on") : Map.of());
+    request.dialog(
+        "backup/restore-plan",
         new Question(
-            SnapshotPages.PATH + "/restore/" + task.id(),
-            task.request().files().orElseThrow(),
-            task.report());
-    if (task.report().filter(it -> it.failures().isEmpty()).isPresent()
-        && question.plan().warnings().isEmpty()) {
-      carryOut(request, task);
-    } else {
-      request.dialog("backup/restore-plan", question);
-    }
+            SnapshotPages.PATH + "/restore/" + id,
+            files,
+            report,
+            fields,
+            checking && plan.isPresent()));
   }
 
-  private static BackupTask task(ConsoleRequest request, String id) {
+  private BackupTask task(String id) {
     BackupTask task = request.call(BackupOperations.TASK, new BackupOperations.OfBackupTask(id));
     if (task.request().files().filter(GetFiles::dryRun).flatMap(GetFiles::choices).isEmpty()) {
       throw MillraceException.invalid("backup task: it is not a plan: choose the files again");
@@ -108,15 +160,9 @@ public final class PutBack {
     return task;
   }
 
-  private static void carryOut(ConsoleRequest request, BackupTask planned) {
-    GetFiles files = planned.request().files().orElseThrow();
-    var _ = start(request, planned.request().target(), files, files.choices().orElseThrow(), false);
-    request.done("The files are being put back.", BackupPages.PATH);
-  }
-
   /// The plan says where replacing a file destroys it, so that needs no second permission.
-  private static BackupTask start(
-      ConsoleRequest request, String target, GetFiles files, Choices choices, boolean dryRun) {
+  private BackupTask start(
+      String target, GetFiles files, Choices choices, boolean dryRun, Optional<Long> cutoff) {
     var chosen =
         new GetFiles(
             files.snapshot(),
@@ -126,7 +172,8 @@ public final class PutBack {
             files.versions(),
             choices.differing() == OnDifference.REPLACE,
             dryRun,
-            Optional.of(choices));
+            Optional.of(choices),
+            cutoff);
     return request.call(BackupOperations.START, StartBackupTask.get(target, chosen));
   }
 }

@@ -3,6 +3,8 @@ package dev.millrace.console.backup;
 import dev.millrace.client.operation.SnapshotFileOperations;
 import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
+import dev.millrace.console.files.Folder;
+import dev.millrace.console.files.Picker;
 import dev.millrace.console.frame.Breadcrumb;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
@@ -44,18 +46,31 @@ public final class SnapshotPages {
   /// What is to be put back.
   ///
   /// @param names empty for the whole folder
-  public record Selection(Place place, List<String> names) {}
+  /// @param bucketExists whether the store still has the original bucket
+  /// @param picker present when the files go to another folder
+  public record Selection(
+      Place place, List<String> names, boolean bucketExists, Optional<Picker> picker) {}
 
   private SnapshotPages() {}
 
   static void addTo(Routes routes) {
     routes.get(PATH, SnapshotPages::show);
-    routes.post(
-        PATH + "/restore-dialog",
-        request ->
-            request.dialog("backup/restore", new Selection(Place.of(request), names(request))));
-    routes.post(PATH + "/restore", PutBack::begin);
-    routes.post(PATH + "/restore/{id}", PutBack::proceed);
+    routes.post(PATH + "/restore-dialog", SnapshotPages::askWhere);
+    routes.post(PATH + "/restore", request -> new PutBack(request).begin());
+    routes.post(PATH + "/restore/{id}", request -> new PutBack(request).proceed());
+  }
+
+  private static void askWhere(ConsoleRequest request) {
+    Place place = Place.of(request);
+    Folder original = Folder.parse(place.folder());
+    boolean exists =
+        request.files().buckets().stream().anyMatch(it -> it.name().equals(original.bucket()));
+    Optional<Picker> picker =
+        request
+            .query()
+            .optional("pick")
+            .map(_ -> Picker.ofFolder(request, Optional.of(original).filter(_ -> exists)));
+    request.dialog("backup/restore", new Selection(place, names(request), exists, picker));
   }
 
   private static void show(ConsoleRequest request) {

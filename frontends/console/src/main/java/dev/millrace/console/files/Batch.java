@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// The part of a selection that one request works on. A folder may have any number of files, so the
 /// browser sends the selection again with the position of the next batch, until there is none.
@@ -30,10 +32,38 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
   /// @param form has the position, except in the first request
   /// @param deletedToo whether keys whose newest version is a delete marker are included
   static Batch read(Files files, Selection selection, Form form, boolean deletedToo) {
+    return read(
+        files,
+        selection,
+        form.number("index").orElse(0L),
+        form.decoded("after").stream().findFirst().orElse(""),
+        deletedToo);
+  }
+
+  /// All batches of a selection, each read when it is needed.
+  static Stream<Batch> all(Files files, Selection selection, boolean deletedToo) {
+    return Stream.iterate(
+            Optional.of(read(files, selection, 0, "", deletedToo)),
+            Optional::isPresent,
+            last ->
+                last.map(Batch::next)
+                    .filter(next -> !next.isEmpty())
+                    .map(next ->
+                        read(
+                            files,
+                            selection,
+                            Long.parseLong(next.getOrDefault("index", "0")),
+                            Form.decode(next.getOrDefault("after", "")),
+                            deletedToo)))
+        .map(Optional::orElseThrow);
+  }
+
+  private static Batch read(
+      Files files, Selection selection, long firstIndex, String lastKey, boolean deletedToo) {
     List<Listed> entries = new ArrayList<>();
     List<Listed> covered = new ArrayList<>();
-    int index = Math.clamp(form.number("index").orElse(0L), 0, selection.size());
-    String after = form.decoded("after").stream().findFirst().orElse("");
+    int index = Math.clamp(firstIndex, 0, selection.size());
+    String after = lastKey;
     for (int rows = 0; rows < ROWS && index < selection.size(); rows++) {
       if (index < selection.files().size()) {
         String key = selection.files().get(index++).value();
@@ -59,6 +89,10 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
             ? Map.of()
             : Map.of("index", Integer.toString(index), "after", Url.encode(after)),
         covered);
+  }
+
+  Batch filter(Predicate<Listed> wanted) {
+    return new Batch(entries.stream().filter(wanted).toList(), next, covered);
   }
 
   /// Applies a change to every entry. An entry that another request has changed or removed since it

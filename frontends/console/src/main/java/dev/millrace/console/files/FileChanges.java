@@ -9,24 +9,18 @@ import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.client.operation.TrashOperations.Period;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.console.frame.ConsoleRequest;
-import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.DeleteMarker;
-import dev.millrace.model.KeyScope;
-import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Deletes and restores a selection, one [Batch] in each request.
+/// Deletes a selection, one [Batch] in each request.
 public final class FileChanges {
   /// A toast with a form that sends the selection again.
   ///
@@ -47,7 +41,7 @@ public final class FileChanges {
 
   public static void addTo(Routes routes) {
     routes.post("/files/{bucket}/delete", FileChanges::delete);
-    routes.post("/files/{bucket}/undelete", FileChanges::undelete);
+    routes.post("/files/{bucket}/undelete", request -> new TrashRestore(request).run());
     MoveForm.addTo(routes);
     TrashPages.addTo(routes);
     EraseDialog.addTo(routes);
@@ -68,7 +62,10 @@ public final class FileChanges {
       request.dialog("files/delete-for-good", selection);
       return;
     }
-    Batch batch = Batch.read(files, selection, request.form(), false);
+    var preview = new ChangePreview(request);
+    Batch batch =
+        preview.unchanged(
+            bucket, Batch.read(files, selection, request.form(), false), preview::skip);
     long links =
         request
             .form()
@@ -99,7 +96,7 @@ public final class FileChanges {
           new TrashOperations.Deletion(
               paths(selection), new Period(times.getMin(), times.getMax())));
     }
-    Map<String, String> kept = new HashMap<>(period);
+    Map<String, String> kept = preview.nextFields(period);
     kept.put("links", Long.toString(links));
     if (continues(request, "/delete", "Deleting", batch.next(), count, kept)) {
       return;
@@ -110,9 +107,11 @@ public final class FileChanges {
         "Deleted %s from %s".formatted(total(request, count), request.formats().name(folder.name()))
             + linkNote(request, 0, links);
     if (period.isEmpty()) {
-      request.done(text, folder.url());
+      preview.done(text, folder.url());
     } else {
-      var undo = new FollowUp(text, folder.url("/undelete"), selection, period, false);
+      var undo =
+          new FollowUp(
+              text + preview.skippedNote(), folder.url("/undelete"), selection, period, false);
       request.done("files/follow-up", undo, folder.url());
     }
   }
@@ -120,115 +119,6 @@ public final class FileChanges {
   static boolean keepsNoVersions(Files files, BucketName bucket) {
     return files.buckets().stream()
         .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
-  }
-
-  /// Removes delete markers, so that the files are again the versions that they were. A folder gets
-  /// back what its last deletion took.
-  private static void undelete(ConsoleRequest request) {
-    Selection selection = Selection.of(request);
-    Files files = request.files();
-    BucketName bucket = selection.folder().bucket();
-    Form form = request.form();
-    Map<String, String> kept = new HashMap<>();
-    Predicate<Listed> wanted = ofDeletion(request, selection, kept);
-    Batch batch = Batch.read(files, selection, form, true);
-    var beside = new AtomicLong(form.number("beside").orElse(0L));
-    List<Listed> restored =
-        batch.apply(entry -> {
-          if (!entry.deleteMarker()
-              && form.number("from").isEmpty()
-              && selection.files().contains(entry.key())) {
-            Optional<Listed> copy = TrashPages.restoreBeside(files, bucket, entry.key());
-            copy.ifPresent(_ -> beside.incrementAndGet());
-            return copy;
-          }
-          if (!entry.deleteMarker() || !wanted.test(entry)) {
-            return Optional.empty();
-          }
-          files.destroy(entry.in(bucket));
-          // The versions under the marker may have been freed.
-          return Listing.newest(files, bucket, entry.key().value(), false);
-        });
-    long count = countFiles(restored.stream().map(Listed::key));
-    long left =
-        form.number("left").orElse(0L)
-            + countFiles(
-                batch.entries().stream()
-                    .filter(Listed::deleteMarker)
-                    .filter(wanted.negate())
-                    .map(Listed::key));
-    long covered =
-        form.number("covered").orElse(0L)
-            + countFiles(
-                batch.covered().stream()
-                    .filter(it -> form.number("from").isEmpty() || wanted.test(it))
-                    .map(Listed::key));
-    kept.put("covered", Long.toString(covered));
-    kept.put("left", Long.toString(left));
-    kept.put("beside", beside.toString());
-    if (!continues(request, "/undelete", "Restoring", batch.next(), count, kept)) {
-      long links = request.call(TrashOperations.RESUME_LINKS, paths(selection)).links();
-      request.done(
-          "Restored "
-              + total(request, count)
-              + sentence(
-                  request,
-                  beside.get(),
-                  "file",
-                  "is a numbered copy, because its name is in use",
-                  "are numbered copies, because their names are in use")
-              + sentence(
-                  request,
-                  covered,
-                  "file",
-                  "stays in the trash, because its name is in use: select it there to restore a copy",
-                  "stay in the trash, because their names are in use: select them there to restore copies")
-              + sentence(request, links, "link", "works again", "work again")
-              + sentence(
-                  request,
-                  form.number("from").isPresent() ? 0 : left,
-                  "file",
-                  "deleted earlier stays in the trash",
-                  "deleted earlier stay in the trash"),
-          selection.folder().url());
-    }
-  }
-
-  /// Tells the markers that a restore removes.
-  ///
-  /// @param kept gets the fields by which the next batch tells the same
-  private static Predicate<Listed> ofDeletion(
-      ConsoleRequest request, Selection selection, Map<String, String> kept) {
-    if (request.form().number("from").isPresent()) {
-      Period undone = period(request, "", selection.folder(), kept);
-      return marker -> undone.contains(marker.createdMillis());
-    }
-    List<Folder> folders = selection.folders();
-    List<Period> periods =
-        IntStream.range(0, folders.size())
-            .mapToObj(i -> period(request, "-" + i, folders.get(i), kept))
-            .toList();
-    return marker ->
-        selection.files().contains(marker.key())
-            || IntStream.range(0, folders.size())
-                .anyMatch(i ->
-                    marker.key().value().startsWith(folders.get(i).prefix())
-                        && periods.get(i).contains(marker.createdMillis()));
-  }
-
-  /// The period in the form's fields with a suffix, or else that of the folder's last deletion.
-  private static Period period(
-      ConsoleRequest request, String suffix, Folder folder, Map<String, String> kept) {
-    Form form = request.form();
-    Period period =
-        form.number("from" + suffix)
-            .map(from -> new Period(from, form.number("to" + suffix).orElse(Long.MAX_VALUE)))
-            .orElseGet(() ->
-                request.call(
-                    TrashOperations.LAST_DELETION, new KeyScope(folder.bucket(), folder.prefix())));
-    kept.put("from" + suffix, Long.toString(period.fromMillis()));
-    kept.put("to" + suffix, Long.toString(period.toMillis()));
-    return period;
   }
 
   /// What became of links, as sentences to append to one without a full stop. Empty without links.
@@ -255,7 +145,7 @@ public final class FileChanges {
   }
 
   /// The key that keeps an empty folder is not a file.
-  private static long countFiles(Stream<ObjectKey> keys) {
+  static long countFiles(Stream<ObjectKey> keys) {
     return keys.filter(key -> !key.value().endsWith("/")).count();
   }
 

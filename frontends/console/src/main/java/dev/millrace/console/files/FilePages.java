@@ -2,6 +2,7 @@ package dev.millrace.console.files;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.PreviewOperations.Arrival;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -12,7 +13,9 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a person does with one version of a file: looks at it, compares it, restores it.
@@ -97,6 +100,10 @@ public final class FilePages {
   private static void restore(ConsoleRequest request) {
     Files files = request.files();
     ObjectInfo old = files.stat(ref(request));
+    var arrival = new Arrival(old.key(), Optional.of(old.ref()));
+    if (new ChangePreview(request).asks("Restore", old.bucket(), Stream.of(arrival), Map.of())) {
+      return;
+    }
     files.restore(old.ref(), VersionId.parse(request.query().required("current")));
     request.done(
         "Restored the version of " + request.formats().time(old.createdMillis()),

@@ -192,6 +192,7 @@ public final class FolderPages {
   private static void existing(ConsoleRequest request) {
     BucketName bucket = Folder.of(request).bucket();
     Files files = request.files();
+    Optional<Long> cutoff = new ChangePreview(request).cutoff();
     String json =
         request.form().decoded("file").stream()
             .map(key -> Listing.newest(files, bucket, key, false).isPresent())
@@ -201,6 +202,8 @@ public final class FolderPages {
         Map.of(
             "Content-Type",
             "application/json",
+            "Millrace-Cutoff",
+            cutoff.map(String::valueOf).orElse(""),
             "Millrace-Replaces",
             Boolean.toString(FileChanges.keepsNoVersions(files, bucket)));
     request.exchange().respond(new Response(200, headers, json.getBytes(UTF_8)));

@@ -34,8 +34,14 @@ public final class MoveForm {
   /// The dialog that asks.
   ///
   /// @param fields send the first form again
+  /// @param outdated whether it replaces a preview that was confirmed but is no longer true
   public record Question(
-      Selection selection, String verb, String action, Map<String, String> fields, Plan plan) {
+      Selection selection,
+      String verb,
+      String action,
+      Map<String, String> fields,
+      Plan plan,
+      boolean outdated) {
     public List<String> texts(Outcome... outcomes) {
       return plan.effects().stream()
           .filter(it -> List.of(outcomes).contains(it.outcome()) && !it.optional())
@@ -54,6 +60,7 @@ public final class MoveForm {
   private final Selection selection;
   private final String action;
   private final Map<String, String> fields = new HashMap<>();
+  private final ChangePreview preview;
   private boolean lastPart;
 
   private MoveForm(
@@ -61,6 +68,7 @@ public final class MoveForm {
     this.request = request;
     this.form = request.form();
     this.selection = selection;
+    this.preview = new ChangePreview(request);
     this.action = selection.folder().url(action);
     fields.put(field, value);
     keep("join", "numbered");
@@ -130,25 +138,32 @@ public final class MoveForm {
     if (begun.isPresent()) {
       progress =
           Optional.of(request.call(MoveOperations.ADVANCE, new MoveOperations.MoveId(begun.get())));
-    } else if (index > 0 || (form.checked("confirmed") && !renumbers)) {
+    } else if (index > 0) {
       progress = Optional.of(start(parts.part(index)));
     } else {
       progress =
           startOrAsk(
               verb,
               IntStream.range(0, parts.partCount()).mapToObj(parts::part).toList(),
-              offersReplace);
+              offersReplace,
+              renumbers);
     }
     return progress.map(it -> ofAllParts(it, index, parts.partCount()));
   }
 
   private Optional<Progress> startOrAsk(
-      String verb, List<List<Renamed>> parts, boolean offersReplace) {
+      String verb, List<List<Renamed>> parts, boolean offersReplace, boolean renumbers) {
     var all = new Plan(0, 0, false, 0, List.of(), List.of());
     for (List<Renamed> part : parts) {
-      Plan plan = request.call(MoveOperations.PLAN, apiRequest(part));
+      // The user's answers are left out, so that this plan can be compared with the confirmed one.
+      Plan plan =
+          request.call(
+              MoveOperations.PLAN,
+              new Request(part, form.checked("join"), Optional.empty(), false, false, cutoff()));
       if ((plan.merges() && !form.checked("join"))
-          || (!offersReplace && plan.conflicts().contains(part.getFirst().to()))) {
+          || (!offersReplace
+              && !preview.answered()
+              && plan.conflicts().contains(part.getFirst().to()))) {
         return Optional.of(start(part)); // The store words the refusal.
       }
       all =
@@ -160,11 +175,36 @@ public final class MoveForm {
               Stream.concat(all.conflicts().stream(), plan.conflicts().stream()).toList(),
               Stream.concat(all.effects().stream(), plan.effects().stream()).distinct().toList());
     }
-    if (all.conflictCount() == 0 && !all.needsConsent()) {
+    List<ChangePreview.Section> sections = sections(all);
+    if ((all.conflictCount() == 0 && !all.needsConsent())
+        || (!renumbers && preview.covers(sections))) {
       return Optional.of(start(parts.getFirst()));
     }
-    request.dialog("files/move-question", new Question(selection, verb, action, fields, all));
+    request.dialog(
+        "files/move-question",
+        new Question(
+            selection,
+            verb,
+            action,
+            preview.dialogFields(sections, fields),
+            all,
+            preview.answered() && !renumbers));
     return Optional.empty();
+  }
+
+  private static List<ChangePreview.Section> sections(Plan plan) {
+    return List.of(
+        new ChangePreview.Section(
+            "conflicts",
+            plan.conflictCount(),
+            plan.conflicts().stream().map(KeyScope::toString).toList()),
+        new ChangePreview.Section(
+            "effects", plan.effects().size(), plan.effects().stream().map(Effect::text).toList()));
+  }
+
+  /// A move without a dialog needs no cutoff, because it replaces nothing.
+  private Optional<Long> cutoff() {
+    return preview.cutoff().filter(_ -> preview.answered());
   }
 
   private Progress start(List<Renamed> part) {
@@ -178,12 +218,13 @@ public final class MoveForm {
         form.optional("conflicts")
             .map(it -> it.equals("replace") ? OnConflict.REPLACE : OnConflict.SKIP),
         form.text("rights").equals("stay"),
-        form.checked("confirmed"));
+        preview.answered(),
+        cutoff());
   }
 
   /// Adds the earlier parts to the progress of one, and notes where the next request continues.
   private Progress ofAllParts(Progress part, int index, int partCount) {
-    keep("conflicts", "rights", "confirmed", "problem");
+    keep("conflicts", "rights", "confirmed", "problem", "cutoff");
     lastPart = index == partCount - 1;
     fields.put("part", Integer.toString(part.done() ? index + 1 : index));
     fields.put("move", part.done() ? "" : part.id());
@@ -221,6 +262,7 @@ public final class MoveForm {
       return;
     }
     request.done(
+        progress.problem().isPresent() ? "files/skipped" : "frame/message",
         did
             + " "
             + files

@@ -5,6 +5,7 @@ import static dev.millrace.base.MillraceException.invalid;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.client.operation.PreviewOperations.Arrival;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -14,12 +15,15 @@ import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Asks for the folder of a move or a copy, and copies a selection there. One request copies a
 /// bounded part, and the browser sends the selection again with the position of the next. No bytes
@@ -36,6 +40,7 @@ public final class Transfer {
   private final Selection selection;
   private final BucketName source;
   private final Folder target;
+  private final ChangePreview preview;
 
   /// The selected name that is under way, its new path, and the last key that is done of it.
   private int index;
@@ -47,6 +52,7 @@ public final class Transfer {
   private Transfer(ConsoleRequest request) {
     Form form = request.form();
     this.request = request;
+    this.preview = new ChangePreview(request);
     this.files = request.files();
     this.selection = Selection.of(request);
     this.source = selection.folder().bucket();
@@ -75,6 +81,10 @@ public final class Transfer {
     List<Renamed> paths = selection.into(target);
     if (index == 0 && after.isEmpty()) {
       check();
+      var fields = Map.of("items", selection.items(), "target", Url.encode(target.path()));
+      if (preview.asks("Copy", target.bucket(), paths.stream().flatMap(this::arrivals), fields)) {
+        return;
+      }
     }
     for (int rows = 0; rows + count < Batch.ROWS && index < paths.size(); rows += ROWS_OF_A_NAME) {
       after = copy(paths.get(index));
@@ -83,11 +93,12 @@ public final class Transfer {
         newPath = Optional.empty();
       }
     }
-    if (FileChanges.continues(request, "/copy", "Copying", position(), count, Map.of())) {
+    if (FileChanges.continues(
+        request, "/copy", "Copying", position(), count, preview.nextFields(Map.of()))) {
       return;
     }
     selection.keepFolder(files);
-    request.done(
+    preview.done(
         "Copied %s to %s"
             .formatted(FileChanges.total(request, count), request.formats().name(target.name())),
         selection.folder().url());
@@ -104,30 +115,61 @@ public final class Transfer {
     }
   }
 
+  private Stream<Arrival> arrivals(Renamed item) {
+    String path = item.from().path();
+    String to = Listing.freePath(files, target.bucket(), item.to().path());
+    var one =
+        item.from().folder()
+            ? new Selection(selection.folder(), List.of(), List.of(new Folder(source, path)))
+            : new Selection(selection.folder(), List.of(new ObjectKey(path)), List.of());
+    return Batch.all(files, one, false)
+        .flatMap(batch -> preview.unchanged(source, batch, _ -> {}).entries().stream())
+        .map(it ->
+            new Arrival(
+                destination(it, path, to), Optional.of(ObjectRef.current(source, it.key()))));
+  }
+
+  private static ObjectKey destination(Listed entry, String path, String to) {
+    return new ObjectKey(to + entry.key().value().substring(path.length()));
+  }
+
   /// @return where the next step of this path begins
   private Optional<String> copy(Renamed item) {
     String path = item.from().path();
     String to = newPath.orElseGet(() -> Listing.freePath(files, target.bucket(), item.to().path()));
     newPath = Optional.of(to);
-    if (!path.endsWith("/")) {
-      files.copy(
-          ObjectRef.current(source, new ObjectKey(path)), target.bucket(), new ObjectKey(to));
-      count++;
+    if (!item.from().folder()) {
+      Optional<Listed> file = Listing.newest(files, source, path, false);
+      if (file.isEmpty() && !preview.answered()) {
+        throw Missing.object(source, path);
+      }
+      file.ifPresentOrElse(
+          it -> copy(List.of(it), path, to), () -> preview.skip(new ObjectKey(path)));
       return Optional.empty();
     }
     ListPage page =
         files.list(
             Listing.request(new Folder(source, path), "", false, after.orElse(""))
                 .limitedTo(Batch.ROWS));
-    List<Listed> copied =
-        new Batch(page.entries(), Map.of(), List.of())
-            .apply(entry -> {
-              var key = new ObjectKey(to + entry.key().value().substring(path.length()));
-              files.copy(entry.in(source), target.bucket(), key);
-              return Optional.of(entry).filter(it -> !it.folderMarker());
-            });
-    count += copied.size();
+    copy(page.entries(), path, to);
     return page.next().map(ListRequest.Cursor::key);
+  }
+
+  /// Someone may have saved a file in the new folder since an earlier batch created it.
+  private void copy(List<Listed> entries, String path, String to) {
+    Batch batch = preview.unchanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);
+    Set<ObjectKey> taken =
+        preview.changed(
+            target.bucket(), batch.entries().stream().map(it -> destination(it, path, to)));
+    taken.forEach(preview::skip);
+    count +=
+        batch
+            .filter(it -> !taken.contains(destination(it, path, to)))
+            .apply(entry -> {
+              files.copy(entry.in(source), target.bucket(), destination(entry, path, to));
+              return Optional.of(entry).filter(it -> !it.folderMarker());
+            })
+            .size();
   }
 
   /// The fields of the next request. Empty when all is done.

@@ -1,15 +1,11 @@
 package dev.millrace.console.files;
 
-import dev.millrace.client.Files;
 import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
-import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.Listed;
-import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,19 +33,6 @@ public final class TrashPages {
         "files/purge",
         new Question(
             selection, request.call(TrashOperations.PLAN_PURGE, FileChanges.paths(selection))));
-  }
-
-  /// Copies the last deleted file of a name that a newer file has to a free name.
-  ///
-  /// @return the copy; absent when the name has no deleted file
-  static Optional<Listed> restoreBeside(Files files, BucketName bucket, ObjectKey key) {
-    return TrashRows.trash(files, bucket, key.value()).stream()
-        .filter(it -> !it.deleteMarker())
-        .findFirst()
-        .map(it ->
-            files.copy(
-                it.in(bucket), bucket, new ObjectKey(Listing.freePath(files, bucket, key.value()))))
-        .flatMap(copy -> Listing.newest(files, bucket, copy.key().value(), false));
   }
 
   /// One request ends at the first folder that needs another batch.

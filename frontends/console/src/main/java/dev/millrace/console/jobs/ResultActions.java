@@ -4,19 +4,25 @@ import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.PreviewOperations.Arrival;
 import dev.millrace.client.serve.ResultName;
 import dev.millrace.client.serve.VersionResponse;
+import dev.millrace.console.files.ChangePreview;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Listing;
 import dev.millrace.console.files.Picker;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a person does with the result of a job: downloads it, saves it to Files, and deletes it.
 public final class ResultActions {
@@ -53,6 +59,11 @@ public final class ResultActions {
     Folder folder = Picker.target(request);
     String key =
         Listing.freePath(files, folder.bucket(), folder.child(request.form().required("name")));
+    var arrival = new Arrival(new ObjectKey(key), Optional.of(result));
+    var fields = Map.of("target", Url.encode(folder.path()), "name", request.form().text("name"));
+    if (new ChangePreview(request).asks("Save", folder.bucket(), Stream.of(arrival), fields)) {
+      return;
+    }
     ObjectInfo saved = files.copy(result, folder.bucket(), new ObjectKey(key));
     request.done(
         "Saved as " + request.formats().name(Folder.nameOf(saved.key())),

@@ -25,6 +25,8 @@ export class Transfer {
   sentBytes = 0;
   /** Why it waits, or empty. */
   trouble = "";
+  /** A file that was stored after this preview cutoff is not replaced. Empty for no such check. */
+  cutoff = "";
   /** The address of the upload, once it has one. */
   #url = "";
   #requestBytes = Infinity;
@@ -142,6 +144,7 @@ export class Transfer {
     const headers = {
       ...TUS,
       ...(small ? BYTES : {}),
+      ...(this.cutoff ? { "Millrace-Cutoff": this.cutoff } : {}),
       "Upload-Length": String(this.file.size),
       "Upload-Metadata": this.#metadata(),
     };

@@ -76,6 +76,9 @@ class Queue {
       /** @type {boolean[]} */
       const exists = JSON.parse(reply.responseText);
       const effect = reply.getResponseHeader("Millrace-Replaces") === "true" ? "replace" : "add";
+      for (const { transfer } of items) {
+        transfer.cutoff = effect === "replace" ? (reply.getResponseHeader("Millrace-Cutoff") ?? "") : "";
+      }
       this.unchecked.splice(0, items.length);
       items.forEach((item, i) => (exists[i] ? this.decide({ ...item, effect }, this.answer) : this.ready.push(item)));
     } catch (error) {
@@ -321,6 +324,7 @@ on("click", "[data-upload]", (button) => {
     queue.answer = button.parentElement?.querySelector(":checked") ? action : null;
     queue.existing.splice(0, queue.answer ? Infinity : 1).forEach((item) => queue.decide(item, action));
   } else if (action === "retry") {
+    queue.answer = null;
     queue.failed.forEach(({ item }) => item && queue.unchecked.push(item));
     queue.failed = queue.failed.filter(({ item }) => !item);
   } else if (action === "pause" && queue.paused) {

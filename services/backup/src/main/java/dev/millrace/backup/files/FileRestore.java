@@ -229,6 +229,14 @@ public final class FileRestore {
     }
     Optional<StoredVersion> present = current(place);
     boolean same = present.filter(it -> isSame(it.stored(), saved.stored())).isPresent();
+    if (live.changedSince(place, request.cutoff())) {
+      if (same) {
+        tally.add(Figure.UNCHANGED, 1);
+      } else {
+        plan.add(Consequence.KEPT, place + " (changed after the preview)");
+      }
+      return;
+    }
     Optional<KeyScope> movedTo =
         same
             ? Optional.empty()
@@ -356,6 +364,9 @@ public final class FileRestore {
       tally.note(
           Text.printable(version.bucket() + "/" + version.key())
               + ": it needs a customer's key (SSE-C), so it was not read: 'millrace scrub' checks it");
+      return true;
+    }
+    if (request.dryRun() && request.cutoff().isPresent()) {
       return true;
     }
     var counter =

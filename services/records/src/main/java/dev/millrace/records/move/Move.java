@@ -4,6 +4,7 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.model.KeyScope;
+import dev.millrace.records.Versions;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +13,13 @@ import java.util.Optional;
 /// @param caller who has asked for it, with the present rights
 /// @param leaveRights whether rights stay with the old names
 /// @param skips whether a file stays when another one has its new name
-public record Move(Caller caller, List<Renamed> renames, boolean leaveRights, boolean skips) {
+/// @param cutoff of the confirmed preview, if there was one
+public record Move(
+    Caller caller,
+    List<Renamed> renames,
+    boolean leaveRights,
+    boolean skips,
+    Optional<Long> cutoff) {
   public Move {
     renames = List.copyOf(renames);
   }
@@ -38,5 +45,20 @@ public record Move(Caller caller, List<Renamed> renames, boolean leaveRights, bo
         .filter(rename -> !name.path().isEmpty() && rename.from().covers(name))
         .findFirst()
         .map(rename -> name.moved(rename.from(), rename.to()));
+  }
+
+  /// Whether a file stays where it is because it or its destination changed after the preview.
+  public boolean changed(Versions versions, KeyScope from, KeyScope to) {
+    return versions.changedSince(from, cutoff) || versions.changedSince(to, cutoff);
+  }
+
+  /// This move without the individually named files that have [#changed]. Their results stay too.
+  public Move unchanged(Versions versions) {
+    return new Move(
+        caller,
+        renames.stream().filter(it -> !changed(versions, it.from(), it.to())).toList(),
+        leaveRights,
+        skips,
+        cutoff);
   }
 }

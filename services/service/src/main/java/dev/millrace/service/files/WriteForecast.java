@@ -4,10 +4,13 @@ import dev.millrace.base.Clock;
 import dev.millrace.client.operation.ChangePlan.Consequence;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.net.Catalog;
+import dev.millrace.records.Versions;
 import dev.millrace.rights.accounts.Readers;
 import dev.millrace.rights.s3.AccessRules;
 import dev.millrace.service.links.FileLinks;
@@ -29,17 +32,30 @@ public final class WriteForecast {
   private final RetentionForecast retention;
   private final Map<KeyScope, List<String>> links;
   private final boolean hasPolicy;
+  private final boolean replaces;
   private final BiConsumer<Consequence, String> plan;
   private @Nullable Readers readers;
 
   public WriteForecast(
       Catalog catalog, Bucket bucket, Clock clock, BiConsumer<Consequence, String> plan) {
+    this(catalog, bucket, clock, Optional.empty(), plan);
+  }
+
+  /// @param undoneMillis when undoing a deletion, its time. Only newer links count as new access
+  WriteForecast(
+      Catalog catalog,
+      Bucket bucket,
+      Clock clock,
+      Optional<Long> undoneMillis,
+      BiConsumer<Consequence, String> plan) {
     this.catalog = catalog;
+    this.replaces = bucket.settings().replaces();
     this.bucket = bucket.name();
     this.nowMillis = clock.currentMillis();
     this.retention = new RetentionForecast(catalog, bucket, nowMillis);
-    this.links = new FileLinks(catalog).giving(bucket.name(), nowMillis);
-    this.hasPolicy = new AccessRules(catalog, clock).mayAdmitOthers(bucket.name());
+    this.links = new FileLinks(catalog).giving(bucket.name(), nowMillis, undoneMillis.orElse(0L));
+    this.hasPolicy =
+        undoneMillis.isEmpty() && new AccessRules(catalog, clock).mayAdmitOthers(bucket.name());
     this.plan = plan;
   }
 
@@ -55,14 +71,64 @@ public final class WriteForecast {
     retention.ofWrite(key, added.stream().map(it -> Version.of(it, nowMillis)).toList(), plan);
     linksTo(name).forEach(it -> plan.accept(Consequence.GAINS, it));
     if (!origin.equals(Optional.of(name))) {
-      List<String> before = origin.map(readers()::at).orElse(List.of());
-      readers().at(name).stream()
-          .filter(it -> !before.contains(it))
-          .forEach(it -> plan.accept(Consequence.GAINS, it));
-      if (hasPolicy) {
-        plan.accept(
-            Consequence.GAINS, "those whom the policy or the ACL of bucket " + bucket + " admits");
-      }
+      addReaders(name, origin);
+      addPolicy();
+    }
+  }
+
+  /// Adds the consequences of copying a version. Links and people that can already read the source
+  /// gain nothing, but a link doesn't serve earlier versions, so restoring one does expose it.
+  void copy(ObjectRef source, ObjectKey key) {
+    KeyScope name = KeyScope.of(bucket, key);
+    KeyScope origin = KeyScope.of(source.bucket(), source.key());
+    var versions = new Versions(catalog);
+    if (retention.hasRules()) {
+      // A copy outlives an original that is under the same rules, so its expiry is no loss.
+      boolean beside = KeyPaths.parent(name.toString()).equals(KeyPaths.parent(origin.toString()));
+      versions
+          .find(source)
+          .ifPresent(it ->
+              retention.ofWrite(
+                  key,
+                  List.of(Version.of(it.stored(), nowMillis)),
+                  (what, text) -> {
+                    if (!beside || what != Consequence.EXPIRES) {
+                      plan.accept(what, text);
+                    }
+                  }));
+    }
+    if (replaces
+        && versions.history(bucket, key).stream()
+            .anyMatch(it -> it.nullVersion() && !it.deleteMarker())) {
+      plan.accept(Consequence.OVERWRITTEN, name.toString());
+    }
+    List<String> before = source.version().isEmpty() ? linksTo(origin).toList() : List.of();
+    linksTo(name)
+        .filter(it -> !before.contains(it))
+        .forEach(it -> plan.accept(Consequence.GAINS, it));
+    addReaders(name, Optional.of(origin));
+    addPolicy();
+  }
+
+  /// Adds the consequences of restoring a key from the trash. People with read permission gain
+  /// nothing, because they can read the trash too.
+  void undelete(ObjectKey key) {
+    retention.ofUndelete(key, plan);
+    linksTo(KeyScope.of(bucket, key)).forEach(it -> plan.accept(Consequence.GAINS, it));
+    addPolicy();
+  }
+
+  private void addReaders(KeyScope name, Optional<KeyScope> origin) {
+    List<String> before = origin.map(readers()::at).orElse(List.of());
+    readers().at(name).stream()
+        .filter(it -> !before.contains(it))
+        .forEach(it -> plan.accept(Consequence.GAINS, it));
+  }
+
+  private void addPolicy() {
+    if (hasPolicy) {
+      plan.accept(
+          Consequence.GAINS, "those whom the policy or the ACL of bucket " + bucket + " admits");
     }
   }
 

@@ -80,8 +80,14 @@ public final class FileLinks {
 
   /// Describes the links of a bucket that give whatever is stored at their names, by these names.
   public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis) {
+    return giving(bucket, nowMillis, 0);
+  }
+
+  /// Does the same for the links that were created at or after `sinceMillis`.
+  public Map<KeyScope, List<String>> giving(BucketName bucket, long nowMillis, long sinceMillis) {
     return within(List.of(new KeyScope(bucket, ""))).stream()
-        .filter(it -> it.version().isEmpty() && !it.suspended())
+        .filter(
+            it -> it.version().isEmpty() && !it.suspended() && it.createdMillis() >= sinceMillis)
         .flatMap(it -> get(it.id()).stream())
         .map(Row::value)
         .filter(it -> it.uploads().isEmpty() && !it.usedUp() && !it.expired(nowMillis))

@@ -47,7 +47,9 @@ public final class LinkMoves implements MoveParticipant {
     List<Effect> effects = new ArrayList<>();
     for (FileLink link : fileLinks.within(move.sources())) {
       Optional<KeyScope> to = move.target(link.scope());
-      if (to.isPresent() && !staysWithSkippedFile(move, to.get())) {
+      if (to.isPresent()
+          && !staysWithSkippedFile(move, to.get())
+          && !move.changed(versions, link.scope(), to.get())) {
         usable(link)
             .filter(it -> !links.isDeleted(it))
             .ifPresent(it -> effects.add(effect(move, it, to.get())));

@@ -6,6 +6,7 @@ import dev.millrace.base.Failures;
 import dev.millrace.client.operation.MoveOperations.Effect;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.records.Versions;
 import dev.millrace.records.move.Move;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -23,13 +24,15 @@ record DerivedMoves(MoveParts parts) {
     List<Renamed> all = new ArrayList<>(move.renames());
     long bytes = all.stream().mapToLong(DerivedMoves::bytes).sum();
     for (int asked = 0; asked < all.size(); ) {
-      Move added = with(move, all.subList(asked, all.size()));
+      Move added =
+          with(move, all.subList(asked, all.size())).unchanged(new Versions(parts.catalog()));
       asked = all.size();
       Iterator<Renamed> results =
           parts.participants().stream().flatMap(it -> it.derived(added)).iterator();
       while (bytes < NAME_BYTES && results.hasNext()) {
         Renamed result = results.next();
-        if (all.stream().noneMatch(it -> MovePrecheck.overlap(it, result)) && canMove(result)) {
+        if (all.stream().noneMatch(it -> MovePrecheck.overlap(it, result))
+            && canMove(move, result)) {
           all.add(result);
           bytes += bytes(result);
         }
@@ -43,15 +46,15 @@ record DerivedMoves(MoveParts parts) {
   }
 
   private static Move with(Move move, List<Renamed> renames) {
-    return new Move(move.caller(), renames, move.leaveRights(), move.skips());
+    return new Move(move.caller(), renames, move.leaveRights(), move.skips(), move.cutoff());
   }
 
   /// A result that is locked, for example, does not hold its file back.
-  private boolean canMove(Renamed result) {
+  private boolean canMove(Move move, Renamed result) {
     return Failures.tolerating(
         Failures.USER_ERRORS,
         () ->
-            new MovePrecheck(parts.catalog(), parts.clock().earliestMillis(), true)
+            new MovePrecheck(move, parts.catalog(), parts.clock().earliestMillis(), true)
                 .add(result, false));
   }
 

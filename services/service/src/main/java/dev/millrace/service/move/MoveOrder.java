@@ -14,6 +14,7 @@ import java.util.Optional;
 ///   the next user of the name, and stays
 /// @param occupied whether any target had a file when it began
 /// @param asked how many renames the caller has named. The files of the others are not counted
+/// @param cutoff of the confirmed preview, if there was one
 record MoveOrder(
     String account,
     String address,
@@ -22,10 +23,12 @@ record MoveOrder(
     boolean leaveRights,
     long untilMillis,
     boolean occupied,
-    int asked) {
+    int asked,
+    Optional<Long> cutoff) {
   static final Kind<MoveOrder> KIND = new Kind<>("move", MoveOrder.class, Kind.Access.NONE);
 
   Move by(Caller caller) {
-    return new Move(caller, renames, leaveRights, onConflict.equals(Optional.of(OnConflict.SKIP)));
+    return new Move(
+        caller, renames, leaveRights, onConflict.equals(Optional.of(OnConflict.SKIP)), cutoff);
   }
 }

@@ -37,6 +37,7 @@ final class MovePrecheck {
   private static final int NAMED_CONFLICTS = 100;
   private static final int NAMED_JOINS = 10;
 
+  private final Move move;
   private final Catalog catalog;
   private final Versions versions;
   private final long nowMillis;
@@ -54,7 +55,8 @@ final class MovePrecheck {
   private long untilMillis;
 
   /// @param withHistories false when only the current versions will be copied
-  MovePrecheck(Catalog catalog, long nowMillis, boolean withHistories) {
+  MovePrecheck(Move move, Catalog catalog, long nowMillis, boolean withHistories) {
+    this.move = move;
     this.catalog = catalog;
     this.versions = new Versions(catalog);
     this.nowMillis = nowMillis;
@@ -132,12 +134,14 @@ final class MovePrecheck {
         SourceKey.of(versions, rename, Optional.empty())
             .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
             .iterator();
-    if (!pages.hasNext()) {
+    // A file may have been moved away or destroyed since its preview.
+    if (!pages.hasNext() && !(asked && move.cutoff().isPresent())) {
       throw Missing.object(source.name(), rename.from().path());
     }
     StorageUse use = StorageUse.NONE;
     while (pages.hasNext()) {
-      List<SourceKey> keys = pages.next();
+      List<SourceKey> keys = new ArrayList<>(pages.next());
+      keys.removeAll(SourceKey.changed(versions, move, keys));
       for (SourceKey key : keys) {
         check(key, source, target);
         use = use.plus(count(key, asked));
@@ -271,7 +275,7 @@ final class MovePrecheck {
         files, sizeBytes, merged.isPresent(), conflictCount, List.copyOf(conflicts), effects);
   }
 
-  MoveOrder order(Move move, MoveOperations.Request request) {
+  MoveOrder order(MoveOperations.Request request) {
     return new MoveOrder(
         move.caller().id(),
         move.caller().address(),
@@ -280,6 +284,7 @@ final class MovePrecheck {
         move.leaveRights(),
         untilMillis,
         occupied,
-        request.renames().size());
+        request.renames().size(),
+        move.cutoff());
   }
 }

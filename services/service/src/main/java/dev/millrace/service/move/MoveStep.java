@@ -29,6 +29,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// One step of a move: it commits the next keys together with what follows them, and with the new
 /// [MoveState]. So every file has one name at every moment, and any gateway can take the next step.
@@ -41,6 +43,8 @@ final class MoveStep {
 
   /// How often a single key is tried while others change it.
   private static final int ATTEMPTS = 20;
+
+  private static final int NAMED_FILES = 10;
 
   private final MoveParts parts;
   private final Records records;
@@ -184,11 +188,14 @@ final class MoveStep {
               ? SourceKey.occupants(versions, keys)
               : Collections.nCopies(keys.size(), Optional.empty());
       Map<SourceKey, Optional<Listed>> moving = new LinkedHashMap<>();
-      MoveState after = next;
+      Set<SourceKey> changed = SourceKey.changed(versions, move, keys);
+      MoveState after = next.plus(0, 0, skipped(changed));
       for (int i = 0; i < keys.size(); i++) {
         SourceKey key = keys.get(i);
         int files = counts(key) ? 1 : 0;
-        if (key.history().getLast().storedMillis() > order.untilMillis()) {
+        if (changed.contains(key)) {
+          after = after.plus(0, files, Optional.empty());
+        } else if (key.history().getLast().storedMillis() > order.untilMillis()) {
           after = after.plus(0, files, problem(key, "it was stored after the move had begun"));
         } else if (key.conflictsWith(occupants.get(i))
             && !order.onConflict().equals(Optional.of(OnConflict.REPLACE))) {
@@ -219,6 +226,22 @@ final class MoveStep {
       } else {
         commit(true);
       }
+    }
+
+    private static Optional<String> skipped(Set<SourceKey> changed) {
+      if (changed.isEmpty()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          changed.stream()
+              .map(it -> Text.printable(it.from().toString()))
+              .sorted()
+              .limit(NAMED_FILES)
+              .collect(
+                  Collectors.joining(
+                      ", ",
+                      "Skipped because the file or its destination changed after the preview: ",
+                      changed.size() > NAMED_FILES ? " and others" : "")));
     }
 
     private static Optional<String> problem(SourceKey key, String why) {

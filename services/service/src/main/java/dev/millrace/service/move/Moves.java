@@ -154,7 +154,10 @@ public final class Moves {
   private Move withCompanions(Caller caller, Request request) {
     MovePrecheck.checkNames(request.renames());
     boolean skips = request.onConflict().equals(Optional.of(OnConflict.SKIP));
-    var asked = new Move(caller, request.renames(), request.leaveRights(), skips);
+    request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
+    Move asked =
+        new Move(caller, request.renames(), request.leaveRights(), skips, request.cutoff())
+            .unchanged(versions);
     List<Renamed> all = new ArrayList<>(request.renames());
     for (MoveParticipant participant : parts.participants()) {
       for (Renamed it : participant.companions(asked)) {
@@ -168,7 +171,7 @@ public final class Moves {
         }
       }
     }
-    return derived.addTo(new Move(caller, all, request.leaveRights(), skips));
+    return derived.addTo(new Move(caller, all, request.leaveRights(), skips, request.cutoff()));
   }
 
   private boolean may(Caller caller, Right right, KeyScope scope) {
@@ -178,7 +181,10 @@ public final class Moves {
   private MovePrecheck precheck(Move move, Request request) {
     var precheck =
         new MovePrecheck(
-            parts.catalog(), parts.clock().earliestMillis(), records.inForce(FeatureFormat.MOVES));
+            move,
+            parts.catalog(),
+            parts.clock().earliestMillis(),
+            records.inForce(FeatureFormat.MOVES));
     request.renames().forEach(rename -> precheck.add(rename, true));
     move.renames().stream()
         .skip(request.renames().size())
@@ -223,7 +229,7 @@ public final class Moves {
             links(plan, Outcome.STAYS),
             Optional.empty());
     records.change(
-        MoveOrder.KIND.create(id, precheck.order(move, request)),
+        MoveOrder.KIND.create(id, precheck.order(request)),
         MoveState.KIND.create(
             id, new MoveState(caller.id(), 0, Optional.empty(), progress, Optional.empty())));
     move.renames().forEach(it -> parts.audit().record(caller, Event.move(it.from(), it.to())));

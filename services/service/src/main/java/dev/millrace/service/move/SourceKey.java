@@ -9,13 +9,16 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.records.Versions;
+import dev.millrace.records.move.Move;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -63,6 +66,21 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.join(versions)))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /// The keys that stay where they are because they or their destinations changed after the
+  /// preview.
+  static Set<SourceKey> changed(Versions versions, Move move, List<SourceKey> keys) {
+    if (move.cutoff().isEmpty()) {
+      return Set.of();
+    }
+    return keys.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                AT_ONCE,
+                key -> Optional.of(key).filter(it -> move.changed(versions, it.from(), it.to()))))
+        .flatMap(Optional::stream)
+        .collect(Collectors.toSet());
   }
 
   private Optional<KeyScope> join(Versions versions) {

@@ -159,6 +159,15 @@ public final class RetentionForecast {
     }
   }
 
+  /// Reports a file that a rule would delete again as soon as it is restored from the trash,
+  /// because it keeps its original date.
+  public void ofUndelete(ObjectKey key, BiConsumer<Consequence, String> plan) {
+    List<Listed> history = hasRules() ? records.versions().history(bucket.name(), key) : List.of();
+    if (history.size() > 1 && end(key, versions(history.subList(1, 2)), 0) <= nowMillis) {
+      plan.accept(Consequence.OVERDUE, bucket.name() + "/" + key);
+    }
+  }
+
   /// Does the same for a history that moves to a key, and replaces the file there.
   void ofMove(
       RetentionForecast source,

@@ -50,7 +50,7 @@ public final class RetentionMoves implements MoveParticipant {
       if (target.hasRules()) {
         addFiles(
             rename,
-            move.skips(),
+            move,
             byBucket.computeIfAbsent(rename.from().bucket(), this::forecast),
             target,
             plan);
@@ -73,7 +73,7 @@ public final class RetentionMoves implements MoveParticipant {
 
   private void addFiles(
       Renamed rename,
-      boolean skips,
+      Move move,
       RetentionForecast source,
       RetentionForecast target,
       ChangePlan.Builder plan) {
@@ -82,16 +82,16 @@ public final class RetentionMoves implements MoveParticipant {
     versions
         .histories(rename.from(), Optional.empty())
         .forEach(history -> {
-          KeyScope to =
-              KeyScope.of(rename.from().bucket(), history.key()).moved(rename.from(), rename.to());
-          if (!to.folder()) {
+          KeyScope from = KeyScope.of(rename.from().bucket(), history.key());
+          KeyScope to = from.moved(rename.from(), rename.to());
+          if (!to.folder() && !move.changed(versions, from, to)) {
             var key = new ObjectKey(to.path());
             List<Listed> present = vacant ? List.of() : versions.history(to.bucket(), key);
             boolean conflict =
                 !history.newest().deleteMarker()
                     && !present.isEmpty()
                     && !present.getFirst().deleteMarker();
-            if (!(skips && conflict)) {
+            if (!(move.skips() && conflict)) {
               target.ofMove(source, history, key, present, plan::add);
             }
           }

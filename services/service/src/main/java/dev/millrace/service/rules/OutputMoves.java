@@ -97,7 +97,7 @@ final class OutputMoves {
     return Stream.concat(ofInputs, move.renames().stream().flatMap(this::ofUnfollowed))
         .filter(it -> !it.from().equals(it.to()) && move.target(it.from()).isEmpty())
         .gather(Gatherers.windowFixed(Relocation.BATCH_OUTPUTS))
-        .map(renames -> new Move(owner, renames, false, true));
+        .map(renames -> new Move(owner, renames, false, true, Optional.empty()));
   }
 
   private boolean goesAlong(Optional<KeyScope> folder) {

@@ -8,7 +8,13 @@ import java.util.Optional;
 ///
 /// @param modified in the form of `Instant.toString`
 /// @param parts how many hold the bytes before the offset
-record OpenUpload(Upload upload, Optional<String> modified, int parts, SealedState sealed) {
+/// @param cutoff a file that was stored after it must not be replaced
+record OpenUpload(
+    Upload upload,
+    Optional<String> modified,
+    int parts,
+    SealedState sealed,
+    Optional<Long> cutoff) {
   static final Kind<OpenUpload> OPEN = new Kind<>("upload", OpenUpload.class, Kind.Access.NONE);
 
   /// Replaces the other record, under the same key, for a client that has lost the last answer.

@@ -16,9 +16,12 @@ import dev.millrace.content.ResumableMd5;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.UploadPart;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
@@ -66,8 +69,12 @@ record PartWriter(
     WrappedKey key = open.sealed().dataKey(keys);
     ResumableMd5 md5 = open.sealed().resumeMd5(keys);
     Written written = fill(open, key, md5, body);
+    Precondition condition =
+        body.endsFile() ? requireUnchanged(row, written) : new Precondition.None();
     try {
-      return body.endsFile() ? commitFile(row, key, written) : commitPart(row, key, md5, written);
+      return body.endsFile()
+          ? commitFile(row, key, written, condition)
+          : commitPart(row, key, md5, written);
     } catch (MillraceException e) {
       if (!Catalog.inDoubt(e)) {
         content.discard(written.content());
@@ -79,6 +86,37 @@ record PartWriter(
               e)
           : e;
     }
+  }
+
+  /// Cancels an upload that would replace a file stored after its cutoff. Identical content is
+  /// accepted, because a client repeats a small upload if the response was lost.
+  ///
+  /// @return the condition under which this check still holds at the commit
+  private Precondition requireUnchanged(Row<OpenUpload> row, Written last) {
+    Upload upload = row.value().upload();
+    if (row.value().cutoff().isEmpty()) {
+      return new Precondition.None();
+    }
+    Optional<String> etag =
+        records
+            .versions()
+            .find(ObjectRef.current(upload.bucket(), upload.key()))
+            .map(StoredVersion::etag);
+    if (etag.isEmpty()) {
+      return new Precondition.Absent();
+    }
+    if (!etag.equals(last.md5())
+        && records
+            .versions()
+            .changedSince(KeyScope.of(upload.bucket(), upload.key()), row.value().cutoff())) {
+      content.discard(last.content());
+      records.change(OPEN.delete(row.key()));
+      parts.destroy(row.key());
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "upload: someone saved a file with this name in the meantime: check that file before you try again");
+    }
+    return new Precondition.Matches(etag.get());
   }
 
   /// The chunks are written as pieces of the final version. So they follow the policy of its
@@ -119,7 +157,11 @@ record PartWriter(
     Upload after = open.advanced(written.sizeBytes(), UploadExpiry.ofOpen(clock));
     var next =
         new OpenUpload(
-            after, open.modified(), open.parts() + 1, SealedState.of(key, md5, keys, ids));
+            after,
+            open.modified(),
+            open.parts() + 1,
+            SealedState.of(key, md5, keys, ids),
+            open.cutoff());
     VersionId id = new VersionId(ids.timeOrdered());
     var part =
         Stored.plain(written.sizeBytes(), id.toString(), written.content(), key, Optional.empty())
@@ -135,7 +177,8 @@ record PartWriter(
     return after;
   }
 
-  private Upload commitFile(Row<OpenUpload> row, WrappedKey key, Written last) {
+  private Upload commitFile(
+      Row<OpenUpload> row, WrappedKey key, Written last, Precondition condition) {
     OpenUpload open = row.value();
     Upload after = open.advanced(last.sizeBytes(), UploadExpiry.ofFinished(clock));
     var file =
@@ -155,11 +198,7 @@ record PartWriter(
     records.change(
         List.of(OPEN.delete(row), FINISHED.put(row.key(), after)),
         new CatalogCommand.CommitVersion(
-            after.bucket(),
-            after.key(),
-            VersionId.parse(after.id()),
-            file,
-            new Precondition.None()));
+            after.bucket(), after.key(), VersionId.parse(after.id()), file, condition));
     if (open.parts() > 0) {
       parts.destroy(row.key());
     }

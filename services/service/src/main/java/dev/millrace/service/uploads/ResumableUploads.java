@@ -33,6 +33,7 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.seal.MasterKeys;
 import java.io.InputStream;
 import java.time.Instant;
@@ -153,6 +154,7 @@ public final class ResumableUploads {
       BucketName bucket = request.bucket();
       requireRight(bucket, request.key());
       checkLimits(request);
+      request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
       withoutSuggestion(bucket, () -> catalog.query(new CatalogQuery.GetBucket(bucket)));
       QuotaCheck.requireRoom(catalog, bucket, request.key(), Optional.of(request.lengthBytes()));
       var upload =
@@ -165,7 +167,9 @@ public final class ResumableUploads {
               request.metadata(),
               UploadExpiry.ofOpen(clock));
       SealedState sealed = SealedState.of(keys.newDataKey(), new ResumableMd5(), keys, ids);
-      var open = new OpenUpload(upload, request.modified().map(Instant::toString), 0, sealed);
+      var open =
+          new OpenUpload(
+              upload, request.modified().map(Instant::toString), 0, sealed, request.cutoff());
       if (upload.finished()) {
         var nothing = new UploadBody(InputStream.nullInputStream(), 0);
         return writePart(new Row<>(key(upload.id()), 0, open), nothing);

@@ -81,6 +81,7 @@ public final class Queries {
           case CatalogQuery.FindJobFile find -> fileOf(find.job());
           case CatalogQuery.JobsInUse used -> used(used.jobs());
           case CatalogQuery.VersionsToRewrap old -> toRewrap(old);
+          case CatalogQuery.LastSequence _ -> rows.last(Rows.Counter.SEQUENCE);
           case CatalogQuery.CountSessions _ -> (int) rows.last(Rows.Counter.SESSION);
         };
   }

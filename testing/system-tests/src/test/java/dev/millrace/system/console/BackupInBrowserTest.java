@@ -99,10 +99,10 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.select("<b>pulse.csv");
       window.select("scans");
       window.checkBothWidths("backup-files");
-      window.press("Put back");
-      window.see("Put back 2 items");
+      window.press("Restore");
+      window.see("Restore 2 items");
       window.checkBothWidths("backup-put-back");
-      window.press("Put back");
+      window.press("Restore");
       window.see("Put 2 files");
       window.checkBothWidths("backup-files-restored");
       window.follow("lab/ward/");
@@ -116,15 +116,25 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.press("Get files back");
       window.page().locator("#dialog td a").click();
       window.follow("lab");
-      window.press("Put this folder back");
-      window.press("Put back");
+      window.press("Restore this folder");
+      window.press("Restore");
       window.see("Files that differ, and stay as they are (1)");
       window.checkBothWidths("backup-plan");
       window.page().locator("[value=RENAME]").check();
-      window.press("Put back");
+      window.press("Restore");
       window.see("<b>pulse (from backup).csv");
-      window.press("Put back");
+      window.press("Restore");
       window.see("Put 2 files");
+
+      window.press("Get files back");
+      window.page().locator("#dialog td a").click();
+      window.follow("lab");
+      window.press("Restore this folder");
+      window.press("Choose another folder");
+      window.fill("New folder", "recovered");
+      window.checkBothWidths("backup-picker");
+      window.press("Restore");
+      window.see("back into lab/recovered/");
     }
   }
 }

@@ -1,0 +1,70 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.SIGNED_IN;
+
+import dev.millrace.client.operation.HistoryOperations.Forecast;
+import dev.millrace.client.operation.Operation.None;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.List;
+import java.util.Optional;
+
+/// Previews of bulk changes, and the cutoff that limits a change to what its preview showed. Files
+/// that the caller may not read are left out of all responses. See decision 222.
+public final class PreviewOperations {
+  /// The maximum number of files in one request.
+  public static final int MAX_FILES = 1000;
+
+  /// A position in the order of commits. Get it before the preview, and pass it with the change.
+  ///
+  /// @param sequence absent until the cluster has finished its upgrade to 0.6
+  public record Cutoff(Optional<Long> sequence) {}
+
+  /// Asks which keys were stored, moved in or put in the trash after a [Cutoff].
+  public record ChangedSince(BucketName bucket, List<ObjectKey> keys, long cutoff) {}
+
+  public record ChangedKeys(List<ObjectKey> keys) {}
+
+  /// A file that is about to appear at a key.
+  ///
+  /// @param source the version to copy there; absent to restore the key from the trash. Omit the
+  ///   version id for a current version
+  public record Arrival(ObjectKey key, Optional<ObjectRef> source) {}
+
+  /// The files that a copy or a restore would put in one bucket.
+  ///
+  /// @param undoneMillis when undoing a deletion, its time. Access that existed then isn't reported
+  public record Arrivals(BucketName bucket, List<Arrival> files, Optional<Long> undoneMillis) {}
+
+  public static final Operation<None, Cutoff> CUTOFF =
+      Operation.of(
+          "preview-cutoff",
+          "GET /previews/cutoff",
+          SIGNED_IN,
+          None.class,
+          Cutoff.class,
+          "Returns a cutoff that makes a move or a restore skip files that change from now on");
+
+  public static final Operation<ChangedSince, ChangedKeys> CHANGED =
+      Operation.of(
+          "changed-since-preview",
+          "POST /previews/{bucket}/changed",
+          SIGNED_IN,
+          ChangedSince.class,
+          ChangedKeys.class,
+          "Returns the keys that changed after a cutoff");
+
+  public static final Operation<Arrivals, Forecast> FORECAST =
+      Operation.of(
+          "preview-arrivals",
+          "POST /previews/{bucket}/arrivals",
+          SIGNED_IN,
+          Arrivals.class,
+          Forecast.class,
+          "Lists what copying or restoring files would destroy, lock or expose");
+
+  static final List<Operation<?, ?>> ALL = List.of(CUTOFF, CHANGED, FORECAST);
+
+  private PreviewOperations() {}
+}

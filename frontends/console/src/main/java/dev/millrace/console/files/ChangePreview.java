@@ -1,0 +1,210 @@
+package dev.millrace.console.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.ChangePlan;
+import dev.millrace.client.operation.PreviewOperations;
+import dev.millrace.client.operation.PreviewOperations.Arrival;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Sha256;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Limits a move, copy, restore or deletion to what the user confirmed. Not thread-safe. See
+/// decision 222.
+///
+/// The server keeps nothing between a preview and its confirmation. Instead, the dialog carries two
+/// fields. The `cutoff` is the catalog's position before the preview, and files that change after
+/// it are skipped and reported. The field `shown` has a hash of each line of the preview. On
+/// confirmation the preview is computed again, and any new line brings the dialog back.
+///
+/// For example, while a dialog is open, one colleague saves `b.txt` and another shares the
+/// destination folder. Confirming shows the dialog again, now with the link. Confirming once more
+/// changes every listed file except `b.txt`.
+public final class ChangePreview {
+  private static final int NAMED_FILES = 10;
+  private static final int HASH_CHARS = 16;
+
+  /// One list in a preview.
+  ///
+  /// @param lines the first of its `count` entries
+  public record Section(String title, long count, List<String> lines) {
+    public static Section of(ChangePlan.Item item) {
+      return new Section(item.consequence().heading(), item.count(), item.names());
+    }
+
+    private Stream<String> hashes() {
+      return Stream.concat(
+              lines.stream(),
+              Stream.of(count - lines.size()).filter(it -> it > 0).map(it -> it + " more"))
+          .map(line ->
+              Sha256.of((title + "\0" + line).getBytes(UTF_8)).toString().substring(0, HASH_CHARS));
+    }
+  }
+
+  /// The dialog for a copy or a restore.
+  ///
+  /// @param sections the files, followed by the warnings
+  public record Dialog(
+      String verb, String action, Map<String, String> fields, List<Section> sections) {}
+
+  private final ConsoleRequest request;
+  private final Form form;
+  private final Optional<Long> cutoff;
+  private final List<String> skippedNames;
+  private long skippedCount;
+
+  /// Continues the preview in the request's form, or starts one. Create it before reading any file.
+  public ChangePreview(ConsoleRequest request) {
+    this.request = request;
+    this.form = request.form();
+    this.cutoff = form.number("cutoff").or(() -> request.call(PreviewOperations.CUTOFF).sequence());
+    this.skippedCount = form.number("skipped").orElse(0L);
+    this.skippedNames = new ArrayList<>(form.text("skipped-names").lines().toList());
+  }
+
+  public Optional<Long> cutoff() {
+    return cutoff;
+  }
+
+  /// Whether the user has answered a dialog. Otherwise the action takes files as it finds them.
+  boolean answered() {
+    return form.checked("confirmed");
+  }
+
+  /// Whether the user has confirmed every line of these sections. A form from release 0.5 has no
+  /// hashes, and confirms everything as it did then.
+  public boolean covers(List<Section> sections) {
+    Set<String> shown = Set.copyOf(List.of(form.text("shown").split(" ", -1)));
+    return answered()
+        && (!form.checked("shown")
+            || sections.stream().flatMap(Section::hashes).allMatch(shown::contains));
+  }
+
+  /// Returns `others` plus the hidden fields of a dialog that shows these sections.
+  public Map<String, String> dialogFields(List<Section> sections, Map<String, String> others) {
+    Map<String, String> fields = new HashMap<>(others);
+    cutoff.ifPresent(it -> fields.put("cutoff", it.toString()));
+    fields.put("confirmed", "on");
+    fields.put(
+        "shown", sections.stream().flatMap(Section::hashes).collect(Collectors.joining(" ")));
+    return fields;
+  }
+
+  /// Returns `others` plus the fields that carry this preview to the action's next request.
+  public Map<String, String> nextFields(Map<String, String> others) {
+    Map<String, String> fields = new HashMap<>(others);
+    cutoff.ifPresent(it -> fields.put("cutoff", it.toString()));
+    Stream.of("confirmed", "shown")
+        .filter(form::checked)
+        .forEach(it -> fields.put(it, form.text(it)));
+    fields.put("skipped", Long.toString(skippedCount));
+    fields.put("skipped-names", String.join("\n", skippedNames));
+    return fields;
+  }
+
+  /// Previews a copy or a restore, and responds with a dialog if it would destroy, lock or expose
+  /// something that the user hasn't confirmed.
+  ///
+  /// @param fields the fields that repeat the request
+  /// @return true if it has responded, in which case the caller must change nothing
+  public boolean asks(
+      String verb, BucketName bucket, Stream<Arrival> files, Map<String, String> fields) {
+    return asks(verb, bucket, files, fields, Optional.empty());
+  }
+
+  /// @param undoneMillis the time of the deletion that is being undone
+  boolean asks(
+      String verb,
+      BucketName bucket,
+      Stream<Arrival> files,
+      Map<String, String> fields,
+      Optional<Long> undoneMillis) {
+    var builder = new ChangePlan.Builder();
+    files
+        .filter(it -> !it.key().value().endsWith("/"))
+        .gather(Gatherers.windowFixed(PreviewOperations.MAX_FILES))
+        .forEach(some -> {
+          some.forEach(it -> builder.add(ChangePlan.Consequence.ADDED, bucket + "/" + it.key()));
+          request
+              .call(
+                  PreviewOperations.FORECAST,
+                  new PreviewOperations.Arrivals(bucket, some, undoneMillis))
+              .entries()
+              .forEach(it -> builder.add(it.consequence(), it.name()));
+        });
+    ChangePlan plan = builder.build();
+    if (plan.warnings().isEmpty()) {
+      return false;
+    }
+    ChangePlan.Item added = plan.items().getFirst();
+    List<Section> sections =
+        Stream.concat(
+                Stream.of(new Section("Files", added.count(), added.names())),
+                plan.warnings().stream().map(Section::of))
+            .toList();
+    if (covers(sections)) {
+      return false;
+    }
+    String action = request.exchange().path() + "?" + request.exchange().rawQuery();
+    request.dialog(
+        "files/change-preview", new Dialog(verb, action, dialogFields(sections, fields), sections));
+    return true;
+  }
+
+  /// The keys among these that changed after the cutoff.
+  Set<ObjectKey> changed(BucketName bucket, Stream<ObjectKey> keys) {
+    if (cutoff.isEmpty()) {
+      return Set.of();
+    }
+    return keys.gather(Gatherers.windowFixed(PreviewOperations.MAX_FILES))
+        .map(some -> new PreviewOperations.ChangedSince(bucket, some, cutoff.get()))
+        .flatMap(it -> request.call(PreviewOperations.CHANGED, it).keys().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /// Drops the entries that changed after a dialog was shown, and passes their keys to `dropped`.
+  Batch unchanged(BucketName bucket, Batch batch, Consumer<ObjectKey> dropped) {
+    Set<ObjectKey> changed =
+        answered() ? changed(bucket, batch.entries().stream().map(Listed::key)) : Set.of();
+    batch.entries().stream().map(Listed::key).filter(changed::contains).forEach(dropped);
+    return batch.filter(it -> !changed.contains(it.key()));
+  }
+
+  /// Adds a file to the final report.
+  void skip(ObjectKey key) {
+    if (++skippedCount <= NAMED_FILES) {
+      skippedNames.add(Text.printable(key.value()));
+    }
+  }
+
+  /// A sentence about the skipped files, to append to one without a full stop. Empty if there are
+  /// none.
+  String skippedNote() {
+    return skippedCount == 0
+        ? ""
+        : ". Skipped %s that changed in the meantime: %s%s"
+            .formatted(
+                request.formats().count(skippedCount, "file"),
+                String.join(", ", skippedNames),
+                skippedCount > NAMED_FILES ? " and others" : "");
+  }
+
+  /// Responds with the final report. If files were skipped, it stays until the user closes it.
+  void done(String text, String url) {
+    request.done(skippedCount == 0 ? "frame/message" : "files/skipped", text + skippedNote(), url);
+  }
+}

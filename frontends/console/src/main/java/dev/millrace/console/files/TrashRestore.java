@@ -1,0 +1,180 @@
+package dev.millrace.console.files;
+
+import dev.millrace.client.Files;
+import dev.millrace.client.operation.PreviewOperations.Arrival;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.TrashOperations.Period;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Restores a selection from the trash, one [Batch] in each request. It removes delete markers, so
+/// the files keep their versions and dates. A folder gets back what its last deletion removed.
+final class TrashRestore {
+  private final ConsoleRequest request;
+  private final Form form;
+  private final Files files;
+  private final Selection selection;
+  private final Set<ObjectKey> selectedFiles;
+  private final BucketName bucket;
+  private final ChangePreview preview;
+
+  /// When the user chose Undo, the time of that deletion.
+  private final Optional<Long> undoneMillis;
+
+  /// The fields for the next request: which deletions are meant, and the totals so far.
+  private final Map<String, String> kept = new HashMap<>();
+
+  TrashRestore(ConsoleRequest request) {
+    this.request = request;
+    this.form = request.form();
+    this.files = request.files();
+    this.selection = Selection.of(request);
+    this.selectedFiles = Set.copyOf(selection.files());
+    this.bucket = selection.folder().bucket();
+    this.preview = new ChangePreview(request);
+    this.undoneMillis = form.number("from");
+  }
+
+  void run() {
+    Predicate<Listed> wanted = ofDeletion();
+    if (form.number("done").isEmpty() && asks(wanted)) {
+      return;
+    }
+    Batch batch = candidates(Batch.read(files, selection, form, true), preview::skip);
+    List<Arrival> restored =
+        batch.apply(entry -> arrival(entry, wanted).filter(it -> restore(entry, it)));
+    long count = FileChanges.countFiles(restored.stream().map(Arrival::key));
+    long beside =
+        total("beside", restored.stream().filter(it -> it.source().isPresent()).map(Arrival::key));
+    long left =
+        total(
+            "left",
+            batch.entries().stream()
+                .filter(it -> it.deleteMarker() && !wanted.test(it))
+                .map(Listed::key));
+    long covered =
+        total(
+            "covered",
+            batch.covered().stream()
+                .filter(it -> undoneMillis.isEmpty() || wanted.test(it))
+                .map(Listed::key));
+    if (FileChanges.continues(
+        request, "/undelete", "Restoring", batch.next(), count, preview.nextFields(kept))) {
+      return;
+    }
+    long links = request.call(TrashOperations.RESUME_LINKS, FileChanges.paths(selection)).links();
+    preview.done(
+        "Restored "
+            + FileChanges.total(request, count)
+            + sentence(
+                beside,
+                "is a numbered copy, because its name is in use",
+                "are numbered copies, because their names are in use")
+            + sentence(
+                covered,
+                "stays in the trash, because its name is in use: select it there to restore a copy",
+                "stay in the trash, because their names are in use: select them there to restore copies")
+            + FileChanges.sentence(request, links, "link", "works again", "work again")
+            + sentence(
+                undoneMillis.isPresent() ? 0 : left,
+                "deleted earlier stays in the trash",
+                "deleted earlier stay in the trash"),
+        selection.folder().url());
+  }
+
+  private boolean asks(Predicate<Listed> wanted) {
+    Map<String, String> fields = new HashMap<>(kept);
+    fields.put("items", selection.items());
+    Stream<Arrival> arrivals =
+        Batch.all(files, selection, true)
+            .flatMap(batch -> candidates(batch, _ -> {}).entries().stream())
+            .flatMap(entry -> arrival(entry, wanted).stream());
+    return preview.asks("Restore", bucket, arrivals, fields, undoneMillis);
+  }
+
+  /// Keeps the deleted files and the individually selected ones, unless they changed after the
+  /// preview.
+  private Batch candidates(Batch batch, Consumer<ObjectKey> changed) {
+    return preview.unchanged(
+        bucket,
+        batch.filter(it ->
+            it.deleteMarker() || (undoneMillis.isEmpty() && selectedFiles.contains(it.key()))),
+        changed);
+  }
+
+  /// If a newer file has taken the name, the deleted file comes back as a numbered copy.
+  private Optional<Arrival> arrival(Listed newest, Predicate<Listed> wanted) {
+    if (newest.deleteMarker()) {
+      return Optional.of(newest).filter(wanted).map(it -> new Arrival(it.key(), Optional.empty()));
+    }
+    String key = newest.key().value();
+    return TrashRows.trash(files, bucket, key).stream()
+        .filter(it -> !it.deleteMarker())
+        .findFirst()
+        .map(it ->
+            new Arrival(
+                new ObjectKey(Listing.freePath(files, bucket, key)), Optional.of(it.in(bucket))));
+  }
+
+  /// Returns false if no file came back, because the versions under the marker have expired.
+  private boolean restore(Listed newest, Arrival arrival) {
+    arrival
+        .source()
+        .ifPresentOrElse(
+            it -> files.copy(it, bucket, arrival.key()), () -> files.destroy(newest.in(bucket)));
+    return Listing.newest(files, bucket, arrival.key().value(), false).isPresent();
+  }
+
+  private long total(String field, Stream<ObjectKey> keys) {
+    long total = form.number(field).orElse(0L) + FileChanges.countFiles(keys);
+    kept.put(field, Long.toString(total));
+    return total;
+  }
+
+  private String sentence(long count, String one, String many) {
+    return FileChanges.sentence(request, count, "file", one, many);
+  }
+
+  /// Selects the markers that a restore removes.
+  private Predicate<Listed> ofDeletion() {
+    if (form.number("from").isPresent()) {
+      Period undone = period("", selection.folder());
+      return marker -> undone.contains(marker.createdMillis());
+    }
+    List<Folder> folders = selection.folders();
+    List<Period> periods =
+        IntStream.range(0, folders.size()).mapToObj(i -> period("-" + i, folders.get(i))).toList();
+    return marker ->
+        selectedFiles.contains(marker.key())
+            || IntStream.range(0, folders.size())
+                .anyMatch(i ->
+                    marker.key().value().startsWith(folders.get(i).prefix())
+                        && periods.get(i).contains(marker.createdMillis()));
+  }
+
+  /// The period in the form's fields with a suffix, or else that of the folder's last deletion.
+  private Period period(String suffix, Folder folder) {
+    Period period =
+        form.number("from" + suffix)
+            .map(from -> new Period(from, form.number("to" + suffix).orElse(Long.MAX_VALUE)))
+            .orElseGet(() ->
+                request.call(
+                    TrashOperations.LAST_DELETION, new KeyScope(folder.bucket(), folder.prefix())));
+    kept.put("from" + suffix, Long.toString(period.fromMillis()));
+    kept.put("to" + suffix, Long.toString(period.toMillis()));
+    return period;
+  }
+}

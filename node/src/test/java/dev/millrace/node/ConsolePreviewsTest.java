@@ -1,0 +1,318 @@
+package dev.millrace.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.console.backup.SnapshotPages;
+import dev.millrace.console.files.Folder;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.node.ConsoleUser.Answer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jsoup.nodes.Element;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Console actions ask before they destroy, lock or expose files, and then do only what they
+/// showed. A new action fails here until it is classified.
+@Tag("slow")
+final class ConsolePreviewsTest {
+  /// Actions that move, copy, restore, replace or delete files through `ChangePreview`. Each needs
+  /// a test in this class or in `StoreModelTest`.
+  private static final String PREVIEWED =
+      """
+      /files/{bucket}/copy /files/{bucket}/move /files/{bucket}/rename /files/{bucket}/restore
+      /files/{bucket}/undelete /files/{bucket}/delete /analyses/{bucket}/delete-data
+      /files/{bucket}/existing /jobs/{id}/save /backup/files/restore /backup/files/restore/{id}
+      """;
+
+  /// Actions whose API operation has a binding preview of its own.
+  private static final String BOUND_BY_API = "/files/{bucket}/erase /files/{bucket}/purge";
+
+  /// Actions that write or delete only generated files, such as the results of jobs.
+  private static final String GENERATED_FILES =
+      """
+      /analyses/{bucket}/delete /analyses/{bucket}/delete-one /analyses/{bucket}/samples
+      /analyses/{bucket}/start /files/{bucket}/new-rule /files/{bucket}/rows /jobs
+      /jobs/{id}/again /jobs/{id}/delete /jobs/{id}/retry /rules/{name}/edit /rules/{name}/prune
+      /rules/{name}/resume /rules/{name}/retry /sql /sql/columns /sql/{id}/export
+      """;
+
+  /// Actions that don't move, copy, restore or replace files.
+  private static final String OTHER =
+      """
+      /access/end /access/withheld /account/access-keys /account/access-keys/{id}/revoke
+      /account/credentials/{id}/revoke /account/name /account/password /account/second-factor
+      /account/second-factor/remove /account/tokens /analyses/{bucket}/confirm
+      /analyses/{bucket}/delete-dialog /approve /attention/seen /backup/begin
+      /backup/files/restore-dialog /backup/remove /backup/resume /backup/run /backup/schedule
+      /backup/targets /backup/tasks/{id}/cancel /backup/verify /files /files/{bucket}/colleague
+      /files/{bucket}/colleague-dialog /files/{bucket}/copy-dialog /files/{bucket}/empty-folder
+      /files/{bucket}/erase-dialog /files/{bucket}/move-dialog /files/{bucket}/new-folder
+      /files/{bucket}/purge-dialog /files/{bucket}/refusal /files/{bucket}/rename-dialog
+      /files/{bucket}/run /files/{bucket}/share /files/{bucket}/share-dialog
+      /files/{bucket}/upload-link /files/{bucket}/upload-link-dialog /files/{bucket}/zip
+      /find/selection/{action} /first-day/close /first-day/hide /first-day/key /first-run
+      /invitation /jobs/{id}/cancel /links/{id} /links/{id}/keep /links/{id}/revoke /machines/add
+      /machines/scrub /machines/volunteers /machines/volunteers/buckets/{bucket}/allow
+      /machines/volunteers/buckets/{bucket}/deny /machines/volunteers/{name}/revoke
+      /machines/{id}/drain /machines/{id}/remove /people/groups /people/groups/{name}/attach
+      /people/groups/{name}/detach /people/groups/{name}/grant /people/groups/{name}/members
+      /people/groups/{name}/members/{user}/remove /people/groups/{name}/remove
+      /people/groups/{name}/revoke /people/policies /people/policies/remove /people/sign-in
+      /people/sign-in/test /people/users /people/users/{name}
+      /people/users/{name}/access-keys/{id}/revoke /people/users/{name}/attach
+      /people/users/{name}/credentials/{id}/revoke /people/users/{name}/detach
+      /people/users/{name}/disable /people/users/{name}/enable /people/users/{name}/grant
+      /people/users/{name}/invite /people/users/{name}/password /people/users/{name}/profile
+      /people/users/{name}/quota /people/users/{name}/remove /people/users/{name}/revoke
+      /people/users/{name}/second-factor /picker /picker/new-folder /received/{id}/remove
+      /rules/{name}/owner /rules/{name}/pause /rules/{name}/remove /s/{token} /s/{token}/{name}
+      /settings/buckets/{bucket}/copies /settings/buckets/{bucket}/keep
+      /settings/buckets/{bucket}/remove /settings/quotas/{bucket} /sign-in /sign-in/again
+      /sign-out
+      """;
+
+  private static final AtomicInteger BUCKETS = new AtomicInteger();
+  private static ConsoleNode console;
+  private static ConsoleUser user;
+  private String bucket = "";
+
+  @BeforeAll
+  static void start(@TempDir Path home) {
+    console = new ConsoleNode(home);
+    user = console.add("adam", Role.ADMINISTRATOR);
+  }
+
+  @AfterAll
+  static void stop() {
+    console.close();
+  }
+
+  @Test
+  void everyActionIsClassified() {
+    assertThat(
+            console.routes().stream()
+                .filter(it -> !it.method().equals("GET"))
+                .map(it -> it.template())
+                .distinct()
+                .sorted())
+        .containsExactlyInAnyOrder(
+            String.join(" ", PREVIEWED, BOUND_BY_API, GENERATED_FILES, OTHER)
+                .strip()
+                .split("\\s+", -1));
+  }
+
+  @Test
+  void restoringFromTheTrashAsksBeforeALinkExposesTheFiles() {
+    use(BucketSettings.VERSIONED, "bed/adams");
+    Answer undo = post("delete", "subfolder", "bed/");
+    put("bed/baker", "bed/late");
+    post("share", "subfolder", "bed/");
+    Answer question = post("undelete", "subfolder", "bed/");
+    for (Answer dialog : List.of(question, confirm(undo))) {
+      assertThat(dialog.text()).contains("Restore 1 file?", "link of adam", "bed/adams");
+    }
+    post("delete", "file", "bed/late");
+    assertThat(keys()).containsExactly("bed/baker");
+    assertThat(confirm(question).text()).contains("Restored 1 file", "Skipped 1 file", "bed/late");
+    assertThat(keys()).containsExactly("bed/adams", "bed/baker");
+  }
+
+  @Test
+  void harmlessActionsShowNoDialog() {
+    use(BucketSettings.VERSIONED, "shared/a", "shared/b", "own");
+    post("share", "subfolder", "shared/");
+    assertThat(post("copy", "file", "shared/a", "target", bucket + "/shared").text())
+        .contains("Copied 1 file");
+    assertThat(confirm(post("delete", "file", "shared/a")).text()).contains("Restored 1 file");
+    post("delete", "file", "own");
+    assertThat(post("undelete", "file", "own").text()).contains("Restored 1 file");
+  }
+
+  @Test
+  void copyingIntoALockedBucketAsksAndCopiesOnlyWhatItListed() {
+    use(BucketSettings.VERSIONED, "d/a", "d/b");
+    String source = bucket;
+    use(locking());
+    Answer question = user.post("/files/" + source + "/copy", "subfolder", "d/", "target", bucket);
+    assertThat(question.text()).contains("Copy 2 files?", "compliance mode");
+    assertThat(keys()).isEmpty();
+    List.of("d/b", "d/c").forEach(key -> console.put(source, key, "late"));
+    assertThat(confirm(question).text()).contains("Copied 1 file", "Skipped 2 files", "d/b, d/c");
+    assertThat(keys()).containsExactly("d/a");
+  }
+
+  @Test
+  void aLongCopyKeepsItsCutoffAndReplacesNothing() {
+    use(BucketSettings.UNVERSIONED, "to/x", "d/y", "d/z");
+    IntStream.range(0, 500)
+        .boxed()
+        .gather(Gatherers.mapConcurrent(50, i -> console.put(bucket, "d/" + i, "")))
+        .forEach(_ -> {});
+    post("share", "subfolder", "to/");
+    Answer question = post("copy", "subfolder", "d/", "target", bucket + "/to");
+
+    Answer halfway = user.submit(question.one("form"));
+
+    put("d/y", "to/d/z");
+    assertThat(user.finish(halfway).text()).contains("Copied 500 files", "d/y, to/d/z");
+    assertThat(read("to/d/z")).isEqualTo("to/d/z");
+  }
+
+  @Test
+  void savingAResultAndRestoringAVersionAskBeforeTheyLock() {
+    use(locking());
+    ObjectRef old = console.put(bucket, "a", "old").ref();
+    put("a");
+    Answer restore =
+        user.post(user.get(Folder.urlOf(old)).one("[hx-post*=/restore]").attr("hx-post"));
+    JobId job =
+        Lab.run(console.node(), Lab.job(new Program.Instruction("count", List.of()), old)).id();
+    Answer save =
+        user.post("/jobs/" + job + "/save", "name", "n", "target", bucket, "new-folder", "f");
+    assertThat(keys()).map(this::read).containsExactly("a");
+    for (Answer dialog : List.of(restore, save)) {
+      assertThat(dialog.text()).contains("compliance mode");
+      confirm(dialog);
+    }
+    assertThat(keys()).containsExactly("a", "f/n");
+    assertThat(read("a")).isEqualTo("old");
+  }
+
+  @Test
+  void aMoveReplacesWhatItListedAndReportsTheRest() {
+    use(BucketSettings.UNVERSIONED, "a", "b", "c", "to/a");
+    Answer question = post("move", "file", "a", "file", "b", "file", "c", "target", bucket + "/to");
+    put("to/b", "c");
+    assertThat(replace(question).text())
+        .contains("Moved 1 file", "changed after the preview", bucket + "/b", bucket + "/c");
+    assertThat(keys())
+        .map(it -> it + "=" + read(it))
+        .containsExactly("b=b", "c=c", "to/a=a", "to/b=to/b");
+  }
+
+  @Test
+  void aNewLinkOrAnUndeletedFileBringsTheDialogBack() {
+    use(BucketSettings.VERSIONED, "d/a", "d/b", "to/a", "to/b");
+    post("delete", "file", "to/b");
+    Answer first = post("rename", "subfolder", "d/", "name", "to", "join", "on");
+    post("undelete", "file", "to/b");
+    Answer second = replace(first);
+    assertThat(second.text()).contains("Review the updated preview", "Names that are taken (2)");
+    post("share", "subfolder", "to/");
+    Answer third = replace(second);
+    assertThat(third.text()).contains("Review the updated preview", "link of adam");
+    assertThat(replace(third).text()).contains("Renamed 2 files");
+  }
+
+  @Test
+  void aRestoreFromABackupKeepsLaterWorkAndCreatesNoBucket(@TempDir Path disk) {
+    use(BucketSettings.UNVERSIONED, "a", "b");
+    console
+        .node()
+        .call(
+            BackupOperations.ADD_TARGET,
+            new BackupOperations.AddTarget(disk.toString(), Map.of(), Optional.empty()));
+    console
+        .node()
+        .call(
+            BackupOperations.START,
+            new BackupOperations.StartBackupTask(
+                BackupOperations.BackupAction.RUN, disk.toString()));
+    String url =
+        new SnapshotPages.Place(disk.toString(), finished().snapshot().orElseThrow(), bucket + "/")
+            .url("/restore");
+    assertThat(user.post(url, "to", "recovered").status()).isEqualTo(404);
+    assertThat(user.post(url, "elsewhere", "on", "target", "recovered/").status()).isEqualTo(404);
+    console.put(bucket, "a", "damaged");
+    Answer question = replace(user.finish(user.post(url)));
+    console.put(bucket, "b", "new work");
+    confirm(question);
+    finished();
+    assertThat(keys()).map(this::read).containsExactly("a", "new work");
+    assertThat(user.get("/backup").text()).contains(bucket + "/b (changed after the preview)");
+  }
+
+  private static BackupOperations.BackupReport finished() {
+    var task = console.node().call(BackupOperations.STATUS, Operation.NONE).task().orElseThrow();
+    while (task.report().isEmpty()) {
+      task =
+          console.node().call(BackupOperations.TASK, new BackupOperations.OfBackupTask(task.id()));
+    }
+    return task.report().get();
+  }
+
+  @Test
+  void anUploadReplacesOnlyTheFileThatItAskedAbout() {
+    use(BucketSettings.UNVERSIONED, "a", "b");
+    String cutoff =
+        post("existing", "file", "a", "file", "b", "file", "c").header("Millrace-Cutoff");
+    put("b", "c");
+    assertThat(List.of("a", "a", "b", "c", "d"))
+        .map(key -> user.upload(bucket, key, "mine", cutoff).status())
+        .containsExactly(201, 201, 412, 412, 201);
+    assertThat(keys()).map(this::read).containsExactly("mine", "b", "c", "mine");
+  }
+
+  private static BucketSettings locking() {
+    return BucketSettings.VERSIONED.locking(
+        Optional.of(new BucketSettings.DefaultRetention(ObjectLock.Mode.COMPLIANCE, 10, true)));
+  }
+
+  private void use(BucketSettings settings, String... keys) {
+    bucket = "lab" + BUCKETS.incrementAndGet();
+    console.node().files().objects().createBucket(new BucketName(bucket), settings);
+    put(keys);
+  }
+
+  private void put(String... keys) {
+    Stream.of(keys).forEach(key -> console.put(bucket, key, key));
+  }
+
+  private String read(String key) {
+    return Lab.get(console.node(), Lab.ref(bucket + "/" + key));
+  }
+
+  private List<String> keys() {
+    return console
+        .node()
+        .files()
+        .list(ListRequest.all(new BucketName(bucket), ""))
+        .entries()
+        .stream()
+        .map(it -> it.key().value())
+        .toList();
+  }
+
+  private Answer post(String action, String... fields) {
+    return user.finish(user.post("/files/" + bucket + "/" + action, fields));
+  }
+
+  private static Answer confirm(Answer dialog) {
+    return user.finish(user.submit(dialog.one("form")));
+  }
+
+  private static Answer replace(Answer dialog) {
+    Element form = dialog.one("form");
+    form.select("[type=radio]").removeAttr("checked").select("[value=replace]").attr("checked", "");
+    return user.finish(user.submit(form));
+  }
+}
