@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,35 @@ final class FoldersInBrowserTest extends AbstractConsoleTest {
       window.see("Moved 1 file to Discharged");
       window.see("1 file, 6 B");
     }
+  }
+
+  @Test
+  void aCopyIntoASharedFolderAsksAndSkipsLaterChanges() throws Exception {
+    try (Window window = firstRun()) {
+      colleague(
+          "for f in m1/weights.csv m2/weights.csv out/notes; do echo 1 | $MILLRACE put - admin/$f; done; $MILLRACE share admin/out/");
+      window.open("/find?find=weights");
+      window.page().locator("thead [type=checkbox]").check();
+      window.press("Copy");
+      window.press("out");
+      window.see("There are no more folders");
+      window.check("same-names");
+      window.press("Copy here");
+      window.see("admin/out/m2/weights.csv");
+      colleague("echo 2 | $MILLRACE put - admin/m2/weights.csv");
+      colleague("$MILLRACE users add bert && $MILLRACE users grant bert admin/out/ read");
+      window.press("Copy");
+      window.see("Review the updated preview");
+      window.checkBothWidths("change-preview");
+      window.press("Copy");
+      window.see("Skipped 1 file");
+      window.check("skipped");
+    }
+  }
+
+  private void colleague(String script) throws Exception {
+    Cli.Result result = cli.shell(script);
+    assertThat(result.status()).as(result.err()).isZero();
   }
 
   @Test
