@@ -85,7 +85,7 @@ public final class ConsoleUser {
   }
 
   /// Uploads a small file as the console's script does.
-  Answer upload(String bucket, String key, String text, String cutoff) {
+  public Answer upload(String bucket, String key, String text, String cutoff) {
     Base64.Encoder base64 = Base64.getEncoder();
     return send(
         request("/api/v1/uploads")

@@ -176,7 +176,9 @@ public final class RetentionForecast {
       List<Listed> present,
       BiConsumer<Consequence, String> plan) {
     List<Version> after = new ArrayList<>(source.versions(moved.entries()));
-    Map<ObjectRef, Long> before = source.ends(moved.key(), after);
+    // People move a job result in order to keep it, so any expiry is worth reporting.
+    Map<ObjectRef, Long> before =
+        source.bucket.name().system() ? new HashMap<>() : source.ends(moved.key(), after);
     before.putAll(ends(key, versions(present)));
     if (present.isEmpty() || present.getFirst().deleteMarker()) {
       after.addAll(versions(present));

@@ -1,4 +1,4 @@
-package dev.millrace.node;
+package dev.millrace.node.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,8 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
-import dev.millrace.node.ConsoleUser.Answer;
+import dev.millrace.node.console.ConsoleUser.Answer;
+import dev.millrace.node.fixture.Lab;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

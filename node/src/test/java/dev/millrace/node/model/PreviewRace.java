@@ -1,22 +1,22 @@
-package dev.millrace.node;
+package dev.millrace.node.model;
 
-import static dev.millrace.node.StoreStep.ADMINISTRATOR;
-import static dev.millrace.node.StoreStep.EVERYONE;
-import static dev.millrace.node.StoreStep.Via.API;
-import static dev.millrace.node.StoreStep.Via.CONSOLE;
+import static dev.millrace.node.model.StoreStep.ADMINISTRATOR;
+import static dev.millrace.node.model.StoreStep.EVERYONE;
+import static dev.millrace.node.model.StoreStep.Via.API;
+import static dev.millrace.node.model.StoreStep.Via.CONSOLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.operation.SnapshotFileOperations.OnDifference;
 import dev.millrace.model.KeyPaths;
-import dev.millrace.node.StoreStep.Attack;
-import dev.millrace.node.StoreStep.Backup;
-import dev.millrace.node.StoreStep.Conflicts;
-import dev.millrace.node.StoreStep.Delete;
-import dev.millrace.node.StoreStep.Move;
-import dev.millrace.node.StoreStep.Put;
-import dev.millrace.node.StoreStep.PutBack;
-import dev.millrace.node.StoreStep.Restore;
-import dev.millrace.node.StoreStep.Share;
+import dev.millrace.node.model.StoreStep.Attack;
+import dev.millrace.node.model.StoreStep.Backup;
+import dev.millrace.node.model.StoreStep.Conflicts;
+import dev.millrace.node.model.StoreStep.Delete;
+import dev.millrace.node.model.StoreStep.Move;
+import dev.millrace.node.model.StoreStep.Put;
+import dev.millrace.node.model.StoreStep.PutBack;
+import dev.millrace.node.model.StoreStep.Restore;
+import dev.millrace.node.model.StoreStep.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
