@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import java.util.Map;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Text;
 import dev.millrace.client.Jobs.JobRequest;
@@ -86,17 +87,23 @@ public record Query(
     return new Program.Instruction(Program.SQL, words);
   }
 
-  /// The job, whose inputs are the files that the query names.
+  /// The job, whose inputs are the stored files that the query names.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public JobRequest request(
       Optional<ObjectRef> output, JobOptions options, JobRequest.Reuse reuse) {
-    QueryText text = text();
-    List<ObjectRef> inputs = new ArrayList<>();
-    List<String> labels = new ArrayList<>();
+    return request(Map.of(), output, options, reuse);
+  }
+
+  /// The job of a query that also reads local files.
+  ///
+  /// @param uploads the stored copies of those files, by their paths as the query writes them
+  /// @throws MillraceException INVALID_ARGUMENT
+  public JobRequest request(Map<String, ObjectRef> uploads, Optional<ObjectRef> output, JobOptions options, JobRequest.Reuse reuse) {
+    List<ObjectRef> inputs = new ArrayList<>(uploads.values());
+    List<String> labels = new ArrayList<>(uploads.keySet());
     List<PrefixInput> prefixes = new ArrayList<>();
-    for (StoredName name :
-        Stream.concat(text.tables().stream(), text.rawFiles().stream()).distinct().toList()) {
+    for (StoredName name : text().names().stream().filter(it -> !it.local()).toList()) {
       if (name.meansInputs()) {
         throw QueryText.invalid(
             "'{}' stands for the files of a rule or of 'millrace run'",

@@ -1,5 +1,8 @@
 package dev.millrace.sql;
 
+import java.util.stream.Stream;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.util.ArrayDeque;
@@ -29,7 +32,8 @@ public final class QueryText {
       words("from join table describe desc show summarize pivot unpivot");
   private static final Set<String> AFTER_TABLES =
       words("select where group having order limit qualify window values");
-  private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
+  private static final Set<String> CALLS_WITH_FROM = words("extract trim substring overlay");
+private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
   private static final Set<String> CSV_READERS = words("read_csv read_csv_auto");
 
   /// Functions of chance, the clock or the machine, and those that run a text as a query.
@@ -47,9 +51,21 @@ public final class QueryText {
     final String function;
     boolean listsTables;
 
+    /// Whether this is a call's first argument, or a list that is one.
+    boolean firstArgument = true;
+
+    boolean list;
+
     Scope(String function, boolean listsTables) {
       this.function = function;
       this.listsTables = listsTables;
+    }
+
+    Scope innerList() {
+      var inner = new Scope(function, false);
+      inner.firstArgument = firstArgument;
+      inner.list = true;
+      return inner;
     }
   }
 
@@ -60,7 +76,8 @@ public final class QueryText {
 
   private final Set<StoredName> tables = new LinkedHashSet<>();
   private final Set<StoredName> rawFiles = new LinkedHashSet<>();
-  private boolean repeatable = true;
+  private final LocalPaths localPaths;
+private boolean repeatable = true;
   private boolean mentionsFilename;
   private boolean readsRawCsv;
   private boolean explains;
@@ -77,20 +94,20 @@ public final class QueryText {
     if (sql.indexOf('\0') >= 0) {
       throw invalid("it has a NUL character", "save it as UTF-8");
     }
-    List<List<Token>> all = divide(Token.split(sql));
+    List<Token> query = Token.split(sql);
+localPaths = new LocalPaths(query);
+List<List<Token>> all = divide(query);
     for (int i = 0; i < all.size(); i++) {
       List<Token> tokens = all.get(i);
       requireKind(tokens.getFirst(), i == all.size() - 1);
-      String statement = withoutPlainReaders(sql, tokens);
-      statements.add(statement);
       tableTokens.add(new HashSet<>());
-      scan(statement);
+statements.add(scan(withoutPlainReaders(sql, tokens)));
       explains = tokens.getFirst().is("explain");
       repeatable &= !explains;
     }
     if (tables.stream().anyMatch(StoredName::meansInputs) && tables.size() + rawFiles.size() > 1) {
       throw invalid(
-          "it has both '{}' and the name of a stored file", "use only one of the two forms");
+          "it has both '{}' and the name of a file", "use only one of the two forms");
     }
   }
 
@@ -119,6 +136,11 @@ public final class QueryText {
   /// The names that are arguments of DuckDB's own readers.
   public List<StoredName> rawFiles() {
     return List.copyOf(rawFiles);
+  }
+
+  /// The names of [#tables] and [#rawFiles], each once.
+  public List<StoredName> names() {
+    return Stream.concat(tables.stream(), rawFiles.stream()).distinct().toList();
   }
 
   /// Whether the result depends only on the text and the files.
@@ -162,14 +184,14 @@ public final class QueryText {
   }
 
   /// Replaces `read_csv('mr://…')` by the name alone, so that DuckDB does not guess the dialect.
-  private static String withoutPlainReaders(String sql, List<Token> tokens) {
+  private String withoutPlainReaders(String sql, List<Token> tokens) {
     var text = new StringBuilder();
     int copied = tokens.getFirst().start();
     for (int i = 0; i + 3 < tokens.size(); i++) {
       Token name = tokens.get(i + 2);
       if (CSV_READERS.contains(tokens.get(i).name())
           && tokens.get(i + 1).is("(")
-          && name.value().startsWith(StoredName.SCHEME)
+          && (name.value().startsWith(StoredName.SCHEME) || localPaths.includes(name))
           && tokens.get(i + 3).is(")")) {
         text.append(sql, copied, tokens.get(i).start())
             .append(SqlQuotes.string(name.value()))
@@ -180,7 +202,10 @@ public final class QueryText {
     return text.append(sql, copied, tokens.getLast().end()).toString();
   }
 
-  private void scan(String sql) {
+  /// Collects the names in a statement. Returns the statement, in which the local paths given to
+  /// DuckDB's readers are replaced by the paths of the uploaded copies.
+  private String scan(String sql) {
+    Map<Token, String> copies = new LinkedHashMap<>();
     List<Token> tokens = Token.split(sql);
     Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope("", false)));
     boolean tableFollows = false;
@@ -189,17 +214,22 @@ public final class QueryText {
       Token token = tokens.get(i);
       Scope scope = scopes.element();
       if (token.value().startsWith(StoredName.SCHEME)
-          || (tableFollows && sql.startsWith("'" + StoredName.INPUTS + "'", token.start()))) {
+          || (tableFollows && localPaths.includes(token))
+|| (tableFollows && sql.startsWith("'" + StoredName.INPUTS + "'", token.start()))) {
         addName(token.value(), tableFollows, scope);
         if (tableFollows) {
           tableTokens.getLast().add(i);
         }
+      } else if (scope.firstArgument && READER.matcher(scope.function).matches() && isWholeArgument(tokens, i) && localPaths.includes(token)) {
+        addName(token.value(), false, scope);
+        copies.put(token, SqlQuotes.string(StoredName.path(token.value())));
       }
       noteWord(before, token);
-      boolean beforeTable = BEFORE_TABLE.contains(token.keyword()) && !before.equals("distinct");
+      boolean beforeTable = BEFORE_TABLE.contains(token.keyword()) && !before.equals("distinct") && !CALLS_WITH_FROM.contains(scope.function);
       switch (token.keyword()) {
         case "(" -> scopes.push(new Scope(before, tableFollows));
-        case "[" -> scopes.push(new Scope(scope.function, false));
+        case "[" -> scopes.push(scope.innerList());
+case "," -> scope.firstArgument &= scope.list;
         case ")", "]" -> scopes.pop();
         case "from" -> scope.listsTables |= beforeTable;
         default -> scope.listsTables &= !AFTER_TABLES.contains(token.keyword());
@@ -213,6 +243,11 @@ public final class QueryText {
     if (scopes.size() != 1) {
       throw invalid("its brackets do not match", "close each one that it opens");
     }
+    return Token.replace(sql, copies);
+  }
+
+  private static boolean isWholeArgument(List<Token> tokens, int at) {
+    return tokens.get(at - 1).keyword().matches("[(\\[,]") && at + 1 < tokens.size() && tokens.get(at + 1).keyword().matches("[)\\],]");
   }
 
   private void addName(String name, boolean asTable, Scope scope) {

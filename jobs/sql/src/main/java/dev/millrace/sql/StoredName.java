@@ -8,7 +8,8 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.TemporaryNames;
 import java.util.List;
 
-/// A name in a query: a file, a folder or a pattern.
+/// A name in a query: a file, a folder or a pattern. A name without [#SCHEME] is a path on the
+/// client, which uploads those files. The server only compares it with the labels of the inputs.
 ///
 /// @param text as it is written
 public record StoredName(String text, BucketName bucket, KeySelection keys) {
@@ -32,6 +33,16 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
     return text.equals(INPUTS);
   }
 
+  /// Whether the name is a path on the client's machine.
+  public boolean local() {
+    return !text.startsWith(SCHEME) && !meansInputs();
+  }
+
+  /// The part of a local name up to the last slash before any wildcard.
+  public String folder() {
+    return keys.prefix().substring(0, keys.prefix().lastIndexOf('/') + 1);
+  }
+
   static StoredName parse(String text) {
     if (text.equals(INPUTS)) {
       return new StoredName(
@@ -39,6 +50,9 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
           BucketName.INPUTS,
           KeySelection.literal(
               text, KeySelection.Reach.OBJECT, KeyFilter.of(List.of(), List.of())));
+    }
+    if (!text.startsWith(SCHEME)) {
+      return new StoredName(text, BucketName.INPUTS, KeySelection.matching(text, KeySelection.Reach.OBJECT, KeyFilter.ALL));
     }
     String[] parts = text.substring(SCHEME.length()).split("/", 2);
     return new StoredName(
@@ -52,7 +66,7 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
 
   /// What the labels of its files have before their keys.
   String labelHead() {
-    return SCHEME + bucket + "/";
+    return local() ? "" : SCHEME + bucket + "/";
   }
 
   /// Whether an input that it selects has a temporary name below the folder that it names.
@@ -68,6 +82,10 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
 
   /// Whether the name means the input with this label.
   public boolean selects(String label) {
+    if (local()) {
+      // '**/*.csv' must not match '../a.csv' or 'mr://lab/a.csv' from elsewhere in the query.
+      return keys.selects(label) && !keys.path(label).matches("(?s)(?:~|(?:.*/)?\\.{0,2})/.*");
+    }
     return meansInputs()
         || (label.startsWith(labelHead()) && keys.selects(label.substring(labelHead().length())));
   }

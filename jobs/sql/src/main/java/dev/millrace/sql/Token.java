@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import java.util.Map;
 import dev.millrace.base.MillraceException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,15 @@ record Token(Kind kind, String value, int start, int end) {
       }
     }
     return tokens;
+  }
+
+  /// Replaces tokens of a text.
+  ///
+  /// @param replacements in the order of the text
+  static String replace(String sql, Map<Token, String> replacements) {
+    var text = new StringBuilder(sql);
+    List.copyOf(replacements.entrySet()).reversed().forEach(it -> text.replace(it.getKey().start(), it.getKey().end(), it.getValue()));
+    return text.toString();
   }
 
   private static Token at(String sql, int start) {

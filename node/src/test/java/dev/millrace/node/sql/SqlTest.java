@@ -110,7 +110,7 @@ final class SqlTest {
     sql(1, "", "from 'mr://bert/a.csv'");
     sql(1, "", "from read_text('mr://bert/*')");
     assertThat(shell.lab.node().jobs().list()).hasSize(jobs);
-    assertThat(sql(1, "", "from read_text('/program/java/lib/jvm.cfg')"))
+    assertThat(sql(1, "", "from read_text('/' || 'program/java/lib/jvm.cfg')"))
         .contains("Permission Error");
   }
 
@@ -285,5 +285,25 @@ final class SqlTest {
     shell.write("~large.csv", "w,n,x,d\n" + "ward,1,1.5,2027-01-13\n".repeat(60_000) + last + "\n");
     assertThat(sql(status, "--csv", "select " + cells + " from '~large.csv'"))
         .contains(status == 0 ? "\n" + expected + "\n" : expected);
+  }
+
+  @Test
+  @Tag("slow")
+  void localFilesAreUploadedByTheCommandAndNeverOpenedByTheServer() throws IOException {
+    shell.write("visits.csv", "id,n\n1,5\n2,7\n");
+    shell.write("wards/a.jsonl", "{\"id\":2}\n");
+    shell.write("wards/old/a.jsonl", "{\"id\":1}\n");
+    shell.write("~names.csv", "id,name\n1,Ann\n2,Bob\n");
+    Path absolute = shell.folder.resolve("visits.csv");
+    String query = "select v.n, r.n, name, w.filename from 'visits.csv' v join './wards/*.jsonl' w using (id) join '~names.csv' using (id) join read_csv('%s', delim = ',') r using (id)".formatted(absolute);
+    assertThat(rows("", query)).isEqualTo("7,7,Bob,./wards/a.jsonl");
+    shell.write("visits.csv", "id,n\n1,5\n2,8\n");
+    assertThat(rows("", query)).startsWith("8,8,");
+
+    assertThat(sql(1, "", "from 'missing.csv'")).contains("missing.csv", "no such file");
+    assertThat(sql(1, "", "from './wards'")).contains("'./wards/'");
+    assertThat(sql(2, "-o visits.csv", "from 'visits.csv'")).contains("input and output");
+    assertThat(sql(2, "-o new.csv", "from '*.csv'")).contains("input and output");
+    assertThat(shell.run(1, "run sql ~names.csv --query", "from '" + absolute + "'")).contains("not an input of the job");
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.cli.jobs;
 
+import dev.millrace.sql.StoredName;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.cli.command.Arguments;
@@ -30,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs a query over stored files, and delivers its result.
+/// Runs a query over stored or local files, and delivers its result.
 public final class SqlCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -71,9 +72,9 @@ public final class SqlCommand implements Command {
             "[QUERY]",
             0,
             1,
-            "A query in DuckDB's SQL. A table is 'mr://BUCKET/KEY', also with wildcards: CSV, xlsx, Parquet or JSON")
+            "A query in DuckDB's SQL. A table is 'mr://BUCKET/KEY' or a local 'PATH', also with wildcards: CSV, xlsx, Parquet or JSON")
         .example("millrace sql \"select ward, avg(hr) from 'mr://ward/in/*.csv' group by ward\"")
-        .example("millrace sql --file q.sql -o mr://ward/summary.parquet");
+        .example("millrace sql \"from 'visits.csv'\"").example("millrace sql --file q.sql -o mr://ward/summary.parquet");
   }
 
   @Override
@@ -88,13 +89,14 @@ public final class SqlCommand implements Command {
             flags(arguments, format),
             List.of());
     JobOptions options = new ExecutableOptions(arguments).options(Query.USUAL_LIMITS);
-    var table = new ByteArrayOutputStream();
+    var uploads = new QueryUploads(query.text().names(), output.filter(name -> !name.startsWith(StoredName.SCHEME)).map(session::path), session);
+var table = new ByteArrayOutputStream();
     try (RunOutput sink =
         format == ResultFormat.TABLE
             ? new RunOutput.Standard(table)
             : RunOutput.open(output, false, session)) {
       JobRequest request =
-          query.request(
+          query.request(uploads.upload(), 
               sink.published().map(name -> name.ref(Optional.empty())),
               options,
               arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);

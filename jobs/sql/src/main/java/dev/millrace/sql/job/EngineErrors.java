@@ -98,7 +98,7 @@ final class EngineErrors {
 
   private static String remedy(String message) {
     if (message.startsWith("Permission Error") || message.contains("No files found")) {
-      return "a query reads only stored files, each named in full as 'mr://BUCKET/KEY'";
+      return "a query reads only stored files, each named in full as 'mr://BUCKET/KEY', and local files that 'millrace sql' finds written out in it";
     }
     if (message.contains("negative intervals") || message.contains("(INTERVAL)")) {
       return "epoch(COLUMN) gives the seconds of an interval";

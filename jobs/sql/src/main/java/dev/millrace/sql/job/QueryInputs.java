@@ -52,8 +52,7 @@ final class QueryInputs {
     if (files.isEmpty()) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "sql: '%s' is not an input of the job: use 'millrace sql'"
-              .formatted(Text.printable(name.text())));
+          "sql: '%s' is not an input of the job: %s".formatted(Text.printable(name.text()), name.local() ? "name a stored file as 'mr://BUCKET/KEY', or use 'millrace sql', which uploads local files" : "use 'millrace sql'"));
     }
     return files;
   }

@@ -88,8 +88,7 @@ final class QueryRun {
       notes.add(
           "read_csv with options or a list is DuckDB's own reader, which guesses from the first rows: name the file alone to have it checked");
     }
-    Stream.concat(text.tables().stream(), text.rawFiles().stream())
-        .distinct()
+    text.names().stream()
         .map(inputs::resultsLeftOut)
         .forEach(results ->
             TableFiles.leftOut(results, "an analysis wrote it: name the file to read it")

@@ -80,11 +80,7 @@ final class TableViews {
       folders.cells(quoted, taken, note -> own.add(name.text() + ": " + note)).forEach(cells::add);
       if (wantsFilename && !taken.contains("filename")) {
         withFilename.add(name.text());
-        cells.add(
-            (name.meansInputs()
-                    ? "replace(%s, '%s', '')".formatted(quoted, StoredName.RELATIVE)
-                    : quoted)
-                + " AS filename");
+        cells.add(label(name, quoted) + " AS filename");
       }
       rows = "SELECT " + cells + " FROM (" + rows + ")";
     }
@@ -92,6 +88,14 @@ final class TableViews {
     engine.execute("CREATE VIEW " + view + " AS " + rows);
     notes.accept(name.text() + ": " + listed(engine.describe(view)));
     own.stream().distinct().forEach(notes);
+  }
+
+  /// The expression that turns a [StoredName#path] back into the name that the user knows.
+  private static String label(StoredName name, String path) {
+    if (name.local()) {
+      return "%s || substr(%s, length(%s) + 1)".formatted(SqlQuotes.string(name.folder()), path, SqlQuotes.string(StoredName.path(name.folder())));
+    }
+    return name.meansInputs() ? "replace(%s, '%s', '')".formatted(path, StoredName.RELATIVE) : path;
   }
 
   /// The names whose views have got the column `filename`.

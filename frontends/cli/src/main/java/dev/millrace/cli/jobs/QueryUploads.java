@@ -1,0 +1,95 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Session;
+import dev.millrace.model.DeltaNames;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.sql.StoredName;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Uploads the local files that a query names, as `run` does for its inputs.
+final class QueryUploads {
+  /// Files that exist and have not been uploaded yet.
+  ///
+  /// @param written their file or folder as the query writes it, which begins their labels
+  /// @param path the same on this machine
+  private record Checked(String written, String path, RunInputs inputs) {}
+
+  private final Session session;
+  private final List<Checked> checked;
+
+  /// Checks all local names, so that a mistyped one is reported before anything is sent.
+  QueryUploads(List<StoredName> names, Optional<Path> output, Session session) {
+    this.session = session;
+    this.checked = names.stream().filter(StoredName::local).map(this::check).toList();
+    output.ifPresent(path -> checked.forEach(files -> files.inputs().refuseAsOutput(path)));
+  }
+
+  /// Returns the stored copies by their labels.
+  Map<String, ObjectRef> upload() {
+    Map<String, ObjectRef> copies = new TreeMap<>();
+    checked.forEach(files -> upload(files, copies));
+    // Without its log, a part of a Delta table would include deleted rows.
+    List<String> logs = copies.keySet().stream()
+            .filter(label -> label.endsWith(".parquet") && !isNamed(label))
+            .flatMap(label -> DeltaNames.roots(label).stream())
+            .distinct()
+            .map(root -> root + DeltaNames.LOG)
+            .filter(log -> Files.isDirectory(session.path(expand(log))))
+            .toList();
+    logs.forEach(log -> upload(check(log, KeyFilter.ALL), copies));
+    return copies;
+  }
+
+  private static void upload(Checked files, Map<String, ObjectRef> copies) {
+    RunInputs inputs = files.inputs();
+    inputs.add(files.path());
+    for (int i = 0; i < inputs.refs().size(); i++) {
+      copies.put(files.written() + inputs.labels().get(i).substring(files.path().length()), inputs.refs().get(i));
+    }
+  }
+
+  private boolean isNamed(String label) {
+    return checked.stream().anyMatch(files -> files.written().equals(label));
+  }
+
+  private Checked check(StoredName name) {
+    String shown = Text.printable(name.text());
+    if (name.keys().single() && Files.isDirectory(session.path(expand(name.text())))) {
+      throw MillraceException.invalid("%1$s: it is a folder: write '%1$s/' to read the files in it".formatted(shown));
+    }
+    if (!name.keys().wildcards()) {
+      return check(name.text(), KeyFilter.ALL);
+    }
+    String pattern = "/" + name.keys().path(name.text());
+    // Folders that are deeper than the pattern are not searched.
+    List<String> tooDeep = pattern.contains("**") || name.keys().under() ? List.of() : List.of(pattern.replaceAll("[^/]+", "*") + "/");
+    try {
+      return check(name.folder(), KeyFilter.of(List.of(pattern), tooDeep));
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.NO_SUCH_FILE ? new MillraceException(e.code(), "local pattern '" + shown + "': " + e.getMessage(), e) : e;
+    }
+  }
+
+  private Checked check(String written, KeyFilter filter) {
+    var files = new Checked(written, expand(written), new RunInputs(session, filter, false));
+    files.inputs().check(List.of(files.path()), List.of(), false);
+    return files;
+  }
+
+  /// The shell does not expand a tilde inside a query.
+  private String expand(String written) {
+    if (written.startsWith("~/")) {
+      return session.variable("HOME").orElse("~") + written.substring(1);
+    }
+    return written.isEmpty() ? "./" : written;
+  }
+}

@@ -1,0 +1,35 @@
+package dev.millrace.sql;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Tells the paths of local files in a query from the names of the query's own tables. Immutable.
+final class LocalPaths {
+  private static final Pattern PATH = Pattern.compile("(?s)(?!\\w+://).*[./*].*");
+
+  /// A name in double quotes is usually an identifier, so it needs a known file extension.
+  private static final Pattern DATA_FILE = Pattern.compile("(?is).*\\.(?:[ct]sv|xlsx|parquet|jsonl?|ndjson)(?:\\.\\w+)?");
+
+  /// The names, in lower case, that `CREATE` and `WITH` define.
+  private final Set<String> defined = new HashSet<>();
+
+  LocalPaths(List<Token> query) {
+    for (int i = 1; i + 2 < query.size(); i++) {
+      if (query.get(i - 1).keyword().matches("table|view|exists|with|recursive|,")
+          && (query.get(i + 1).is("(")
+              || (query.get(i + 1).is("as") && query.get(i + 2).keyword().matches("\\(|select|from|with|values|materialized|not")))) {
+        defined.add(query.get(i).value().toLowerCase(Locale.ROOT));
+      }
+    }
+  }
+
+  /// Whether a token is a local path, given that it stands where a table or a file is expected.
+  boolean includes(Token token) {
+    return (token.kind() == Token.Kind.STRING || DATA_FILE.matcher(token.value()).matches())
+        && PATH.matcher(token.value()).matches()
+        && !defined.contains(token.value().toLowerCase(Locale.ROOT));
+  }
+}
