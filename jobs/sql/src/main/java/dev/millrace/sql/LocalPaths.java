@@ -11,7 +11,8 @@ final class LocalPaths {
   private static final Pattern PATH = Pattern.compile("(?s)(?!\\w+://).*[./*].*");
 
   /// A name in double quotes is usually an identifier, so it needs a known file extension.
-  private static final Pattern DATA_FILE = Pattern.compile("(?is).*\\.(?:[ct]sv|xlsx|parquet|jsonl?|ndjson)(?:\\.\\w+)?");
+  private static final Pattern DATA_FILE =
+      Pattern.compile("(?is).*\\.(?:[ct]sv|xlsx|parquet|jsonl?|ndjson)(?:\\.\\w+)?");
 
   /// The names, in lower case, that `CREATE` and `WITH` define.
   private final Set<String> defined = new HashSet<>();
@@ -20,7 +21,11 @@ final class LocalPaths {
     for (int i = 1; i + 2 < query.size(); i++) {
       if (query.get(i - 1).keyword().matches("table|view|exists|with|recursive|,")
           && (query.get(i + 1).is("(")
-              || (query.get(i + 1).is("as") && query.get(i + 2).keyword().matches("\\(|select|from|with|values|materialized|not")))) {
+              || (query.get(i + 1).is("as")
+                  && query
+                      .get(i + 2)
+                      .keyword()
+                      .matches("\\(|select|from|with|values|materialized|not")))) {
         defined.add(query.get(i).value().toLowerCase(Locale.ROOT));
       }
     }

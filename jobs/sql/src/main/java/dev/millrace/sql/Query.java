@@ -1,6 +1,5 @@
 package dev.millrace.sql;
 
-import java.util.Map;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Text;
 import dev.millrace.client.Jobs.JobRequest;
@@ -13,6 +12,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.TaskLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -99,7 +99,11 @@ public record Query(
   ///
   /// @param uploads the stored copies of those files, by their paths as the query writes them
   /// @throws MillraceException INVALID_ARGUMENT
-  public JobRequest request(Map<String, ObjectRef> uploads, Optional<ObjectRef> output, JobOptions options, JobRequest.Reuse reuse) {
+  public JobRequest request(
+      Map<String, ObjectRef> uploads,
+      Optional<ObjectRef> output,
+      JobOptions options,
+      JobRequest.Reuse reuse) {
     List<ObjectRef> inputs = new ArrayList<>(uploads.values());
     List<String> labels = new ArrayList<>(uploads.keySet());
     List<PrefixInput> prefixes = new ArrayList<>();

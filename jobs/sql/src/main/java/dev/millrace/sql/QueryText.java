@@ -1,19 +1,19 @@
 package dev.millrace.sql;
 
-import java.util.stream.Stream;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// What the text of a query says without an engine: its statements, its files, and whether its
 /// result can be reused. Immutable.
@@ -33,7 +33,7 @@ public final class QueryText {
   private static final Set<String> AFTER_TABLES =
       words("select where group having order limit qualify window values");
   private static final Set<String> CALLS_WITH_FROM = words("extract trim substring overlay");
-private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
+  private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
   private static final Set<String> CSV_READERS = words("read_csv read_csv_auto");
 
   /// Functions of chance, the clock or the machine, and those that run a text as a query.
@@ -77,7 +77,7 @@ private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sn
   private final Set<StoredName> tables = new LinkedHashSet<>();
   private final Set<StoredName> rawFiles = new LinkedHashSet<>();
   private final LocalPaths localPaths;
-private boolean repeatable = true;
+  private boolean repeatable = true;
   private boolean mentionsFilename;
   private boolean readsRawCsv;
   private boolean explains;
@@ -95,19 +95,18 @@ private boolean repeatable = true;
       throw invalid("it has a NUL character", "save it as UTF-8");
     }
     List<Token> query = Token.split(sql);
-localPaths = new LocalPaths(query);
-List<List<Token>> all = divide(query);
+    localPaths = new LocalPaths(query);
+    List<List<Token>> all = divide(query);
     for (int i = 0; i < all.size(); i++) {
       List<Token> tokens = all.get(i);
       requireKind(tokens.getFirst(), i == all.size() - 1);
       tableTokens.add(new HashSet<>());
-statements.add(scan(withoutPlainReaders(sql, tokens)));
+      statements.add(scan(withoutPlainReaders(sql, tokens)));
       explains = tokens.getFirst().is("explain");
       repeatable &= !explains;
     }
     if (tables.stream().anyMatch(StoredName::meansInputs) && tables.size() + rawFiles.size() > 1) {
-      throw invalid(
-          "it has both '{}' and the name of a file", "use only one of the two forms");
+      throw invalid("it has both '{}' and the name of a file", "use only one of the two forms");
     }
   }
 
@@ -215,21 +214,27 @@ statements.add(scan(withoutPlainReaders(sql, tokens)));
       Scope scope = scopes.element();
       if (token.value().startsWith(StoredName.SCHEME)
           || (tableFollows && localPaths.includes(token))
-|| (tableFollows && sql.startsWith("'" + StoredName.INPUTS + "'", token.start()))) {
+          || (tableFollows && sql.startsWith("'" + StoredName.INPUTS + "'", token.start()))) {
         addName(token.value(), tableFollows, scope);
         if (tableFollows) {
           tableTokens.getLast().add(i);
         }
-      } else if (scope.firstArgument && READER.matcher(scope.function).matches() && isWholeArgument(tokens, i) && localPaths.includes(token)) {
+      } else if (scope.firstArgument
+          && READER.matcher(scope.function).matches()
+          && isWholeArgument(tokens, i)
+          && localPaths.includes(token)) {
         addName(token.value(), false, scope);
         copies.put(token, SqlQuotes.string(StoredName.path(token.value())));
       }
       noteWord(before, token);
-      boolean beforeTable = BEFORE_TABLE.contains(token.keyword()) && !before.equals("distinct") && !CALLS_WITH_FROM.contains(scope.function);
+      boolean beforeTable =
+          BEFORE_TABLE.contains(token.keyword())
+              && !before.equals("distinct")
+              && !CALLS_WITH_FROM.contains(scope.function);
       switch (token.keyword()) {
         case "(" -> scopes.push(new Scope(before, tableFollows));
         case "[" -> scopes.push(scope.innerList());
-case "," -> scope.firstArgument &= scope.list;
+        case "," -> scope.firstArgument &= scope.list;
         case ")", "]" -> scopes.pop();
         case "from" -> scope.listsTables |= beforeTable;
         default -> scope.listsTables &= !AFTER_TABLES.contains(token.keyword());
@@ -247,7 +252,9 @@ case "," -> scope.firstArgument &= scope.list;
   }
 
   private static boolean isWholeArgument(List<Token> tokens, int at) {
-    return tokens.get(at - 1).keyword().matches("[(\\[,]") && at + 1 < tokens.size() && tokens.get(at + 1).keyword().matches("[)\\],]");
+    return tokens.get(at - 1).keyword().matches("[(\\[,]")
+        && at + 1 < tokens.size()
+        && tokens.get(at + 1).keyword().matches("[)\\],]");
   }
 
   private void addName(String name, boolean asTable, Scope scope) {

@@ -52,7 +52,10 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
               text, KeySelection.Reach.OBJECT, KeyFilter.of(List.of(), List.of())));
     }
     if (!text.startsWith(SCHEME)) {
-      return new StoredName(text, BucketName.INPUTS, KeySelection.matching(text, KeySelection.Reach.OBJECT, KeyFilter.ALL));
+      return new StoredName(
+          text,
+          BucketName.INPUTS,
+          KeySelection.matching(text, KeySelection.Reach.OBJECT, KeyFilter.ALL));
     }
     String[] parts = text.substring(SCHEME.length()).split("/", 2);
     return new StoredName(

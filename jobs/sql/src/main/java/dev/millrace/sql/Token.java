@@ -1,10 +1,10 @@
 package dev.millrace.sql;
 
-import java.util.Map;
 import dev.millrace.base.MillraceException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -63,7 +63,9 @@ record Token(Kind kind, String value, int start, int end) {
   /// @param replacements in the order of the text
   static String replace(String sql, Map<Token, String> replacements) {
     var text = new StringBuilder(sql);
-    List.copyOf(replacements.entrySet()).reversed().forEach(it -> text.replace(it.getKey().start(), it.getKey().end(), it.getValue()));
+    List.copyOf(replacements.entrySet())
+        .reversed()
+        .forEach(it -> text.replace(it.getKey().start(), it.getKey().end(), it.getValue()));
     return text.toString();
   }
 

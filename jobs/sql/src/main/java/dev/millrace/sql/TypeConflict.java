@@ -9,6 +9,12 @@ public enum TypeConflict {
       "some of its times have a zone, and others have none",
       "give them the query's zone, UTC by default"),
   DIGITS("no type of number keeps the digits of all its values", "round them"),
+  RANGE(
+      "some of its times have nanoseconds, and others lie outside the years 1678 to 2261",
+      "round them to microseconds"),
+  BYTES(
+      "some files have binary data in it, and others don't",
+      "read it as UTF-8 where that is valid"),
   QUOTED("some files have its numbers as text", "read them as numbers");
 
   /// The answers.

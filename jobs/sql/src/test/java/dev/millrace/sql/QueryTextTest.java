@@ -85,26 +85,40 @@ final class QueryTextTest {
                   + " "
                   + new SqlInstruction().semantics())
           .as("a new engine needs new semantics")
-          .isEqualTo("v2.0.0 3");
+          .isEqualTo("v2.0.0 4");
     }
   }
 
   @Test
   void onlyPathsInThePlaceOfAFileAreLocalFiles() {
-    var text = new QueryText("""
-        create table 'own.csv' as select 'no.csv';
-        with "cte.csv" as (values ('no.1'), ('no.2'))
-        select extract(year from '2027/01/13'::date), trim(both from 'no.3', '.')
-        from 'a.csv', 'own.csv', "cte.csv", "b.parquet", read_csv('../c'), 's3://no/4',
-          read_csv(['d.csv', '/e.csv'], nullstr = ['n/a', '.'], dateformat = '%d.%m')
-        where x in ('no.5', 'no.6')
-        """);
-    assertThat(text.names()).extracting(StoredName::text).containsExactly("a.csv", "b.parquet", "../c", "d.csv", "/e.csv");
+    var text =
+        new QueryText(
+            """
+            create table 'own.csv' as select 'no.csv';
+            with "cte.csv" as (values ('no.1'), ('no.2'))
+            select extract(year from '2027/01/13'::date), trim(both from 'no.3', '.')
+            from 'a.csv', 'own.csv', "cte.csv", "b.parquet", read_csv('../c'), 's3://no/4',
+              read_csv(['d.csv', '/e.csv'], nullstr = ['n/a', '.'], dateformat = '%d.%m')
+            where x in ('no.5', 'no.6')
+            """);
+    assertThat(text.names())
+        .extracting(StoredName::text)
+        .containsExactly("a.csv", "b.parquet", "../c", "d.csv", "/e.csv");
   }
 
   @Test
   void aLocalPatternSelectsOnlyFilesBelowItsFolder() {
-    assertThat(List.of("a.csv", "b/a.csv", "./a.csv", "../a.csv", "b/../a.csv", "/a.csv", "~/a.csv", "mr://lab/a.csv"))
-        .filteredOn(StoredName.parse("**/*.csv")::selects).containsExactly("a.csv", "b/a.csv");
+    assertThat(
+            List.of(
+                "a.csv",
+                "b/a.csv",
+                "./a.csv",
+                "../a.csv",
+                "b/../a.csv",
+                "/a.csv",
+                "~/a.csv",
+                "mr://lab/a.csv"))
+        .filteredOn(StoredName.parse("**/*.csv")::selects)
+        .containsExactly("a.csv", "b/a.csv");
   }
 }

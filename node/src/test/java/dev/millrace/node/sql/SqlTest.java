@@ -14,6 +14,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -295,7 +296,9 @@ final class SqlTest {
     shell.write("wards/old/a.jsonl", "{\"id\":1}\n");
     shell.write("~names.csv", "id,name\n1,Ann\n2,Bob\n");
     Path absolute = shell.folder.resolve("visits.csv");
-    String query = "select v.n, r.n, name, w.filename from 'visits.csv' v join './wards/*.jsonl' w using (id) join '~names.csv' using (id) join read_csv('%s', delim = ',') r using (id)".formatted(absolute);
+    String query =
+        "select v.n, r.n, name, w.filename from 'visits.csv' v join './wards/*.jsonl' w using (id) join '~names.csv' using (id) join read_csv('%s', delim = ',') r using (id)"
+            .formatted(absolute);
     assertThat(rows("", query)).isEqualTo("7,7,Bob,./wards/a.jsonl");
     shell.write("visits.csv", "id,n\n1,5\n2,8\n");
     assertThat(rows("", query)).startsWith("8,8,");
@@ -304,6 +307,22 @@ final class SqlTest {
     assertThat(sql(1, "", "from './wards'")).contains("'./wards/'");
     assertThat(sql(2, "-o visits.csv", "from 'visits.csv'")).contains("input and output");
     assertThat(sql(2, "-o new.csv", "from '*.csv'")).contains("input and output");
-    assertThat(shell.run(1, "run sql ~names.csv --query", "from '" + absolute + "'")).contains("not an input of the job");
+    assertThat(shell.run(1, "run sql ~names.csv --query", "from '" + absolute + "'"))
+        .contains("not an input of the job");
+  }
+
+  @Test
+  @Tag("full")
+  void aPartOfADeltaTableGetsItsCheckpoint() throws IOException {
+    Files.createDirectories(shell.folder.resolve("delta/k=1"));
+    Files.createDirectories(shell.folder.resolve("delta/_delta_log"));
+    String checkpoint = "delta/_delta_log/%020d.checkpoint.parquet".formatted(10);
+    sql(0, "-o delta/k=1/a.parquet", "select 7 n");
+    sql(0, "-o " + checkpoint, "select {path: 'k=1/a.parquet'} as add");
+    shell.write("delta/k=1/removed.parquet", "not read");
+    for (String key : List.of(checkpoint, "delta/k=1/a.parquet", "delta/k=1/removed.parquet")) {
+      put(key, Files.readAllBytes(shell.folder.resolve(key)));
+    }
+    assertThat(rows("", "from 'delta/k=1/' union all from '~delta/k=1/'")).isEqualTo("7,1|7,1");
   }
 }

@@ -38,7 +38,8 @@ final class QueryUploads {
     Map<String, ObjectRef> copies = new TreeMap<>();
     checked.forEach(files -> upload(files, copies));
     // Without its log, a part of a Delta table would include deleted rows.
-    List<String> logs = copies.keySet().stream()
+    List<String> logs =
+        copies.keySet().stream()
             .filter(label -> label.endsWith(".parquet") && !isNamed(label))
             .flatMap(label -> DeltaNames.roots(label).stream())
             .distinct()
@@ -53,7 +54,9 @@ final class QueryUploads {
     RunInputs inputs = files.inputs();
     inputs.add(files.path());
     for (int i = 0; i < inputs.refs().size(); i++) {
-      copies.put(files.written() + inputs.labels().get(i).substring(files.path().length()), inputs.refs().get(i));
+      copies.put(
+          files.written() + inputs.labels().get(i).substring(files.path().length()),
+          inputs.refs().get(i));
     }
   }
 
@@ -64,18 +67,24 @@ final class QueryUploads {
   private Checked check(StoredName name) {
     String shown = Text.printable(name.text());
     if (name.keys().single() && Files.isDirectory(session.path(expand(name.text())))) {
-      throw MillraceException.invalid("%1$s: it is a folder: write '%1$s/' to read the files in it".formatted(shown));
+      throw MillraceException.invalid(
+          "%1$s: it is a folder: write '%1$s/' to read the files in it".formatted(shown));
     }
     if (!name.keys().wildcards()) {
       return check(name.text(), KeyFilter.ALL);
     }
     String pattern = "/" + name.keys().path(name.text());
     // Folders that are deeper than the pattern are not searched.
-    List<String> tooDeep = pattern.contains("**") || name.keys().under() ? List.of() : List.of(pattern.replaceAll("[^/]+", "*") + "/");
+    List<String> tooDeep =
+        pattern.contains("**") || name.keys().under()
+            ? List.of()
+            : List.of(pattern.replaceAll("[^/]+", "*") + "/");
     try {
       return check(name.folder(), KeyFilter.of(List.of(pattern), tooDeep));
     } catch (MillraceException e) {
-      throw e.code() == ErrorCode.NO_SUCH_FILE ? new MillraceException(e.code(), "local pattern '" + shown + "': " + e.getMessage(), e) : e;
+      throw e.code() == ErrorCode.NO_SUCH_FILE
+          ? new MillraceException(e.code(), "local pattern '" + shown + "': " + e.getMessage(), e)
+          : e;
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.millrace.cli.jobs;
 
-import dev.millrace.sql.StoredName;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.cli.command.Arguments;
@@ -20,6 +19,7 @@ import dev.millrace.sql.Query;
 import dev.millrace.sql.QueryText;
 import dev.millrace.sql.ResultFormat;
 import dev.millrace.sql.ResultTable;
+import dev.millrace.sql.StoredName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,7 +74,8 @@ public final class SqlCommand implements Command {
             1,
             "A query in DuckDB's SQL. A table is 'mr://BUCKET/KEY' or a local 'PATH', also with wildcards: CSV, xlsx, Parquet or JSON")
         .example("millrace sql \"select ward, avg(hr) from 'mr://ward/in/*.csv' group by ward\"")
-        .example("millrace sql \"from 'visits.csv'\"").example("millrace sql --file q.sql -o mr://ward/summary.parquet");
+        .example("millrace sql \"from 'visits.csv'\"")
+        .example("millrace sql --file q.sql -o mr://ward/summary.parquet");
   }
 
   @Override
@@ -89,14 +90,19 @@ public final class SqlCommand implements Command {
             flags(arguments, format),
             List.of());
     JobOptions options = new ExecutableOptions(arguments).options(Query.USUAL_LIMITS);
-    var uploads = new QueryUploads(query.text().names(), output.filter(name -> !name.startsWith(StoredName.SCHEME)).map(session::path), session);
-var table = new ByteArrayOutputStream();
+    var uploads =
+        new QueryUploads(
+            query.text().names(),
+            output.filter(name -> !name.startsWith(StoredName.SCHEME)).map(session::path),
+            session);
+    var table = new ByteArrayOutputStream();
     try (RunOutput sink =
         format == ResultFormat.TABLE
             ? new RunOutput.Standard(table)
             : RunOutput.open(output, false, session)) {
       JobRequest request =
-          query.request(uploads.upload(), 
+          query.request(
+              uploads.upload(),
               sink.published().map(name -> name.ref(Optional.empty())),
               options,
               arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);

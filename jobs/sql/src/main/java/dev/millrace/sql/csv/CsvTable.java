@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -87,6 +88,11 @@ public final class CsvTable {
     }
     files.add(survey);
     return survey.file().header().names();
+  }
+
+  /// Gives each file's header as it is written, and the unique names of its columns.
+  public void forEachHeader(BiConsumer<List<String>, List<String>> action) {
+    files.forEach(it -> action.accept(it.file().header().written(), it.file().header().names()));
   }
 
   private FileSurvey survey(Source source, boolean sampling) throws IOException {

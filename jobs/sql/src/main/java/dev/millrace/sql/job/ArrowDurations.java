@@ -9,9 +9,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /// Finds the durations in a Parquet file. Parquet has no such type: pandas and polars write
 /// integers, and keep their unit in an Arrow schema in the footer, which DuckDB ignores.
@@ -100,11 +102,14 @@ final class ArrowDurations {
 
   private void addAll(int slot, List<String> parent, boolean named) {
     Objects.checkIndex(parent.size(), MAX_DEPTH);
+    Set<String> taken = new HashSet<>();
     for (int i = 1; slot != 0 && i <= buffer.getInt(follow(slot)); i++) {
       Objects.checkIndex(fields++, MAX_FIELDS);
       int field = follow(follow(slot) + i * Integer.BYTES);
       List<String> path =
-          SqlType.child(parent, named ? name(slot(field, FIELD_NAME)) : SqlType.ITEM);
+          SqlType.child(
+              parent,
+              named ? RenamedColumns.unique(name(slot(field, FIELD_NAME)), taken) : SqlType.ITEM);
       int tag = buffer.get(slot(field, FIELD_TYPE_TAG));
       if (tag == DURATION_TAG) {
         int unit = slot(follow(slot(field, FIELD_TYPE)), DURATION_UNIT);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.millrace.base.Text;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Column;
@@ -15,8 +16,10 @@ import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
 import java.io.CharConversionException;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,10 +32,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Replays the logs of Delta tables, whose folders also hold the files that were replaced. See
-/// "Delta Transaction Log Protocol", the actions `add`, `remove` and `metaData`. Used for one name.
+/// "Delta Transaction Log Protocol", the actions `add`, `remove`, `metaData`, `protocol` and
+/// `sidecar`. Used for one name.
 final class DeltaLog {
-  private static final Pattern LOG =
-      Pattern.compile("(?s)(.*/|)_delta_log/(?:(\\d{20}\\.json)|.*)");
+  private static final Pattern LOG = Pattern.compile("(?s)(.*/|)_delta_log/.*");
+  private static final int MAX_READER_VERSION = 3;
+
+  /// A table may enable the last two as long as it doesn't use them. See [#requirePlain].
+  private static final Set<String> READER_FEATURES =
+      Set.of(
+          "timestampNtz",
+          "v2Checkpoint",
+          "vacuumProtocolCheck",
+          "deletionVectors",
+          "columnMapping");
+
   private static final Map<String, String> TYPES =
       Map.ofEntries(
           Map.entry("string", "VARCHAR"),
@@ -47,22 +61,26 @@ final class DeltaLog {
           Map.entry("timestamp", "TIMESTAMPTZ"),
           Map.entry("timestamp_ntz", "TIMESTAMP"));
 
+  /// Converts a Parquet file of the log to JSON actions.
+  interface ParquetActions {
+    Source asJson(Source file) throws IOException;
+  }
+
   private final TableFiles table;
-  private final Map<String, List<Source>> commitsByRoot = new TreeMap<>();
+  private final ParquetActions parquet;
+  private final Map<String, List<Source>> logsByRoot = new TreeMap<>();
   private final Map<String, String> partitions = new HashMap<>();
   private final Map<String, String> columns = new LinkedHashMap<>();
   private boolean empty;
 
   /// @param inputs all inputs of the job, in the order of their labels
-  DeltaLog(TableFiles table, Collection<? extends Source> inputs) {
+  DeltaLog(TableFiles table, Collection<? extends Source> inputs, ParquetActions parquet) {
+    this.parquet = parquet;
     this.table = table;
     for (Source file : inputs) {
       Matcher log = LOG.matcher(file.name());
       if (log.matches() && !table.isAnswered(file.name(), "skip")) {
-        List<Source> commits = commitsByRoot.computeIfAbsent(log.group(1), _ -> new ArrayList<>());
-        if (log.group(2) != null) {
-          commits.add(file);
-        }
+        logsByRoot.computeIfAbsent(log.group(1), _ -> new ArrayList<>()).add(file);
       }
     }
   }
@@ -72,11 +90,12 @@ final class DeltaLog {
   ///
   /// @throws BadRecording when a log needs more than this class knows
   List<Source> currentFiles(List<Source> files) throws IOException {
-    commitsByRoot.keySet().removeIf(root -> files.stream().noneMatch(file -> belongs(file, root)));
+    logsByRoot.keySet().removeIf(root -> files.stream().noneMatch(file -> belongs(file, root)));
     List<Source> current = new ArrayList<>(files);
-    for (var log : commitsByRoot.entrySet()) {
+    for (var log : logsByRoot.entrySet()) {
       String root = log.getKey();
-      Set<String> live = replay(root, log.getValue());
+      var segment = DeltaSegment.of(root, log.getValue());
+      Set<String> live = replay(root, segment);
       current.removeIf(file -> file.name().startsWith(root) && !live.remove(file.name()));
       String part = namedPart(root, files);
       live.removeIf(label ->
@@ -95,7 +114,7 @@ final class DeltaLog {
               "%s: it is a Delta table, whose version %s is read%s"
                   .formatted(
                       root.isEmpty() ? table.name().text() : root,
-                      log.getValue().size() - 1,
+                      segment.version(),
                       part.equals(root) ? "" : ", only in " + part));
     }
     empty = current.isEmpty();
@@ -128,7 +147,7 @@ final class DeltaLog {
   }
 
   boolean isOneTable(List<Source> files) {
-    return commitsByRoot.keySet().stream()
+    return logsByRoot.keySet().stream()
         .anyMatch(root -> files.stream().allMatch(file -> belongs(file, root)));
   }
 
@@ -170,16 +189,16 @@ final class DeltaLog {
     }
   }
 
-  private Set<String> replay(String root, List<Source> commits) throws IOException {
-    if (commits.isEmpty()
-        || !commits.getLast().name().endsWith("%020d.json".formatted(commits.size() - 1))) {
-      throw unreadable(root, "the log of this Delta table lacks some of its versions");
-    }
+  private Set<String> replay(String root, DeltaSegment segment) throws IOException {
     Set<String> live = new HashSet<>();
     var reader = new ObjectMapper().readerFor(JsonNode.class);
     JsonNode schema = reader.missingNode();
     JsonNode partitionColumns = schema;
-    for (Source commit : commits) {
+    JsonNode protocol = schema;
+    Deque<Source> pending = new ArrayDeque<>(segment.files());
+    while (!pending.isEmpty()) {
+      Source file = pending.pop();
+      Source commit = file.name().endsWith(".parquet") ? parquet.asJson(file) : file;
       try (MappingIterator<JsonNode> actions = reader.readValues(commit.stream(0))) {
         while (actions.hasNextValue()) {
           JsonNode action = actions.nextValue();
@@ -191,14 +210,45 @@ final class DeltaLog {
           } else if (action.hasNonNull("metaData")) {
             schema = reader.readTree(action.at("/metaData/schemaString").asText());
             partitionColumns = action.at("/metaData/partitionColumns");
+          } else if (action.hasNonNull("protocol")) {
+            protocol = action.path("protocol");
+          } else if (action.hasNonNull("sidecar") && segment.files().contains(file)) {
+            pending.push(sidecar(root, path(action.path("sidecar"))));
           }
         }
       } catch (JacksonException | CharConversionException | IllegalArgumentException _) {
         throw TableFile.damaged(commit.name());
       }
     }
+    requireSupported(root, protocol);
     declare(root, schema, partitionColumns);
     return live;
+  }
+
+  private Source sidecar(String root, String path) {
+    String label = root + DeltaNames.LOG + "_sidecars/" + KeyPaths.name(path);
+    return logsByRoot.getOrDefault(root, List.of()).stream()
+        .filter(file -> file.name().equals(label))
+        .findFirst()
+        .orElseThrow(() ->
+            new BadRecording(
+                label, "this part of a Delta checkpoint is missing", "store the file again"));
+  }
+
+  private static void requireSupported(String root, JsonNode protocol) {
+    long version = protocol.path("minReaderVersion").asLong();
+    if (version > MAX_READER_VERSION) {
+      throw unreadable(
+          root, "this Delta table needs reader version " + version + ", which is not supported");
+    }
+    for (JsonNode feature : protocol.path("readerFeatures")) {
+      if (!READER_FEATURES.contains(feature.asText())) {
+        throw unreadable(
+            root,
+            "this Delta table needs the reader feature '%s', which is not supported"
+                .formatted(Text.printable(feature.asText())));
+      }
+    }
   }
 
   private static String path(JsonNode file) {

@@ -103,6 +103,9 @@ final class EngineErrors {
     if (message.contains("negative intervals") || message.contains("(INTERVAL)")) {
       return "epoch(COLUMN) gives the seconds of an interval";
     }
+    if (message.startsWith("Binder Error") && message.contains("TIMESTAMPTZ_NS")) {
+      return "few functions accept nanoseconds with a time zone, so write COLUMN::timestamptz";
+    }
     if (message.contains(" extension")) {
       return "extensions can't be loaded here";
     }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -64,7 +65,12 @@ final class JsonTable {
   private final Map<String, Map<String, Boolean>> isoFields = new HashMap<>();
 
   private boolean unclearTimes;
-  private boolean hasFields;
+
+  /// The fields in the first rows of all files.
+  private final Set<String> sampledFields = new HashSet<>();
+
+  /// The column names of each part.
+  private final List<List<String>> headers = new ArrayList<>();
 
   /// Whether some values have no common type, which may be because the files differ.
   private boolean mixed;
@@ -102,7 +108,7 @@ final class JsonTable {
     } catch (IOException _) {
       throw TableFile.damaged(file.name());
     }
-    hasFields |= !fields.isEmpty();
+    sampledFields.addAll(fields);
     return fields;
   }
 
@@ -152,6 +158,7 @@ final class JsonTable {
       }
       byKinds.computeIfAbsent(SqlType.ofRows(columns).kinds(), _ -> new ArrayList<>()).add(file);
     }
+    headers.clear();
     List<TablePart> parts = new ArrayList<>();
     for (List<String> group : TablePart.groups(byKinds)) {
       parts.add(part(group, pathColumn, notes));
@@ -159,11 +166,25 @@ final class JsonTable {
     return parts;
   }
 
+  /// After [#parts], gives each part's fields as they are written, and the names of its columns.
+  void forEachHeader(BiConsumer<List<String>, List<String>> action) {
+    headers.forEach(
+        names -> action.accept(names.stream().map(name -> written(name, names)).toList(), names));
+  }
+
+  private String written(String name, List<String> names) {
+    String stem = name.replaceFirst("_\\d+$", "");
+    return !sampledFields.contains(name) && names.stream().anyMatch(stem::equalsIgnoreCase)
+        ? stem
+        : name;
+  }
+
   private TablePart part(List<String> files, Optional<String> pathColumn, Consumer<String> notes)
       throws IOException {
     String first = paths.getOrDefault(files.getFirst(), "").replace(StoredName.RELATIVE, "");
     List<Column> columns = engine.describe(call(files, Optional.empty(), ""));
     SqlType rows = SqlType.ofRows(columns);
+    headers.add(columns.stream().map(Column::name).toList());
     mixed |=
         rows.kinds().containsValue("JSON")
             || columns.stream().anyMatch(it -> isoFindings(it, files).size() > 1);
@@ -224,7 +245,7 @@ final class JsonTable {
 
   /// DuckDB gives the one column `json` for values that are not objects.
   private String declared(SqlType rows, Set<List<String>> texts) {
-    boolean records = hasFields || !rows.children().keySet().equals(Set.of("json"));
+    boolean records = !sampledFields.isEmpty() || !rows.children().keySet().equals(Set.of("json"));
     return ", records = %s, columns = {%s}".formatted(records, rows.declaration(texts));
   }
 

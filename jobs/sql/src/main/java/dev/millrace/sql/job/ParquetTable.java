@@ -11,6 +11,7 @@ import dev.millrace.tables.Source;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +23,18 @@ import java.util.stream.Stream;
 /// thread-safe.
 final class ParquetTable {
   private static final long MICROS_PER_SECOND = 1_000_000;
+  private static final String WIDE_DECIMAL = "wide";
 
   /// @param durations see [ArrowDurations#of]
   private record Member(String label, Map<List<String>, Long> durations) {}
 
   private final Engine engine;
   private final TableFiles table;
+  private final RenamedColumns renamed;
   private final Map<Map<List<String>, String>, List<Member>> byKinds = new LinkedHashMap<>();
 
-  ParquetTable(Engine engine, TableFiles table) {
+  ParquetTable(Engine engine, TableFiles table, RenamedColumns renamed) {
+    this.renamed = renamed;
     this.engine = engine;
     this.table = table;
   }
@@ -42,6 +46,7 @@ final class ParquetTable {
       SqlType rows =
           SqlType.ofRows(
               engine.describe(call(Stream.of(alike.getFirst().name()), Optional.empty())));
+      checkSchema(alike.getFirst(), rows);
       for (Source file : alike) {
         var member = new Member(file.name(), new HashMap<>(ArrowDurations.of(file)));
         Map<List<String>, String> kinds = rows.kinds();
@@ -52,6 +57,36 @@ final class ParquetTable {
       }
     }
     return columns;
+  }
+
+  /// Finds what DuckDB's reader changes silently: names that differ only in case, and decimals that
+  /// are too wide for it.
+  private void checkSchema(Source file, SqlType rows) throws IOException {
+    String query =
+        "SELECT name, if(precision > 38, '%s', coalesce(num_children, 0)::VARCHAR) FROM parquet_schema(%s) ORDER BY column_id"
+            .formatted(WIDE_DECIMAL, SqlQuotes.files(Stream.of(StoredName.path(file.name()))));
+    var nodes = engine.pairs(query).iterator();
+    renamed.add(children(nodes.next(), nodes), List.copyOf(rows.children().keySet()));
+  }
+
+  /// Returns the names of a schema node's children, which follow it in depth-first order.
+  private List<String> children(
+      Map.Entry<String, String> node, Iterator<Map.Entry<String, String>> rest) {
+    if (node.getValue().equals(WIDE_DECIMAL)) {
+      table
+          .notes()
+          .accept(
+              "%s: column %s has decimals of more than 38 digits, which are rounded to DOUBLE"
+                  .formatted(table.name().text(), node.getKey()));
+      return List.of();
+    }
+    List<String> names = new ArrayList<>();
+    while (names.size() < Integer.parseInt(node.getValue()) && rest.hasNext()) {
+      var child = rest.next();
+      names.add(child.getKey());
+      renamed.addFields(children(child, rest));
+    }
+    return names;
   }
 
   /// Each distinct schema has a list for every 1,000 files, so that no cell of the answer is cut.

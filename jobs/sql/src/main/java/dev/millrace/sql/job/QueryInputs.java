@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.AnalysisResults;
+import dev.millrace.model.DeltaNames;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
 import dev.millrace.program.StoredFile;
@@ -52,7 +53,12 @@ final class QueryInputs {
     if (files.isEmpty()) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "sql: '%s' is not an input of the job: %s".formatted(Text.printable(name.text()), name.local() ? "name a stored file as 'mr://BUCKET/KEY', or use 'millrace sql', which uploads local files" : "use 'millrace sql'"));
+          "sql: '%s' is not an input of the job: %s"
+              .formatted(
+                  Text.printable(name.text()),
+                  name.local()
+                      ? "name a stored file as 'mr://BUCKET/KEY', or use 'millrace sql', which uploads local files"
+                      : "use 'millrace sql'"));
     }
     return files;
   }
@@ -97,11 +103,15 @@ final class QueryInputs {
   /// The files that the engine may open itself, by bucket and key.
   Map<String, StoredFile> shown(QueryText query) {
     Map<String, StoredFile> files = new HashMap<>();
-    Stream.concat(
+    Stream.of(
+            byLabel.values().stream()
+                .filter(file ->
+                    file.name().contains(DeltaNames.LOG) && file.name().endsWith(".parquet")),
             query.rawFiles().stream().flatMap(this::selected),
             query.tables().stream()
                 .flatMap(this::selected)
                 .filter(file -> FileFormat.of(file) != FileFormat.CSV || CsvTable.isLarge(file)))
+        .flatMap(some -> some)
         .forEach(file ->
             files.put(StoredName.path(file.name()).substring(StoredName.SCHEME.length()), file));
     return files;

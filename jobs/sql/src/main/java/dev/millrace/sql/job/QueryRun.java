@@ -17,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// Runs one query in an engine. Each name in the query becomes a view of that name. Used once.
 final class QueryRun {
@@ -100,8 +99,7 @@ final class QueryRun {
     if (!hidesFilename) {
       notes.add("* includes the column filename, because the query takes it from a subquery");
     }
-    List<String> statements =
-        hidesFilename ? text.statementsHidingFilename(views.withFilename()) : text.statements();
+    List<String> statements = views.statements(text, hidesFilename);
     for (String statement : statements.subList(0, statements.size() - 1)) {
       engine.execute(statement);
     }

@@ -52,7 +52,7 @@ public final class SqlInstruction implements Instruction {
   /// This number also increases with each new version of DuckDB.
   @Override
   public long semantics() {
-    return 3;
+    return 4;
   }
 
   @Override

@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Column;
+import dev.millrace.sql.ColumnReferences;
+import dev.millrace.sql.QueryText;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
@@ -38,6 +40,7 @@ final class TableViews {
   private final boolean sampling;
   private final Consumer<String> notes;
   private final List<CsvTable> csvTables = new ArrayList<>();
+  private final List<RenamedColumns> renamings = new ArrayList<>();
   private final Set<String> withFilename = new HashSet<>();
 
   /// @param sampling whether large CSV files may be judged by their first rows
@@ -62,7 +65,7 @@ final class TableViews {
       throws IOException {
     List<String> own = new ArrayList<>();
     var choice = new TableFiles(name, answers, own::add);
-    var delta = new DeltaLog(choice, inputs);
+    var delta = new DeltaLog(choice, inputs, new DeltaCheckpoints(engine)::asJson);
     List<Source> files = choice.among(found, delta);
     var folders =
         new FolderColumns(
@@ -93,9 +96,26 @@ final class TableViews {
   /// The expression that turns a [StoredName#path] back into the name that the user knows.
   private static String label(StoredName name, String path) {
     if (name.local()) {
-      return "%s || substr(%s, length(%s) + 1)".formatted(SqlQuotes.string(name.folder()), path, SqlQuotes.string(StoredName.path(name.folder())));
+      return "%s || substr(%s, length(%s) + 1)"
+          .formatted(
+              SqlQuotes.string(name.folder()),
+              path,
+              SqlQuotes.string(StoredName.path(name.folder())));
     }
     return name.meansInputs() ? "replace(%s, '%s', '')".formatted(path, StoredName.RELATIVE) : path;
+  }
+
+  /// The statements of a query, adapted to the columns of the views.
+  List<String> statements(QueryText text, boolean hidesFilename) {
+    List<String> all =
+        new ArrayList<>(
+            hidesFilename ? text.statementsHidingFilename(withFilename) : text.statements());
+    boolean oneTable = text.tables().size() == 1 && text.rawFiles().isEmpty();
+    for (RenamedColumns renamed : renamings) {
+      all.replaceAll(it -> ColumnReferences.resolve(it, renamed.fields(), false));
+      all.replaceAll(it -> ColumnReferences.resolve(it, renamed.columns(), oneTable));
+    }
+    return all;
   }
 
   /// The names whose views have got the column `filename`.
@@ -124,7 +144,9 @@ final class TableViews {
     for (Source file : byFormat.getOrDefault(FileFormat.JSON, List.of())) {
       columns.put(file.name(), json.add(file));
     }
-    var parquet = new ParquetTable(engine, choice);
+    var renamed = new RenamedColumns();
+    renamings.add(renamed);
+    var parquet = new ParquetTable(engine, choice, renamed);
     columns.putAll(parquet.add(byFormat.getOrDefault(FileFormat.PARQUET, List.of())));
     if (!listed) {
       choice.requireAlike(columns);
@@ -142,7 +164,10 @@ final class TableViews {
       parts.addAll(json.parts(path, choice.notes()));
     }
     parts.addAll(parquet.parts(path));
-    return new TypeUnion(engine, choice, types).select(parts);
+    csv.forEachHeader(renamed::add);
+    json.forEachHeader(renamed::add);
+    return renamed.guarded(
+        choice.name().text(), new TypeUnion(engine, choice, types).select(parts), choice.notes());
   }
 
   private List<String> add(CsvTable table, Source file, boolean amongOthers) throws IOException {

@@ -27,13 +27,19 @@ import java.util.function.UnaryOperator;
 /// |---|---|
 /// | no values, and another type | the other type |
 /// | numbers of several types | the widest type, and a question at a value that it does not hold |
-/// | dates and timestamps | timestamps |
+/// | dates and timestamps | timestamps, and a question if no unit holds all values |
+/// | binary data, and another type | text, and a question at a value that needs escapes |
 /// | times with and without a zone | a question |
 /// | numbers, and texts that are all numbers | a question |
 /// | anything else | text, or JSON for nested values, with a note |
 final class TypeUnion {
   private static final String TEXT = "VARCHAR";
   private static final String ZONE = " WITH TIME ZONE";
+  private static final String NANOS = "_NS";
+
+  /// From here on every FLOAT is an integer, whose shortest digits may be another integer.
+  private static final int FLOAT_INTEGERS = 1 << 24;
+
   private static final Set<String> NESTED =
       Set.of(SqlType.LIST, SqlType.MAP, SqlType.STRUCT, "JSON");
 
@@ -153,6 +159,13 @@ final class TypeUnion {
     if (target.equals(TEXT) || target.equals("JSON")) {
       table.notes().accept(TypeConflict.textNote(table.name().text(), SqlType.shown(path)));
     }
+    if (target.equals("DOUBLE") && byKind.containsKey("FLOAT")) {
+      table
+          .notes()
+          .accept(
+              "%s: column %s has 32-bit floats in some files, which are widened by their decimal digits, so 36.6 stays 36.6"
+                  .formatted(table.name().text(), SqlType.shown(path)));
+    }
     byKind.remove(target);
     byKind.forEach((kind, some) ->
         some.forEach(
@@ -166,11 +179,7 @@ final class TypeUnion {
     }
     if (kinds.stream().allMatch(it -> it.matches("DATE|TIMESTAMP.*"))
         || kinds.stream().allMatch(it -> it.matches("TIME(?:[_ ].*)?"))) {
-      Optional<String> zoned = kinds.stream().filter(it -> it.endsWith(ZONE)).findFirst();
-      if (zoned.isEmpty()) {
-        return widest(kinds);
-      }
-      return choice == TypeConflict.Choice.TEXT ? TEXT : zoned.get();
+      return ofTimes(path, byKind);
     }
     if (kinds.stream().allMatch(it -> isNumber(it) || it.equals("BOOLEAN"))) {
       return ofNumbers(path, byKind);
@@ -184,6 +193,41 @@ final class TypeUnion {
     }
     String ofTexts = hasOnly(byKind, path, "-?\\d+") ? "BIGINT" : "DOUBLE";
     return widest(kinds.stream().map(it -> it.equals(TEXT) ? ofTexts : it).toList());
+  }
+
+  private String ofTimes(List<String> path, Map<String, List<Member>> byKind) throws IOException {
+    Set<String> kinds = byKind.keySet();
+    boolean zoned = kinds.stream().anyMatch(TypeUnion::isZoned);
+    if (zoned
+        && !kinds.stream().allMatch(TypeUnion::isZoned)
+        && choice == TypeConflict.Choice.TEXT) {
+      return TEXT;
+    }
+    if (kinds.stream().noneMatch(it -> it.startsWith("TIMESTAMP"))) {
+      return zoned ? "TIME" + ZONE : "TIME_NS";
+    }
+    String micros = zoned ? "TIMESTAMP" + ZONE : "TIMESTAMP";
+    String nanos = zoned ? "TIMESTAMPTZ_NS" : "TIMESTAMP_NS";
+    List<Member> fine = new ArrayList<>();
+    List<Member> coarse = new ArrayList<>();
+    byKind.forEach((kind, some) -> (kind.endsWith(NANOS) ? fine : coarse).addAll(some));
+    // pandas writes nanoseconds even for whole seconds. Microseconds reach the year 9999, and
+    // DuckDB has more functions for them.
+    if (!any(fine, path, value -> "epoch_ns(" + value + ") % 1000 <> 0")) {
+      return micros;
+    }
+    if (choice != TypeConflict.Choice.ASK && any(coarse, path, value -> overflows(value, nanos))) {
+      return choice == TypeConflict.Choice.TEXT ? TEXT : micros;
+    }
+    return nanos;
+  }
+
+  private static String overflows(String value, String target) {
+    return "%1$s IS NOT NULL AND try_cast(%1$s AS %2$s) IS NULL".formatted(value, target);
+  }
+
+  private static boolean isZoned(String kind) {
+    return kind.endsWith(ZONE) || kind.equals("TIMESTAMPTZ_NS");
   }
 
   private boolean hasOnly(Map<String, List<Member>> byKind, List<String> path, String pattern)
@@ -209,7 +253,11 @@ final class TypeUnion {
 
   /// DuckDB would put integers beside FLOAT into its 24 bits.
   private String widest(Collection<String> kinds) throws IOException {
-    String values = kinds.stream().map(kind -> "NULL::" + kind).collect(joining(", "));
+    String values =
+        kinds.stream()
+            .filter(kind -> !kind.equals("BOOLEAN"))
+            .map(kind -> "NULL::" + kind)
+            .collect(joining(", "));
     return engine
         .pairs("SELECT typeof([" + values + "][1]), ''")
         .getFirst()
@@ -222,7 +270,20 @@ final class TypeUnion {
     Function<TypeConflict, String> question =
         it -> it.question(member.part().file(), SqlType.shown(path));
     boolean asks = choice == TypeConflict.Choice.ASK;
-    String cast = value + "::" + target;
+    String cast = cast(value, kind, target);
+    if (kind.equals("BLOB")) {
+      String text =
+          switch (choice) {
+            case ASK ->
+                TablePart.asking(
+                    "strlen(%1$s::VARCHAR) <> octet_length(%1$s)".formatted(value),
+                    question.apply(TypeConflict.BYTES),
+                    value + "::VARCHAR");
+            case CONVERT -> "coalesce(try(decode(%1$s)), %1$s::VARCHAR)".formatted(value);
+            case TEXT -> value + "::VARCHAR";
+          };
+      return target.equals("JSON") ? "to_json(" + text + ")" : text;
+    }
     if (target.equals("JSON")) {
       return "to_json(" + value + ")";
     }
@@ -232,12 +293,32 @@ final class TypeUnion {
           ? TablePart.asking(value + " IS NOT NULL", question.apply(TypeConflict.QUOTED), number)
           : number;
     }
-    if (asks && target.endsWith(ZONE) && !kind.endsWith(ZONE)) {
+    if (asks && isZoned(target) && !isZoned(kind)) {
       return TablePart.asking(value + " IS NOT NULL", question.apply(TypeConflict.ZONES), cast);
+    }
+    if (asks && target.endsWith(NANOS)) {
+      return TablePart.asking(overflows(value, target), question.apply(TypeConflict.RANGE), cast);
     }
     return asks && isNumber(target)
         ? TablePart.asking(changes(value, kind, target), question.apply(TypeConflict.DIGITS), cast)
         : cast;
+  }
+
+  private static String cast(String value, String kind, String target) {
+    if (target.equals("DOUBLE") && kind.equals("FLOAT")) {
+      // A plain cast would turn 36.6 into 36.599998, which fails the test `>= 36.6`.
+      return "if(abs(%1$s) < %2$s, %1$s::VARCHAR::DOUBLE, %1$s::DOUBLE)"
+          .formatted(value, FLOAT_INTEGERS);
+    }
+    if (target.equals("DOUBLE") && kind.startsWith("DECIMAL")) {
+      return value + "::VARCHAR::DOUBLE"; // a plain cast may miss the nearest DOUBLE
+    }
+    if (isZoned(target) && !isZoned(kind) && kind.endsWith(NANOS) != target.endsWith(NANOS)) {
+      // DuckDB applies the query's time zone only in a cast that keeps the unit.
+      String step = kind.endsWith(NANOS) ? kind.replace(NANOS, "") : "TIMESTAMPTZ";
+      return value + "::" + step + "::" + target;
+    }
+    return value + "::" + target;
   }
 
   /// The condition that a number does not survive a cast. A decimal comes back through its text,

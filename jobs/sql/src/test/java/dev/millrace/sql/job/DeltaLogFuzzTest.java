@@ -30,7 +30,7 @@ final class DeltaLogFuzzTest extends FuzzTarget {
     var table =
         new TableFiles(
             new QueryText("from '{}'").tables().iterator().next(), new Answers(List.of()), _ -> {});
-    new DeltaLog(table, files).currentFiles(files);
+    new DeltaLog(table, files, file -> file).currentFiles(files);
   }
 
   @Override

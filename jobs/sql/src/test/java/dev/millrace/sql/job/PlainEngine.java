@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.ZipInputStream;
 
 /// One engine without a sandbox, for many queries over the files of a folder. In names and queries,
 /// `~` stands for the bucket.
@@ -52,6 +53,33 @@ final class PlainEngine implements AutoCloseable {
     process = command.start();
     engine = new Engine(process.getOutputStream(), process.getInputStream());
     engine.confine();
+  }
+
+  /// The files in a folder of the archive that `make-fixtures.py` writes, by their relative paths.
+  static Map<String, byte[]> fixtures(String folder) throws IOException {
+    Map<String, byte[]> found = new TreeMap<>();
+    try (var zip = new ZipInputStream(PlainEngine.class.getResourceAsStream("/fixtures.zip"))) {
+      for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        if (!entry.isDirectory() && entry.getName().startsWith(folder)) {
+          found.put(entry.getName().substring(folder.length()), zip.readAllBytes());
+        }
+      }
+    }
+    return found;
+  }
+
+  void putFixtures(String folder, String target) throws IOException {
+    for (var file : fixtures(folder).entrySet()) {
+      put(target + file.getKey(), file.getValue());
+    }
+  }
+
+  void remove(String key) {
+    files.remove(BUCKET + key);
+  }
+
+  void execute(String statement) throws IOException {
+    engine.execute(statement);
   }
 
   void put(String key, String text) throws IOException {
@@ -95,7 +123,7 @@ final class PlainEngine implements AutoCloseable {
             files.values(),
             text.mentionsFilename());
       }
-      String statement = text.statementsHidingFilename(views.withFilename()).getLast();
+      String statement = views.statements(text, true).getLast();
       return new String(copy(statement, "FORMAT csv, HEADER false"), UTF_8)
           .lines()
           .collect(joining("|"));

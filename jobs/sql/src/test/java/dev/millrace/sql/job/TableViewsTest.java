@@ -357,4 +357,74 @@ final class TableViewsTest {
     assertFails("select avrg(hr) from '~e.csv'", "line 1, column 8: there is no function avrg");
     assertFails("from wards", "there is no table wards");
   }
+
+  @Test
+  void columnsThatDifferOnlyInCaseAreNeverConfused() throws IOException {
+    engine.putFixtures("case", "twins/case");
+    put("twins/a.csv", "t,T,n/1,37,5");
+    engine.put("twins/b.jsonl", "{\"t\":1,\"T\":37,\"n\":5}");
+    for (String file : List.of("case.parquet", "a.csv", "b.jsonl")) {
+      String from = " from '~twins/" + file + "'";
+      assertThat(engine.rows("select avg(\"T\") as T, max(t), max(T_1), 'T'" + from))
+          .isEqualTo("37.0,1,37,T");
+      assertThat(engine.rows("select x.T" + from + " x where T > t")).isEqualTo("37");
+      assertThat(engine.notes()).contains("column T is called T_1");
+      assertFails("select -n as T" + from + " order by T", "ambiguous", "T_1");
+    }
+    assertFails("select a.T from '~twins/a.csv' a, '~twins/b.jsonl' b", "ambiguous");
+    assertFails("select s.T from '~twins/case-nested.parquet'", "ambiguous", "T_1");
+
+    engine.remove("twins/case-nested.parquet");
+    assertFails("select avg(t) from '~twins/'", "same order");
+    assertThat(engine.rows("select sum(n) from '~twins/'")).isEqualTo("20");
+
+    engine.putParquet("suffix.parquet", "select 1 t, 2 T_1");
+    assertThat(engine.rows("select T from '~suffix.parquet'")).isEqualTo("1");
+  }
+
+  @Test
+  void aDeltaLogMayBeginWithAnyKindOfCheckpoint() throws IOException {
+    engine.putFixtures("delta/", "cleaned/");
+    String query = "select n, ward from '~cleaned/' order by n";
+    String rows = "2,c|3,a b|8,c";
+    assertThat(engine.rows(query)).isEqualTo(rows);
+    assertThat(engine.notes()).contains("version 4");
+    assertThat(engine.rows("select sum(n) from '~cleaned/ward=c/'")).isEqualTo("10");
+
+    String checkpoint = "cleaned/_delta_log/%020d.checkpoint".formatted(2);
+    String actions = "from 'mr://lab/" + checkpoint + ".parquet' t where t.add is ";
+    String part = checkpoint + ".%010d.0000000002.parquet";
+    engine.remove(checkpoint + ".parquet");
+    engine.putParquet(part.formatted(1), actions + "null");
+    assertFails(query, "lacks some of its versions");
+    engine.putParquet(part.formatted(2), actions + "not null");
+    assertThat(engine.rows(query)).isEqualTo(rows);
+
+    engine.remove(part.formatted(1));
+    engine.put(
+        checkpoint + ".80a083e8-7026-4e79-81be-64bd76c43a11.json",
+        "{\"sidecar\":{\"path\":\"s.parquet\"}}");
+    assertFails(query, "s.parquet", "missing");
+    engine.putParquet("cleaned/_delta_log/_sidecars/s.parquet", actions + "not null");
+    assertThat(engine.rows(query)).isEqualTo(rows);
+
+    engine.remove("cleaned/_delta_log/%020d.json".formatted(3));
+    assertFails(query, "lacks some of its versions");
+  }
+
+  @Test
+  void aDeltaTableThatNeedsAnUnknownReaderFeatureIsRefused() throws IOException {
+    engine.putFixtures("delta/", "newer/");
+    String query = "select sum(n) from '~newer/'";
+    String log = "newer/_delta_log/%020d";
+    String protocol =
+        "select {minReaderVersion: %s, readerFeatures: ['%s'], writerFeatures: ['any']} protocol";
+    engine.putRows(log.formatted(5) + ".json", protocol.formatted(4, "timestampNtz"));
+    assertFails(query, "reader version 4");
+    engine.putRows(log.formatted(6) + ".json", protocol.formatted(3, "timestampNtz"));
+    assertThat(engine.rows(query)).isEqualTo("13");
+    engine.putRows(
+        log.formatted(7) + ".checkpoint.parquet", protocol.formatted(3, "catalogManaged"));
+    assertFails(query, "catalogManaged", "Spark");
+  }
 }

@@ -111,7 +111,9 @@ record DeltaInputs(Versions versions, Files files, Caller caller) {
         .distinct()
         .filter(root ->
             keys(input.bucket(), root + DeltaNames.LOG)
-                .anyMatch(key -> key.endsWith(".json") && !input.selects(input.bucket(), key)))
+                .anyMatch(key ->
+                    (key.endsWith(".json") || key.endsWith(".parquet"))
+                        && !input.selects(input.bucket(), key)))
         .filter(root ->
             keys(input.bucket(), root.startsWith(input.prefix()) ? root : input.prefix())
                 .anyMatch(key -> key.endsWith(".parquet") && input.selects(input.bucket(), key)))
@@ -139,7 +141,9 @@ record DeltaInputs(Versions versions, Files files, Caller caller) {
     }
     KeySelection commits =
         KeySelection.literal(
-            log, KeySelection.Reach.OBJECT, KeyFilter.of(List.of("*.json"), List.of()));
+            log,
+            KeySelection.Reach.OBJECT,
+            KeyFilter.of(List.of("*.json", "*.parquet"), List.of()));
     return new PrefixInput(before, input.bucket(), log, input.labelHead(), Optional.of(commits));
   }
 }

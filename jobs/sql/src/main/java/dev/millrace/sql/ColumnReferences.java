@@ -1,0 +1,52 @@
+package dev.millrace.sql;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Makes a name such as `"T"` refer to the column that a file spells that way, after its reader has
+/// renamed it to `T_1` because of a column `t`. DuckDB would silently choose `t`.
+public final class ColumnReferences {
+  private ColumnReferences() {}
+
+  /// Returns the statement with the new names.
+  ///
+  /// @param renamed the new names, by the names in the files
+  /// @param certain whether those names can't belong to another table or to a struct
+  /// @throws MillraceException BAD_INPUT if a name may mean something else
+  public static String resolve(String statement, Map<String, String> renamed, boolean certain) {
+    if (renamed.isEmpty()) {
+      return statement;
+    }
+    List<Token> tokens = Token.split(statement);
+    Set<String> aliases = new HashSet<>();
+    Map<Token, String> replacements = new LinkedHashMap<>();
+    for (int i = 1; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      String written =
+          token.kind() == Token.Kind.WORD
+              ? statement.substring(token.start(), token.end())
+              : token.value();
+      String name = renamed.get(written);
+      if (tokens.get(i - 1).is("as")) {
+        aliases.add(written);
+      } else if (name != null
+          && token.kind() != Token.Kind.STRING
+          && !(i + 1 < tokens.size() && tokens.get(i + 1).is("("))) {
+        if (!certain || aliases.contains(written) || renamed.containsValue(written)) {
+          throw new MillraceException(
+              ErrorCode.BAD_INPUT,
+              "sql: the name %s is ambiguous, because a file has columns that differ only in case: write %s for that file's column, and change the case of the name where it means something else"
+                  .formatted(Text.printable(written), Text.printable(SqlQuotes.identifier(name))));
+        }
+        replacements.put(token, SqlQuotes.identifier(name));
+      }
+    }
+    return Token.replace(statement, replacements);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.millrace.sql.job;
+
+import dev.millrace.base.BlockOutput;
+import dev.millrace.sql.SqlQuotes;
+import dev.millrace.sql.StoredName;
+import dev.millrace.sql.engine.Engine;
+import dev.millrace.tables.Source;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.stream.Stream;
+
+/// Uses DuckDB to convert the Parquet checkpoints of a Delta log to the JSON form of a commit.
+record DeltaCheckpoints(Engine engine) {
+  private static final String SCRATCH_FILE = Engine.SCRATCH + "checkpoint.json";
+
+  /// Bounds the worker's heap. A file takes a few hundred bytes.
+  private static final int MAX_JSON_BYTES = 32 << 20;
+
+  Source asJson(Source checkpoint) throws IOException {
+    // Leaves out statistics and the tombstones of removed files, which are most of a checkpoint.
+    engine.execute(
+        """
+        COPY (
+          SELECT if((j->>'add') IS NOT NULL, {path: j->'$.add.path', partitionValues: j->'$.add.partitionValues',
+              deletionVector: j->'$.add.deletionVector'}, NULL) AS "add",
+            j->'metaData' AS metaData, j->'protocol' AS protocol, j->'sidecar' AS sidecar
+          FROM (SELECT to_json(t) AS j FROM read_parquet(%s, hive_partitioning = false) t)
+          WHERE (j->>'remove') IS NULL
+        ) TO '%s' (FORMAT json)
+        """
+            .formatted(
+                SqlQuotes.files(Stream.of(StoredName.path(checkpoint.name()))), SCRATCH_FILE));
+    var json = new ByteArrayOutputStream();
+    engine.read(
+        SCRATCH_FILE,
+        new BlockOutput() {
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            if (length > MAX_JSON_BYTES - json.size()) {
+              throw DeltaLog.unreadable(checkpoint.name(), "its list of files exceeds 32 MiB");
+            }
+            json.write(bytes, offset, length);
+          }
+        });
+    return Source.of(checkpoint.name(), json.toByteArray());
+  }
+}

@@ -1,0 +1,97 @@
+package dev.millrace.sql.job;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.millrace.sql.SqlQuotes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Tracks the columns of one table whose names differ only in case. SQL can't tell `t` from `T`, so
+/// the readers rename the second one to `T_1`. Not thread-safe.
+final class RenamedColumns {
+  /// Maps each name in a file to the lower-case names under which SQL sees it.
+  private final Map<String, Set<String>> sqlNames = new HashMap<>();
+
+  private final Map<String, String> columns = new TreeMap<>();
+  private final Map<String, String> fields = new TreeMap<>();
+
+  /// Adds the columns of a file, as it writes them and as its reader names them.
+  void add(List<String> written, List<String> names) {
+    Set<String> seen = new HashSet<>(Set.of(""));
+    for (int i = 0; i < Math.min(written.size(), names.size()); i++) {
+      String own = written.get(i);
+      if (seen.add(own)) {
+        sqlNames
+            .computeIfAbsent(own, _ -> new HashSet<>())
+            .add(names.get(i).toLowerCase(Locale.ROOT));
+        if (!own.equals(names.get(i))) {
+          columns.put(own, names.get(i));
+        }
+      }
+    }
+  }
+
+  /// Adds the fields of a struct.
+  void addFields(List<String> written) {
+    Set<String> taken = new HashSet<>();
+    for (String own : written) {
+      String name = unique(own, taken);
+      if (!name.equals(own)) {
+        fields.put(own, name);
+      }
+    }
+  }
+
+  /// Returns the name that a reader gives to a column, and adds it to `taken` in lower case.
+  static String unique(String written, Set<String> taken) {
+    String name = written;
+    for (int i = 1; !taken.add(name.toLowerCase(Locale.ROOT)); i++) {
+      name = written + "_" + i;
+    }
+    return name;
+  }
+
+  /// The new names of the renamed columns, by their names in the files.
+  Map<String, String> columns() {
+    return columns;
+  }
+
+  /// The new names of the renamed struct fields, by their names in the files.
+  Map<String, String> fields() {
+    return fields;
+  }
+
+  /// Reports the new names, and returns the query for the table's rows. If one file has `t, T` and
+  /// another has `T, t` or only `T`, their values would be mixed, so using those columns fails.
+  String guarded(String table, String rows, Consumer<String> notes) {
+    Map<String, String> mixed = new TreeMap<>();
+    columns.forEach((own, name) -> {
+      notes.accept(
+          "%s: column %s is called %s, because SQL ignores case in names"
+              .formatted(table, own, name));
+      Set<String> names = sqlNames.getOrDefault(own, Set.of());
+      if (names.size() > 1) {
+        String message =
+            "%s: column %s differs from another only in case, and not all files have both in the same order, so query the files separately"
+                .formatted(table, own);
+        names.forEach(it -> mixed.put(it, message));
+      }
+    });
+    String cells =
+        mixed.entrySet().stream()
+            .map(it -> {
+              String column = SqlQuotes.identifier(it.getKey());
+              return TablePart.asking(column + " IS NOT NULL", it.getValue(), column)
+                  + " AS "
+                  + column;
+            })
+            .collect(joining(", "));
+    return mixed.isEmpty() ? rows : "SELECT * REPLACE (" + cells + ") FROM (" + rows + ")";
+  }
+}
