@@ -5,6 +5,8 @@ import java.util.Optional;
 
 /// The current progress of a job, for people.
 ///
+/// @param job without the versions of its `--with` files if there are more than 1,000, because
+///   progress is polled and listed. The job's [Explanation] has them all
 /// @param revision grows with every change; pass it to wait for the next change
 /// @param stage the stage that runs, 0 for the pieces of the input. Bytes and pieces are those of
 ///   this stage
@@ -35,7 +37,33 @@ public record JobProgress(
     Optional<JobSpread> spread,
     List<String> notes) {
   public JobProgress {
+    job = WithFiles.areMany(job.spec().program()) ? withoutVersions(job) : job;
     notes = List.copyOf(notes);
+  }
+
+  private static JobInfo withoutVersions(JobInfo job) {
+    JobSpec spec = job.spec();
+    ProgramSettings settings = spec.program().settings();
+    List<WithFiles> paths =
+        settings.with().stream().map(it -> new WithFiles(it.bucket(), it.path())).toList();
+    return new JobInfo(
+        job.id(),
+        new JobSpec(
+            spec.program().with(settings.withFiles(paths)),
+            List.of(),
+            List.of(),
+            spec.outputBucket(),
+            spec.outputKey(),
+            spec.options(),
+            spec.owner()),
+        job.state(),
+        job.createdMillis(),
+        job.endedMillis(),
+        job.output(),
+        job.failure(),
+        job.failures(),
+        job.provenance(),
+        job.files());
   }
 
   public JobProgress with(JobSpread over) {

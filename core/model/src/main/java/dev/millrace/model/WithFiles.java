@@ -2,6 +2,8 @@ package dev.millrace.model;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /// One `--with`: a stored file or folder that every run of a command can read.
@@ -11,7 +13,10 @@ import java.util.List;
 ///   current ones
 public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions) {
   /// The most files that a job may have in all. Each order of a task names them.
-  public static final int MOST_FILES = 1000;
+  public static final int MOST_FILES = 25_000;
+
+  /// The most versions that the progress of a job lists.
+  private static final int MAX_LISTED = 1000;
 
   /// Checks that the versions are under the path, because rights are checked on the path alone.
   ///
@@ -41,6 +46,30 @@ public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions
   /// Names a file or a folder without versions, which means the current ones.
   public WithFiles(BucketName bucket, String path) {
     this(bucket, path, List.of());
+  }
+
+  /// Whether a program has so many files that [JobProgress] leaves their versions out.
+  public static boolean areMany(Program program) {
+    int count = 0;
+    for (WithFiles files : program.settings().with()) {
+      count += files.versions.size();
+    }
+    return count > MAX_LISTED;
+  }
+
+  /// Whether a version is among the program's [ProgramSettings#withVersions].
+  public static boolean include(Program program, ObjectRef version) {
+    // This is asked for each file that a command opens, and the versions are usually sorted.
+    for (WithFiles files : program.settings().with()) {
+      if (version.key().value().startsWith(files.path)) {
+        int index =
+            Collections.binarySearch(files.versions, version, Comparator.comparing(ObjectRef::key));
+        if (index >= 0 && files.versions.get(index).equals(version)) {
+          return true;
+        }
+      }
+    }
+    return program.settings().withVersions().contains(version);
   }
 
   public boolean isFolder() {

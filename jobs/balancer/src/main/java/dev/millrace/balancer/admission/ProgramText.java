@@ -7,6 +7,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.WithFiles;
+import java.util.List;
 
 /// How much text a program may consist of. It is a part of the job's record, and as long as the job
 /// is under way it is in memory, with what is made of it.
@@ -18,6 +20,9 @@ public final class ProgramText {
   /// The most bytes of the text with which the first or the last line of a record begins.
   static final int RECORD_END_BYTES = (int) (4 * ByteUnits.KIB);
 
+  /// The most bytes that the names and versions of many `--with` files may take in addition.
+  private static final long MAX_FILE_LIST_BYTES = 6 * ByteUnits.MIB;
+
   /// What one argument takes besides its bytes.
   private static final int EACH_BYTES = 16;
 
@@ -25,7 +30,16 @@ public final class ProgramText {
 
   /// @throws MillraceException INVALID_ARGUMENT that names the program and the limit
   static void check(Program program) {
-    long bytes = bytes(program);
+    long bytes =
+        WithFiles.areMany(program)
+            ? bytes(program.with(program.settings().withFiles(List.of())))
+            : bytes(program);
+    long listBytes = bytes(program) - bytes;
+    if (listBytes > MAX_FILE_LIST_BYTES) {
+      throw MillraceException.invalid(
+          "--with: the list of its files takes %s, and the limit is %s: name a smaller folder, or move it to a shorter path"
+              .formatted(ByteUnits.format(listBytes), ByteUnits.format(MAX_FILE_LIST_BYTES)));
+    }
     if (bytes > MAX_BYTES) {
       throw MillraceException.invalid(
           "%s: it has %s, more than the %s of text a job may have, counting %s bytes more for each argument: %s"

@@ -12,6 +12,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.WithFiles;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LogName;
@@ -78,7 +79,7 @@ public final class CatalogTaskData implements TaskData {
 
   @Override
   public StoredVersion shipped(ObjectRef file) {
-    return order.job().program().settings().withVersions().contains(file)
+    return WithFiles.include(order.job().program(), file)
         ? JobSources.accepted(node.catalog(), file, JobSources::with)
         : JobSources.accepted(node.catalog(), file, JobSources::shipped);
   }

@@ -1,6 +1,7 @@
 package dev.millrace.worker.view;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.mount.BlockCache;
@@ -35,9 +36,14 @@ final class View implements FileTree, AutoCloseable {
   /// This timeout is longer than the store's own attempts, so that the store gives the reason.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
+  /// The record of a small file contains its bytes, so the records of a large folder can't all
+  /// stay.
+  private static final int MAX_FOUND = 2000;
+
   private final BlockCache cache;
   private final Deadline deadline = new Deadline(IDLE_TIMEOUT, Clock.system());
-  private final Map<String, StoredFile> found = new ConcurrentHashMap<>();
+  private final Map<String, StoredFile> given = new ConcurrentHashMap<>();
+  private final LruMap<String, StoredFile> found = new LruMap<>(MAX_FOUND);
   private volatile NavigableSet<String> paths;
   private volatile boolean forRanges;
   private volatile Function<String, StoredFile> finder;
@@ -56,7 +62,7 @@ final class View implements FileTree, AutoCloseable {
   /// Gives an empty view the inputs of a [Subprocess], before that has looked into it.
   void fill(Map<String, StoredFile> files) {
     forRanges = true;
-    found.putAll(files);
+    given.putAll(files);
     paths = new TreeSet<>(files.keySet());
   }
 
@@ -71,7 +77,7 @@ final class View implements FileTree, AutoCloseable {
   }
 
   StoredFile file(String path) {
-    StoredFile file = found.get(path);
+    StoredFile file = found.get(path).orElse(given.get(path));
     if (file == null) {
       file = deadline.call(Text.printable(path), _ -> finder.apply(path));
       found.put(path, file);

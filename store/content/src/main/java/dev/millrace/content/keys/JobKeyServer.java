@@ -18,6 +18,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.WithFiles;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
@@ -214,7 +215,7 @@ public final class JobKeyServer implements Registration {
         && program.shipped().stream().anyMatch(shipped -> shipped.content().equals(file))) {
       return JobSources.accepted(catalog, file, JobSources::shipped);
     }
-    if (job.spec().program().settings().withVersions().contains(file)) {
+    if (WithFiles.include(job.spec().program(), file)) {
       return JobSources.accepted(catalog, file, JobSources::with);
     }
     throw ChunkAudit.refusal("job " + job.id(), "this file was not shipped with it");
