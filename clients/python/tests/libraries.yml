@@ -12,3 +12,5 @@ dependencies:
   - dask-core
   - xarray
   - scipy
+  - tifffile
+  - zarr

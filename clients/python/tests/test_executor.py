@@ -5,15 +5,19 @@ These tests must run under the workers' python3.
 
 import concurrent.futures
 import functools
+import glob
 import importlib
+import logging
 import os
 import random
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import traceback
 import uuid
+import warnings
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -21,8 +25,10 @@ from typing import Any
 import pytest
 
 import millrace
-from millrace import _calls, _http, _packing, _scheduler
+from millrace import _calls, _http, _packing, _scheduler, _stored_files
 from support import MIB, Account, Relay, fails, put_environment
+
+pytestmark = pytest.mark.filterwarnings("error::millrace.MillraceWarning")
 
 
 @pytest.fixture(autouse=True)
@@ -220,7 +226,7 @@ def test_stored_files_arrive_as_paths_and_are_inputs(mr: millrace.Client, place:
         inputs = mr.request("GET", f"/jobs/{job['id']}/provenance")["inputs"]
         assert ([f"mr://{one['bucket']}/{one['key']}" for one in inputs], len(job["program"]["with"])) == (
             [paths[1]],
-            3,
+            4,
         )
         assert len(executor.submit(os.listdir, millrace.StoredPath(f"{place}b/")).result()) == 3
         assert executor.submit(str, f"{mask}").result() == mask
@@ -229,6 +235,118 @@ def test_stored_files_arrive_as_paths_and_are_inputs(mr: millrace.Client, place:
         assert next(results) == ("a/1.tif", b"one")
         with fails("NO_SUCH_KEY"):
             next(results)
+
+
+@pytest.mark.parametrize("separate", [1, 1000])
+def test_a_folder_is_one_tree_of_regular_files(
+    mr: millrace.Client, place: str, monkeypatch: pytest.MonkeyPatch, separate: int
+) -> None:
+    monkeypatch.setattr(_stored_files, "_SEPARATE_FILES", separate)
+    for name in "a/1", "a/largest", "a/sub/3", "b/only", "a.txt":
+        mr.put(name.encode(), place + name)
+
+    def find(path: Path) -> list[str]:
+        return sorted(
+            subprocess.check_output(
+                ["find", path, "-type", "f", "-exec", "grep", "-h", "", "{}", "+"], text=True
+            ).split()
+        )
+
+    folders = [millrace.StoredPath(place + name) for name in ("a", "b/")]
+    with mr.executor() as executor:
+        assert list(executor.map(find, folders)) == [["a/1", "a/largest", "a/sub/3"], ["b/only"]]
+        series = executor.submit(lambda paths: find(paths[1].resolve().parent), mr.glob(f"{place}a/*"))
+        assert series.result() == ["a/1", "a/largest"]
+        monkeypatch.setattr(_stored_files, "MAX_FILES", 2)
+        with fails("INVALID_ARGUMENT", "3 stored files"):
+            executor.submit(find, folders[0]).result()
+
+
+def test_calls_need_no_fixed_paths_and_leave_the_machine_alone(mr: millrace.Client, place: str) -> None:
+    file, folder = map(millrace.StoredPath, [*mr.put(b"a", f"{place}a"), place])
+
+    def work(path: Path, mark: str) -> bytes:
+        Path(tempfile.gettempdir(), "left").touch(exist_ok=False)
+        Path(mark).touch()
+        return (path / "a" if path.is_dir() else path).read_bytes()
+
+    with millrace.connect() as admin, admin.executor() as executor, tempfile.TemporaryDirectory(dir="/dev/shm") as shm:
+        executor._scheduler.settings["options"]["unsandboxed"] = True
+        marks = [f"{shm}/{index}" for index in range(10)]
+        assert list(executor.map(work, [folder] * 9 + [file], marks)) == [b"a"] * 10
+        assert all(map(os.path.exists, marks))
+        with pytest.warns(millrace.MillraceWarning, match="path in the worker's sandbox"):
+            executor.submit(str, folder).result()
+
+
+def test_a_result_with_a_sandbox_path_warns(mr: millrace.Client, place: str, tmp_path: Path) -> None:
+    file, folder = map(millrace.StoredPath, [*mr.put(b"a", f"{place}a"), place])
+
+    def written(_: Path) -> Path:
+        Path("plot.png").touch()
+        return Path("plot.png")
+
+    leaks = [lambda it: {"store": [it]}, str, os.path.realpath, written, lambda _: tempfile.TemporaryDirectory().name]
+    with mr.executor() as executor:
+        for path in file, folder:
+            results = executor.map(lambda fn, it: fn(it), [lambda it: (it.name, tmp_path), *leaks], [path] * 6)
+            next(results)
+            for _ in leaks:
+                with pytest.warns(millrace.MillraceWarning, match="path in the worker's sandbox"):
+                    next(results)
+
+
+def test_warnings_reach_the_caller_and_an_exception_shows_its_argument(mr: millrace.Client, place: str) -> None:
+    class FitWarning(RuntimeWarning):
+        pass
+
+    def fit(name: str) -> None:
+        if name == "poor":
+            warnings.warn("no convergence", FitWarning, stacklevel=1)
+            logging.getLogger("reader").warning("%d planes are missing", 2)
+        elif name.endswith("*"):
+            glob.glob(name)
+        elif name != "good":
+            Path(name).read_bytes()
+
+    with mr.executor() as executor:
+        results = executor.map(fit, ["good", "poor", "good", f"{place}*", f"{place}a"])
+        for expected in [], [FitWarning, UserWarning], [], [millrace.MillraceWarning]:
+            with warnings.catch_warnings(record=True) as caught:
+                warnings.simplefilter("always")
+                warnings.simplefilter("ignore", ResourceWarning)
+                next(results)
+            assert [one.category for one in caught] == expected
+        with pytest.raises(FileNotFoundError) as raised:
+            next(results)
+    text = "".join(traceback.format_exception(raised.value))
+    assert f"fit('{place}a'), at index 4" in text
+    assert "millrace.StoredPath" in text
+
+
+def test_a_changed_module_variable_warns(mr: millrace.Client, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    source = """if True:
+        import dataclasses, enum, logging, pathlib, re, threading
+        HERE, LOCK, LOG, WORD = pathlib.Path(__file__).parent, threading.Lock(), logging.getLogger(), re.compile("a")
+        Kind, NAMES = enum.Enum("Kind", "A B"), set("abcdefgh")
+        @dataclasses.dataclass
+        class Options: gain: int = 1
+        LIMIT, TABLE, OPTIONS, CALLS = 1, {"a": [1]}, Options(), []
+        def scale(): return 1
+        def run(_=None): CALLS.append(1)"""
+    (tmp_path / "tuning.py").write_text(source)
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.syspath_prepend(tmp_path)
+    tuning: Any = importlib.import_module("tuning")
+    with mr.executor() as executor:
+        executor.submit(tuning.run, tuning.Options()).result()
+        tuning.LIMIT, tuning.TABLE["a"][0], tuning.OPTIONS.gain, tuning.scale, tuning.NEW = 2, 2, 2, lambda: 2, 2
+        changed = ", ".join(f"tuning.{name}" for name in ("LIMIT", "TABLE", "OPTIONS", "scale", "NEW"))
+        notebook: dict[str, Any] = {}
+        exec("def late(): import tuning; tuning.run()", notebook)
+        for function in tuning.run, notebook["late"]:
+            with pytest.warns(millrace.MillraceWarning, match=f"^{changed}: the call did not use"):
+                executor.submit(function).result()
 
 
 def test_local_modules_are_sent_and_other_differences_told(
@@ -240,7 +358,7 @@ def test_local_modules_are_sent_and_other_differences_told(
         "elsewhere/far.py": "def rate(): return 'new'",
         "work/model.py": "def rate():\n from parts import units\n return units.RATE",
         "work/parts/__init__.py": "",
-        "work/parts/units.py": "import os; RATE = sorted(os.listdir('/program/modules'))",
+        "work/parts/units.py": "import os; RATE = sorted(os.listdir(os.environ['MILLRACE_PROGRAM'] + '/modules'))",
         "work/passwords.py": "",
     }
     for name, text in sources.items():

@@ -27,6 +27,20 @@ def interrupt_after(monkeypatch: pytest.MonkeyPatch, size: int) -> None:
     monkeypatch.setattr(_progress.Bar, "move_to", move_to)
 
 
+def test_glob_has_character_classes(mr: millrace.Client, place: str, tmp_path: Path) -> None:
+    for name in "a0", "a2", "a3", "a-", "a]", "a[", "a/0", "b/2", "b1":
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).touch()
+    mr.put(f"{tmp_path}/", place)
+    for head in "a", "[ab]", "[!a]/", "**/", "?":
+        for tail in "[0-2]", "[!0-2]", "[]-]", "[[]", "[", "[!x]0", "[^0]", "[!]]*":
+            local = (path.relative_to(tmp_path) for path in tmp_path.glob(head + tail) if path.is_file())
+            assert mr.glob(place + head + tail) == sorted(f"{place}{path}" for path in local), head + tail
+    literal = mr.put(b"", f"{place}b[1]")
+    with pytest.warns(millrace.MillraceWarning, match="b1 was left out"):
+        assert mr.glob(f"{place}b[1]*") == literal
+
+
 def test_a_folder_comes_back_as_it_was(mr: millrace.Client, place: str, tmp_path: Path) -> None:
     files = {"a b+c&d=%20#.txt": b"1", "empty": b"", "größe/日本語.csv": b"22"}
     for name, content in files.items():

@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 import millrace
+from millrace._units import size_bytes
 from support import fails, put_environment
 
 
@@ -28,6 +29,8 @@ def test_run_takes_the_options_of_the_command_line(mr: millrace.Client, place: s
     mr.put(b"c\n", f"{place}in/2.log")
     job = mr.run("cat", f"{place}in/", shell=True, reduce="uniq -c", by_key=True, exclude="*.log", priority="low")
     assert job.read().split() == [b"1", b"a", b"2", b"b"]
+    job = mr.run("cat", f"{place}in/", shell=True, reduce="cat", by_key=True, key_separator=",").wait()
+    assert job.status()["job"]["program"]["keySeparator"] == ","
     put_environment(mr, f"{place}lab", "echo lab", tmp_path)
     (tmp_path / "tools").mkdir()
     (tmp_path / "tools/word").write_text("shipped")
@@ -49,6 +52,23 @@ def test_run_takes_the_options_of_the_command_line(mr: millrace.Client, place: s
         mr.run("grep x {}", mr.glob(f"{place}**/*.txt"), shell=True, as_file=True).wait()
     with pytest.raises(ValueError, match="shell=True"):
         mr.run("sort", place, by_key=True)
+
+
+def test_notes_are_warnings_and_limits_have_units(mr: millrace.Client, place: str) -> None:
+    mr.put(b"a\n", f"{place}in/a")
+    for note in "thrown away", "up to date":
+        job = mr.run(
+            "tee lost", f"{place}in/", shell=True, each=True, output=f"{place}out/", memory="0.5G", seconds="2min"
+        )
+        with pytest.warns(millrace.MillraceWarning) as caught:
+            job.wait().wait()
+        assert [one.filename for one in caught if note in str(one.message)] == [__file__]
+    limits = job.status()["job"]["options"]["limits"]
+    assert (limits["memoryBytes"], limits["timeMillis"]) == (512 << 20, 120_000)
+    assert {size_bytes("memory", size) for size in ("2G", "2gb", "2 GiB", "2048M", "2147483648")} == {2 << 30}
+    for wrong in "two", "1.5", "-1G", "":
+        with fails("INVALID_ARGUMENT", "memory="):
+            mr.executor(memory=wrong)
 
 
 def test_a_job_that_does_not_succeed_raises(mr: millrace.Client, place: str) -> None:

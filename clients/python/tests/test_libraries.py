@@ -3,8 +3,10 @@
 import datetime
 import decimal
 import gc
+import os
 import pickle
 import shutil
+import subprocess
 import sys
 import warnings
 from pathlib import Path
@@ -89,6 +91,60 @@ def test_the_file_system_loses_no_file(place: str) -> None:
     fs.mv(f"{place}d", f"{place}d/in", recursive=True)
     assert [f"mr://{name}" for name in fs.find(place)] == [f"{place}d/in/a", f"{place}d/in/e/a"]
     assert fs.cat_file(f"{place}d/in/a", 1, 3) == b"12"
+
+
+def test_a_pickle_works_in_other_processes_but_has_no_token(mr: millrace.Client, account: Account, place: str) -> None:
+    import dask.dataframe
+
+    def python(code: str, given: bytes = b"", **variables: str) -> bytes:
+        clean = {name: value for name, value in os.environ.items() if not name.startswith("MILLRACE")}
+        clean["PYTHONPATH"] = str(Path(millrace.__file__).parents[1])
+        words = [sys.executable, "-c", f"import fsspec, millrace, pickle, sys; {code}"]
+        done = subprocess.run(words, input=given, env=clean | variables, capture_output=True)
+        return done.stdout + done.stderr
+
+    (name,) = mr.put(b"a\n1\n", f"{place}a.csv")
+    file, frame = pickle.dumps(fsspec.filesystem("mr").open(name)), pickle.dumps(dask.dataframe.read_csv(name))
+    assert account.token.encode() not in file + frame
+    mr.put(b"newer", name)
+    read = "sys.stdout.buffer.write(pickle.load(sys.stdin.buffer).read())"
+    assert python(read, file) == b"a\n1\n"
+    save = f"millrace.connect(); sys.stdout.buffer.write(pickle.dumps(fsspec.filesystem('mr').open('{name}')))"
+    for end in "", "; sys.stdout.flush(); import os; os._exit(0)":
+        saved = python(save + end, MILLRACE_URL=os.environ["MILLRACE_URL"], MILLRACE_TOKEN=account.token)
+        assert b"there is no token" in python(read, saved)
+    assert b"there is no token" in python(read, saved, MILLRACE_TOKEN=account.token, MILLRACE_URL="localhost")
+    assert python(read, saved, MILLRACE_TOKEN=account.token) == pickle.loads(saved).read() == b"newer"
+
+
+@pytest.mark.filterwarnings("error::millrace.MillraceWarning")
+def test_calls_read_data_that_spans_several_files(mr: millrace.Client, place: str, tmp_path: Path) -> None:
+    import tifffile
+    import zarr
+
+    put_environment(mr, f"{place}env", f"exec {sys.executable}", tmp_path)
+    planes = "".join(
+        f'<TiffData FirstZ="{z}" PlaneCount="1"><UUID FileName="{z}.ome.tif">{z}</UUID></TiffData>' for z in range(3)
+    )
+    sizes = 'DimensionOrder="XYZCT" Type="uint8" SizeX="2" SizeY="2" SizeZ="3" SizeC="1" SizeT="1"'
+    for z in range(3):
+        xml = f'<?xml version="1.0"?><OME UUID="{z}"><Image><Pixels {sizes}>{planes}</Pixels></Image></OME>'
+        tifffile.imwrite(tmp_path / "plane", numpy.full((2, 2), 10 * z + 10, "uint8"), description=xml, metadata=None)
+        mr.put(tmp_path / "plane", f"{place}series/{z}.ome.tif")
+    zarr.save(tmp_path / "array", numpy.arange(4))
+    mr.put(tmp_path / "array", place)
+    series, array = millrace.StoredPath(f"{place}series"), millrace.StoredPath(f"{place}array")
+    with mr.executor(f"{place}env") as executor:
+        assert list(executor.submit(lambda it: tifffile.imread(it / "0.ome.tif")[:, 0, 0], series).result()) == [
+            10,
+            20,
+            30,
+        ]
+        assert executor.submit(lambda it: zarr.open(it, mode="r")[:], array).result().sum() == 6
+        with pytest.warns(millrace.MillraceWarning, match="lazy array"):
+            executor.submit(zarr.open, array, mode="r").result()
+        with pytest.raises(ValueError, match="StoredPath"):
+            executor.submit(pandas.read_csv, f"{place}a.csv").result()
 
 
 class Unprintable:
@@ -216,7 +272,8 @@ def test_durations_and_long_integers_survive(mr: millrace.Client, place: str) ->
 
 def test_calls_get_frames_and_fresh_random_numbers(mr: millrace.Client, account: Account, tmp_path: Path) -> None:
     put_environment(mr, f"{account.name}/environments/data", f"exec {sys.executable}", tmp_path)
-    normal, rng = numpy.random.normal, numpy.random.default_rng(1)
+    normal = numpy.random.normal
+    rng: Any = numpy.random.default_rng(1)
     with mr.executor("data") as executor:
         with warnings.catch_warnings():
             warnings.simplefilter("error", millrace.MillraceWarning)

@@ -11,13 +11,14 @@ from collections.abc import Callable, Generator, Iterator, Mapping
 from typing import Any
 
 from . import _calls, _files
-from ._calls import Batch, Call, File
+from ._calls import Batch, Call
 from ._errors import MillraceError, in_python_terms, tolerating
 from ._http import Http, patiently
 from ._jobs import ENDED
 from ._names import Name
 from ._payloads import GONE, SESSIONS, Store
 from ._runner import FRAME, MARK
+from ._stored_files import reference, with_field
 
 # The longest time until a cancelled call is stopped, and the shortest between two looks at a job of many runs.
 _POLL_MILLIS = 1000
@@ -26,15 +27,6 @@ _PAUSE_SECONDS = 0.1
 _TRIES = 2
 # The clocks of a gateway and of a master may differ.
 _CLOCK_MILLIS = 3_600_000
-
-
-def input_of(call: Call) -> File | None:
-    """The file near which the call should run. An empty input would get no task of its own."""
-    return call.files[0] if call.files and call.files[0][2] else None
-
-
-def further_files(call: Call) -> tuple[File, ...]:
-    return call.files[1:] if input_of(call) else call.files
 
 
 def tagged(http: Http, tag: str, since: _files.Entry) -> Iterator[Any]:
@@ -89,7 +81,7 @@ class CallJob:
     def start(self, batch: Batch, settings: Mapping[str, Any], words: list[str], tag: str) -> None:
         """`words` are the last arguments of the runner."""
         tag += uuid.uuid4().hex[:12]
-        command = f"{shlex.join(['python3', '/program/runner', _calls._VERSION, 'calls', *words])} # {tag}"
+        command = f'python3 "$MILLRACE_PROGRAM"/runner {shlex.join([_calls._VERSION, "calls", *words])} # {tag}'
 
         def attempt(check: bool) -> str:
             request = self._request(batch, settings, command, check)
@@ -106,21 +98,20 @@ class CallJob:
 
     def _request(self, batch: Batch, settings: Mapping[str, Any], command: str, check: bool) -> dict[str, object]:
         shipped = {**batch.shipped, **{one.digest: one for call in self.calls() for one in call.payloads}}
-        further = map(_reference, sorted({file for run in self.runs for file in further_files(run[0])}))
         program = {
             **settings["program"],
             "command": command,
             "cut": {"unit": "whole"},
             "shipped": [{"name": name, "content": self._store.reference(one, check)} for name, one in shipped.items()],
-            "with": [{"bucket": file["bucket"], "path": file["key"], "versions": [file]} for file in further],
+            "with": with_field({run[0].files for run in self.runs}),
         }
         request = {"program": program, "options": settings["options"], "reuse": "APART"}
         ranges = [f"{batch.positions[run[0]]}+{len(run)}" for run in self.runs]
-        inputs = [file for run in self.runs if (file := input_of(run[0]))]
+        inputs = [file for run in self.runs if (file := run[0].files.input)]
         if not inputs:
             return request | {"rows": [{"calls": one} for one in ranges]}
         labels = [f"calls={one}/{file[0]}" for one, file in zip(ranges, inputs, strict=True)]
-        return request | {"program": program | {"asFile": True}, "inputs": [*map(_reference, inputs)], "labels": labels}
+        return request | {"program": program | {"asFile": True}, "inputs": [*map(reference, inputs)], "labels": labels}
 
     def reports(self, batch: Batch, look: Callable[[set[tuple[str, int]]], None]) -> Iterator[tuple[list[Call], Any]]:
         """Each run with its report, in order. A run that has failed comes with its error, and is the last.
@@ -215,10 +206,6 @@ class CallJob:
                     del buffer[: FRAME.size + length]
                     self._offset += FRAME.size + length
                     yield position, report
-
-
-def _reference(file: File) -> dict[str, str]:
-    return _files.reference(_files.Entry(file[0], version=file[1]))
 
 
 def _failure(message: str) -> MillraceError:

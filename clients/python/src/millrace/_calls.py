@@ -2,34 +2,56 @@
 
 import contextlib
 import dataclasses
+import enum
 import functools
 import io
 import itertools
+import numbers
+import os
 import pickle
+import reprlib
 import sys
 import threading
 import warnings
 from collections.abc import Iterable, Mapping
 from concurrent.futures import Future, InvalidStateError, ThreadPoolExecutor
+from datetime import date
 from importlib import resources
 from typing import Any, NamedTuple
 
 from . import _files, _fork, _modules
-from ._errors import MillraceError, MillraceWarning
-from ._http import Http, patiently
-from ._names import Name
+from ._diagnostics import STRING_ADVICE, is_about_a_stored_name
+from ._errors import MillraceError, MillraceWarning, warn
+from ._http import Http
 from ._payloads import Payload
+from ._stored_files import FileSet, look_up
 
 _VERSION = f"{sys.version_info.major}.{sys.version_info.minor}"
 _LOOKUPS_AT_ONCE = 8
 _ORDER = itertools.count()
-
-# BUCKET/KEY, its version and its size.
-File = tuple[str, str, int]
+_RUNNER_FILES = ("_runner.py", "_diagnostics.py", "_variables.py")
 
 
 class RemoteError(Exception):
     """The traceback of a call on its worker. It is the cause of the call's exception, or stands for it."""
+
+
+class RemoteWarning(NamedTuple):
+    """A warning of a call. The built-in class `base` stands in for a class that the caller can't unpickle."""
+
+    pickled: bytes
+    base: type[Warning]
+    text: str
+    file: str
+    line: int
+    module: str
+
+    def issue(self) -> None:
+        warning = self.base(self.text)
+        with contextlib.suppress(Exception):
+            original = pickle.loads(self.pickled)
+            warning = original if str(original) == self.text else warning
+        warn(warning, (self.file, self.line, self.module))
 
 
 class Function(NamedTuple):
@@ -47,7 +69,7 @@ class CallFuture(Future[Any]):
         self._owner = _fork.process()
         super().__init__()
         self._sent = False
-        self._notes: list[str] = []
+        self._notes: list[str | RemoteWarning] = []
         self.add_done_callback(lambda own: own.cancelled() and own.set_running_or_notify_cancel())
 
     @property
@@ -74,13 +96,16 @@ class CallFuture(Future[Any]):
     def result(self, timeout: float | None = None) -> Any:
         self.exception(timeout)
         while self._notes:
-            warnings.warn(self._notes.pop(), MillraceWarning, stacklevel=2)
+            if isinstance(note := self._notes.pop(0), str):
+                warn(note)
+            else:
+                note.issue()
         return super().result()
 
 
 @dataclasses.dataclass(eq=False)
 class Call:
-    """`code` is the pickled list of its function's parts. The largest of its `files` is the first.
+    """`code` is the pickled list of its function's parts. `label` shows it with its arguments.
 
     The result of a `mapped` call is in a list, from which the iterator removes it.
     """
@@ -88,7 +113,8 @@ class Call:
     code: Payload
     record: bytes
     payloads: list[Payload]
-    files: tuple[File, ...]
+    files: FileSet
+    label: str
     mapped: bool = False
     future: CallFuture = dataclasses.field(default_factory=CallFuture)
     order: int = dataclasses.field(default_factory=_ORDER.__next__)
@@ -106,19 +132,30 @@ class Call:
         with contextlib.suppress(InvalidStateError):
             self.future.set_exception(error)
 
-    def complete(self, outcome: tuple[str, bytes, str], notes: list[str], job: str) -> None:
-        how, pickled, text = outcome
-        self.future._notes = list(notes)
+    def complete(self, outcome: tuple[Any, ...], notes: list[str], job: str) -> None:
+        how, pickled, text, *own = outcome
+        self.future._notes = [one if isinstance(one, str) else RemoteWarning(*one) for one in notes + own]
         if how == "ended":
             why = f"it ended its process with {text}: let it return, and see 'millrace logs {job}'"
             self.fail(MillraceError("JOB_FAILED", f"call: {why}"))
         elif how == "raised":
-            self.fail(_exception(pickled, text))
+            raised = _exception(pickled, text)
+            # Without fsspec, pandas fails with an ImportError that doesn't mention the name.
+            if is_about_a_stored_name(text) or ("fsspec" in text and isinstance(raised, ImportError)):
+                add_note(raised, STRING_ADVICE)
+            self.fail(raised)
         else:
             try:
                 self.future.set_result([pickle.loads(pickled)] if self.mapped else pickle.loads(pickled))
             except Exception as error:  # noqa: BLE001 - such as a package that only the environment has
                 self.fail(error)
+
+
+def add_note(error: BaseException, note: str) -> None:
+    """Adds a line to the traceback, and leaves the exception's type and arguments as they are."""
+    vars(error).setdefault("__notes__", []).append(note)
+    if not hasattr(error, "add_note"):  # Python 3.10 doesn't print notes.
+        error.__cause__ = RemoteError(f"{error.__cause__ or ''}\n{note}")
 
 
 def _exception(pickled: bytes, text: str) -> BaseException:
@@ -131,11 +168,14 @@ def _exception(pickled: bytes, text: str) -> BaseException:
     return error
 
 
-def prepare(http: Http, fn: Any, arguments: Iterable[object], states: set[bytes]) -> tuple[Function, list[Call]]:
+def prepare(http: Http, fn: Any, arguments: Iterable[Any], states: set[bytes]) -> tuple[Function, list[Call]]:
     """Pickles calls. `states` are those of the random generators that earlier calls have got."""
     from ._pickling import Pickled, generator_state
 
-    pickled, each = Pickled(fn), [Pickled(one) for one in arguments]
+    pickled, each, shown, short = Pickled(fn), list[Pickled](), [], _ShortRepr()
+    for positional, keywords in arguments:
+        each.append(Pickled((positional, keywords)))
+        shown.append(", ".join(map(short.repr, positional)))
     modules = _modules.needed(pickled.modules.union(*(one.modules for one in each)))
     for name, module in list(sys.modules.items()) if modules.local else ():
         if name.partition(".")[0] in modules.local:
@@ -144,6 +184,7 @@ def prepare(http: Http, fn: Any, arguments: Iterable[object], states: set[bytes]
         fn = fn.func
     line = getattr(getattr(fn, "__code__", None), "co_firstlineno", 0)
     function = Function(getattr(fn, "__qualname__", type(fn).__qualname__), line, modules)
+    labels = [f"{function.name.rpartition('.')[2]}({one})" for one in shown]
     given = [state for one in each for state in one.generators | pickled.generators]
     if len(set(given) - states) < len(given):
         warnings.warn(
@@ -155,33 +196,47 @@ def prepare(http: Http, fn: Any, arguments: Iterable[object], states: set[bytes]
         )
     states.update(given)
     with ThreadPoolExecutor(_LOOKUPS_AT_ONCE) as pool:
-        found = {name: pool.submit(_look_up, http, name) for name in pickled.files.union(*(one.files for one in each))}
+        found = {name: pool.submit(look_up, http, name) for name in pickled.files.union(*(one.files for one in each))}
+
+    @functools.cache
+    def files_of(names: frozenset[str]) -> FileSet | MillraceError:
+        try:
+            return FileSet.union([found[name].result() for name in names | pickled.files])
+        except MillraceError as error:
+            return error
+
     code, calls = Payload.of(pickle.dumps(pickled.parts)), []
-    for one in each:
-        lookups = [found[name] for name in one.files | pickled.files]
-        error = next(filter(None, (lookup.exception() for lookup in lookups)), None)
-        distinct = () if error else {file[0]: file for lookup in lookups for file in lookup.result()}.values()
-        files = tuple(sorted(distinct, key=lambda file: (-file[2], file[0])))
-        calls.append(Call(code, pickle.dumps((code.digest, one.parts, files)), pickled.payloads + one.payloads, files))
-        if error:
-            calls[-1].fail(error)
+    for one, label in zip(each, labels, strict=True):
+        outcome = files_of(frozenset(one.files))
+        files = outcome if isinstance(outcome, FileSet) else FileSet.of()
+        links = None if files.is_tree else [name for name, _, _ in files.files]
+        record = pickle.dumps((code.digest, one.parts, links, files.digest, label))
+        calls.append(Call(code, record, pickled.payloads + one.payloads, files, label))
+        if isinstance(outcome, MillraceError):
+            calls[-1].fail(outcome)
     return function, calls
 
 
-def _look_up(http: Http, text: str) -> list[File]:
-    """The present version of a file, or of each file in a folder."""
-    found = patiently(lambda: _files.find(http, Name.parse(text)))
-    entries = patiently(lambda: list(_files.under(http, Name.parse(found.name), True))) if found.is_folder else [found]
-    files = []
-    for entry in (entry for entry in entries if not entry.is_folder):
-        name = entry.name.removeprefix("mr://")
-        if entry.is_link or any(part in ("", ".", "..") or len(part.encode()) > 255 for part in name.split("/")):
-            why = "it is a symbolic link" if entry.is_link else "no file can have this name"
-            raise MillraceError("INVALID_KEY", f"{entry.name}: {why}: store its content under another name")
-        files.append((name, str(entry.version), entry.size))
-    if not files:
-        raise MillraceError("NO_SUCH_KEY", f"{text}: it has no files: check the name with ls()")
-    return files
+class _ShortRepr(reprlib.Repr):
+    """Every call is described in advance, so this avoids a `repr` that may be slow, such as a DataFrame's."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.maxlevel, self.maxstring, self.maxother = 2, 200, 200
+
+    def repr1(self, value: Any, level: int) -> str:
+        with contextlib.suppress(Exception):
+            if isinstance(value, _files.Entry):
+                return repr(value.name)
+            if isinstance(value, tuple):
+                return self.repr_tuple(value, level)
+            if dataclasses.is_dataclass(value):
+                return type(value).__name__ + self.repr1(vars(value), level)
+            if isinstance(value, str | list) or (isinstance(value, dict | set) and len(value) <= self.maxother):
+                return super().repr1(value, level)
+            if value is None or isinstance(value, numbers.Number | os.PathLike | date | enum.Enum | slice | range):
+                return repr(value)[: self.maxother]
+        return f"<{type(value).__name__}>"
 
 
 @functools.cache
@@ -189,12 +244,13 @@ def runner() -> Payload:
     """A program for `python3 ARCHIVE`. It brings our cloudpickle, because both sides need the same version."""
     library = (file for file in resources.files("cloudpickle").iterdir() if file.name.endswith(".py"))
     files = {f"cloudpickle/{file.name}": file for file in library}
-    files["__main__.py"] = resources.files(__package__).joinpath("_runner.py")
-    return Payload.of_files((name, file.read_bytes()) for name, file in files.items())
+    files |= {f"_millrace/{name}": resources.files(__package__).joinpath(name) for name in _RUNNER_FILES}
+    start = {"_millrace/__init__.py": b"", "__main__.py": b"from _millrace._runner import main\nmain()\n"}
+    return Payload.of_files([*start.items(), *((name, file.read_bytes()) for name, file in files.items())])
 
 
 class Batch:
-    """A file with a header and the record of each call. `shipped` has all that a job needs to read it."""
+    """A file with a header, the record of each call, and their file sets. `shipped` has all that a job needs."""
 
     def __init__(self, calls: list[Call], shipped: Mapping[str, Payload]) -> None:
         self.calls = calls
@@ -205,16 +261,29 @@ class Batch:
     @classmethod
     def of(cls, modules: _modules.Modules, calls: list[Call]) -> "Batch":
         functions = {code.digest: pickle.loads(code.content or b"") for code in {call.code for call in calls}}
-        header = pickle.dumps({"functions": functions, "local": modules.local, "expected": dict(modules.expected)})
-        shipped = {"runner": runner(), "calls": Payload.of(b"".join([header, *(call.record for call in calls)]))}
+        header = {
+            "functions": functions,
+            "calls": len(calls),
+            "local": modules.local,
+            "expected": dict(modules.expected),
+            "own": modules.own,
+            "variables": dict(modules.variables),
+        }
+        sets = {call.files.digest: (call.files.files, call.files.folders) for call in calls}
+        content = b"".join([pickle.dumps(header), *(call.record for call in calls), pickle.dumps(sets)])
+        shipped = {"runner": runner(), "calls": Payload.of(content)}
         return cls(calls, shipped | ({"modules/": modules.archive} if modules.archive else {}))
 
     @classmethod
     def read(cls, content: bytes, shipped: Mapping[str, Payload]) -> "Batch":
-        file, calls = io.BytesIO(content), []
-        functions = pickle.load(file)["functions"]
-        while (start := file.tell()) < len(content):
-            code, parts, files = pickle.load(file)
-            payloads = [Payload(part) for part in functions[code] + parts if isinstance(part, str)]
-            calls.append(Call(Payload(code), content[start : file.tell()], payloads, files))
+        """Also reads a batch of version 0.5, which has no count and lists the files in each record."""
+        file, records, calls = io.BytesIO(content), list[Any](), []
+        header = pickle.load(file)
+        while (start := file.tell()) < len(content) and len(records) != header.get("calls"):
+            records.append((pickle.load(file), content[start : file.tell()]))
+        sets = {key: FileSet.of(*fields) for key, fields in pickle.load(file).items()} if "calls" in header else {}
+        for (code, parts, *rest), record in records:
+            payloads = [Payload(part) for part in header["functions"][code] + parts if isinstance(part, str)]
+            files, label = (sets[rest[1]], rest[2]) if sets else (FileSet.of(rest[0]), "the function")
+            calls.append(Call(Payload(code), record, payloads, files, label))
         return cls(calls, shipped)

@@ -21,6 +21,7 @@ from ._http import Http, Query, server_address
 from ._names import Name, StoredPath
 from ._payloads import Store
 from ._scheduler import Scheduler
+from ._units import duration_millis, size_bytes
 
 if TYPE_CHECKING:
     import pandas
@@ -60,6 +61,17 @@ def shared_connection(url: str | None, token: str | None, fingerprint: str | Non
     return _connection(*_settings(url, token, fingerprint))
 
 
+def unpickled_connection(server: str, token: str | None, fingerprint: str | None) -> Http:
+    """Without a token, it uses one that this process has for the same server, and never one for another server."""
+    for http in () if token else reversed(_recent):
+        if http.server == server and http.token and not http.closed:
+            return _connection(server, http.token, http.fingerprint)
+    if not token:
+        own_server, own_token, _ = _settings(os.environ.get("MILLRACE_URL") or server, None, fingerprint)
+        token = own_token if own_server == server else None
+    return _connection(server, token, fingerprint)
+
+
 @functools.lru_cache(maxsize=_RECENT_CLIENTS)
 def _connection(server: str, token: str | None, fingerprint: str | None) -> Http:
     return Http(server, token, fingerprint)
@@ -97,6 +109,7 @@ class Client:
     """One server, with the rights of one token. Threads and forked processes may share it.
 
     A stored name is `mr://BUCKET/KEY` or `BUCKET/KEY`. Each call raises `MillraceError`, or OSError for a local file.
+    A size is a number of bytes or a string such as "2G". `seconds` is a number or a string such as "10min".
     """
 
     def __init__(self, http: Http, progress: bool) -> None:
@@ -128,7 +141,10 @@ class Client:
         return list(_files.under(self._http, Name.parse(found.name), recursive)) if found.is_folder else [found]
 
     def glob(self, pattern: str) -> list[StoredPath]:
-        """The files that match `*`, `?` and `**`, in order. The calls of an executor can open them."""
+        """The files that match `*`, `?`, `[0-2]` and `**`, in order. The calls of an executor can open them.
+
+        Brackets are taken literally if stored names contain them, as in `plate[1]/*.tif`.
+        """
         return [StoredPath(entry.name) for entry in _files.matching(self._http, Name.parse(pattern))]
 
     def put(self, source: LocalPath | bytes, target: str) -> list[str]:
@@ -203,15 +219,15 @@ class Client:
         format: str | None = None,
         output: LocalPath | None = None,
         fresh: bool = False,
-        memory: int | None = None,
-        scratch: int | None = None,
-        max_output: int | None = None,
-        seconds: float | None = None,
+        memory: int | str | None = None,
+        scratch: int | str | None = None,
+        max_output: int | str | None = None,
+        seconds: float | str | None = None,
     ) -> _sql.Result:
         """Runs a query. `parameters` are the values of `?`, or by name those of `$name`.
 
         `format` is "parquet", "csv" or "jsonl"; by default the ending of `output`, or else Parquet.
-        With `output`, the rows go to that local file and not into memory. Limits are in bytes.
+        With `output`, the rows go to that local file and not into memory.
         What was assumed about the files comes as a `MillraceWarning`.
         """
         path = None if output is None else Path(output).expanduser()
@@ -223,8 +239,8 @@ class Client:
             parameters=_sql.parameters_json(parameters),
             answers=[f"{name}={value}" for name, value in (answers or {}).items()],
             fresh=fresh,
-            scratchBytes=scratch,
-            outputBytes=max_output,
+            scratchBytes=size_bytes("scratch", scratch),
+            outputBytes=size_bytes("max_output", max_output),
             **_limits(memory, seconds),
         )
         if path is None:
@@ -253,9 +269,10 @@ class Client:
         whole: bool = False,
         reduce: str | None = None,
         fresh: bool = False,
-        memory: int | None = None,
-        seconds: float | None = None,
+        memory: int | str | None = None,
+        seconds: float | str | None = None,
         by_key: bool = False,
+        key_separator: str | None = None,
         environment: str | None = None,
         ship: LocalPath | Iterable[LocalPath] = (),
         env: Mapping[str, object] | None = None,
@@ -279,8 +296,8 @@ class Client:
         prune: bool = False,
         cores: float | None = None,
         processes: int | None = None,
-        scratch: int | None = None,
-        max_output: int | None = None,
+        scratch: int | str | None = None,
+        max_output: int | str | None = None,
         priority: str | None = None,
         volunteers: bool = False,
         verify: str = "sample",
@@ -292,7 +309,7 @@ class Client:
         A command sees pieces of a large input unless `whole` is set, and `reduce` combines what its runs print.
         With `each`, every input gets an output of its own in the folder `output`.
         `rows` are dicts or a DataFrame in place of inputs, and the command runs once with the variables of each.
-        The other arguments are the options of `millrace run`, with sizes in bytes. `with_files` is `--with`.
+        The other arguments are the options of `millrace run`. `with_files` is `--with`.
         """
         records = _set(recordStart=record_start, recordEnd=record_end, recordLines=record_lines)
         if split not in (None, *_SPLITS):
@@ -305,6 +322,7 @@ class Client:
         settings = _set(
             reduce=reduce,
             byKey=by_key,
+            keySeparator=key_separator,
             environment={name: str(value) for name, value in (env or {}).items()},
             asFile=as_file,
             companions=_several(companions),
@@ -338,9 +356,12 @@ class Client:
             options=_set(limits=limits, priority=priority, volunteers=volunteers and verify, unsandboxed=unsandboxed),
             reuse="FRESH" if fresh else "ALLOWED",
             prune=prune,
+            # An older server refuses this field, whereas it would ignore the separator.
+            **_set(**{"needsRelease0.6": bool(key_separator)}),
             **_jobs.inputs_of(self._http, _several(inputs), each, _several(include), _several(exclude)),
         )
-        return _jobs.Job(self._http, self._http.call("POST", "/jobs", json=request)["job"]["id"], self._progress)
+        accepted = self._http.call("POST", "/jobs", json=request)
+        return _jobs.Job(self._http, accepted["job"]["id"], self._progress, accepted.get("notes", ()))
 
     def analyse(
         self, source: str, *, output: str, template: str = "standard", answers: Mapping[str, str] | None = None
@@ -352,17 +373,17 @@ class Client:
         self,
         environment: str | None = None,
         *,
-        memory: int | None = None,
-        seconds: float | None = None,
+        memory: int | str | None = None,
+        seconds: float | str | None = None,
         cores: float | None = None,
-        scratch: int | None = None,
+        scratch: int | str | None = None,
         processes: int | None = None,
-        max_output: int | None = None,
+        max_output: int | str | None = None,
     ) -> Executor:
         """A `concurrent.futures.Executor` whose calls run on the workers.
 
         `environment` is a name of `millrace environments`, or BUCKET/KEY. It must have this version of Python.
-        The other arguments are the limits of a call, with sizes in bytes.
+        The other arguments are the limits of a call.
         """
         program = _given(environmentArchive=environment and _programs.environment(self._http, environment))
         limits = _limits(memory, seconds, cores, scratch, processes, max_output)
@@ -412,18 +433,18 @@ def _rows(rows: Any) -> list[dict[str, str]]:
 
 
 def _limits(
-    memory: int | None,
-    seconds: float | None,
+    memory: int | str | None,
+    seconds: float | str | None,
     cores: float | None = None,
-    scratch: int | None = None,
+    scratch: int | str | None = None,
     processes: int | None = None,
-    output: int | None = None,
+    output: int | str | None = None,
 ) -> dict[str, object]:
     return _given(
-        memoryBytes=memory,
-        timeMillis=None if seconds is None else round(seconds * 1000),
+        memoryBytes=size_bytes("memory", memory),
+        timeMillis=duration_millis(seconds),
         milliCores=None if cores is None else round(cores * 1000),
-        scratchBytes=scratch,
+        scratchBytes=size_bytes("scratch", scratch),
         processes=processes,
-        outputBytes=output,
+        outputBytes=size_bytes("max_output", output),
     )

@@ -3,13 +3,16 @@
 import contextlib
 import errno
 import re
+import sys
+import types
+import warnings
 from collections.abc import Iterator
 
 _ARGUMENTS = {"time": "seconds=", "with": "with_files=", "exec": "shell=True", "companion": "companions="}
 _SWITCHES = "each|fresh|prune|unpack|files|by-key|as-file|keep-header|keep-braces|unsandboxed|volunteers"
 _VALUES = (
     "time|with|exec|companion|memory|scratch|max-output|processes|cores|reduce|ship|environment|env|rows|ok-status"
-    "|split|header-prefix|header|record-start|record-end|record-lines|include|exclude|priority|verify"
+    "|split|header-prefix|header|record-start|record-end|record-lines|include|exclude|priority|verify|key-separator"
 )
 # Quoted text is the user's, or a command to type.
 _OPTION = re.compile(
@@ -41,6 +44,25 @@ class MillraceError(Exception):
 
 class MillraceWarning(UserWarning):
     """Something that you should know before you trust a result."""
+
+
+def _calling_frame() -> types.FrameType:
+    """The innermost frame outside this package."""
+    frame = sys._getframe()
+    while frame.f_back and frame.f_globals.get("__package__") == __package__:
+        frame = frame.f_back
+    return frame
+
+
+def warn(message: str | Warning, origin: tuple[str, int, str] | None = None) -> None:
+    """Warns at the user's line, or at the file, line and module of `origin`.
+
+    Python shows a warning once per place, so one that is attributed to this package would not appear again.
+    """
+    frame = _calling_frame()
+    file, line, module = origin or (frame.f_code.co_filename, frame.f_lineno, frame.f_globals.get("__name__", ""))
+    registry = frame.f_globals.setdefault("__warningregistry__", {})
+    warnings.warn_explicit(message, MillraceWarning, file, line, module, registry)
 
 
 @contextlib.contextmanager

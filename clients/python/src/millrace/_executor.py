@@ -22,7 +22,7 @@ from ._stored_map import StoredMap
 class Executor(concurrent.futures.Executor):
     """Runs Python functions in the sandboxes of the workers. Get one from `Client.executor`. Threads may share it.
 
-    Each call has a process of its own, and sees no files of other calls. No result is reused. A call may begin
+    Each call has a process of its own, and sees nothing that others wrote. No result is reused. A call may begin
     more than once: when its worker fails, or when it takes much longer than the calls before it.
     """
 
@@ -138,8 +138,11 @@ def _deadline(timeout: float | None) -> float | None:
 
 def _results(calls: list[Call], deadline: float | None, kept: StoredMap | None) -> Iterator[Any]:
     try:
-        for call in calls:
-            yield call.future.result(None if deadline is None else deadline - time.monotonic()).pop()
+        for index, call in enumerate(calls):
+            error = call.future.exception(None if deadline is None else deadline - time.monotonic())
+            if error is not None:
+                _calls.add_note(error, f"Raised by {call.label}, at index {index} of the map.")
+            yield call.future.result().pop()
     finally:
         for call in () if kept else reversed(calls):
             call.future.cancel()

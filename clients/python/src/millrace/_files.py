@@ -2,15 +2,19 @@
 
 import dataclasses
 import datetime
+import fnmatch
 import io
 import re
 from collections.abc import Generator, Iterator
 from typing import Any
 
 from . import _fork
-from ._errors import MillraceError
+from ._errors import MillraceError, tolerating, warn
 from ._http import Http, retry
 from ._names import Name
+
+_WILDCARDS = r"(?<![^/])\*\*+/|\*\*+|[*?]"
+_CLASS = r"\[(?:![^/]|[^!/])[^/\]]*\]"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,14 +68,35 @@ def destroy(http: Http, entry: Entry) -> None:
     http.call("DELETE", f"/objects/{name.bucket}", {"key": name.key, "version": str(entry.version)}, repeatable=True)
 
 
-def matching(http: Http, pattern: Name) -> Iterator[Entry]:
-    """The files that a pattern selects, as in a query. One that ends with a slash selects the files below it."""
-    head, *rest = re.split(r"((?<![^/])\*\*+/|\*\*+|[*?])", pattern.key + ("**" if pattern.is_folder else ""))
-    wildcards = {"?": "[^/]", "*": "[^/]*"}
-    expression = "".join(
-        re.escape(part) if index % 2 else wildcards.get(part, "(?:.*/)?" if part.endswith("/") else ".*")
-        for index, part in enumerate(rest)
-    )
+def matching(http: Http, pattern: Name) -> list[Entry]:
+    """The files that a pattern selects. One that ends with a slash selects the files below it.
+
+    As in the fsspec file system, brackets are a character class only if no file matches them literally.
+    """
+    literal = list(_matching(http, pattern, _WILDCARDS))
+    if not re.search(_CLASS, pattern.key):
+        return literal
+    others = _matching(http, pattern, f"{_CLASS}|{_WILDCARDS}")
+    if not literal:
+        return list(others)
+    with tolerating("ACCESS_DENIED"):
+        if left_out := set(others) - set(literal):
+            example = min(entry.name for entry in left_out)
+            warn(
+                f"{pattern}: stored names contain these brackets, so {example} was left out: write [[] for a literal ["
+            )
+    return literal
+
+
+def _expression(wildcard: str) -> str:
+    if wildcard.startswith("["):
+        return "(?!/)" + re.sub(r"\\[Zz]$", "", fnmatch.translate(wildcard))
+    return {"?": "[^/]", "*": "[^/]*"}.get(wildcard, "(?:.*/)?" if wildcard.endswith("/") else ".*")
+
+
+def _matching(http: Http, pattern: Name, wildcards: str) -> Iterator[Entry]:
+    head, *rest = re.split(f"({wildcards})", pattern.key + ("**" if pattern.is_folder else ""))
+    expression = "".join(re.escape(part) if index % 2 else _expression(part) for index, part in enumerate(rest))
     start = Name(pattern.bucket, head)
     entries = under(http, start, any("/" in part or "**" in part for part in rest))
     return (it for it in entries if not it.is_folder and re.fullmatch(expression, it.name[len(str(start)) :], re.S))

@@ -12,7 +12,7 @@ from fsspec.callbacks import Callback
 from fsspec.implementations.local import LocalFileSystem
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
-from . import _client, _files, _upload
+from . import _client, _files, _handover, _upload
 from ._errors import MillraceError, MillraceWarning, os_errors, tolerating
 from ._http import Http
 from ._names import Name
@@ -32,8 +32,9 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         self._http = _client.shared_connection(url, token, fingerprint)
 
     def __reduce__(self) -> tuple[object, ...]:
-        """Dask's other processes have no client, so they get the token."""
-        return FileSystem, (self._http.server, self._http.token, self._http.fingerprint)
+        """The pickle has no token, because people save and share the datasets that contain it."""
+        ticket = _handover.issue(self._http.token) if self._http.token else None
+        return _unpickle, (self._http.server, ticket, self._http.fingerprint)
 
     def _name(self, path: str) -> Name:
         return Name.parse(self._strip_protocol(path))
@@ -179,11 +180,18 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         return writer
 
 
+def _unpickle(server: str, ticket: _handover.Ticket | None, fingerprint: str | None) -> FileSystem:
+    system = FileSystem(server, fingerprint=fingerprint)
+    system._http = _client.unpickled_connection(server, _handover.redeem(ticket) if ticket else None, fingerprint)
+    return system
+
+
 class _CopyPlan(FileSystem):
     """Notes the files that fsspec's rules for `copy` choose, with their targets."""
 
     def __init__(self, http: Http) -> None:
         super().__init__(http.server, http.token, http.fingerprint)
+        self._http = http
         self.targets: dict[str, str] = {}
 
     def cp_file(self, path1: str, path2: str, **_: Any) -> None:
@@ -210,8 +218,13 @@ class _Reader(AbstractBufferedFile):  # type: ignore[misc]
 
     def __init__(self, system: FileSystem, entry: _files.Entry, options: dict[str, Any]) -> None:
         self._entry = entry
+        self._options = options
         self.details = _details(entry)
         super().__init__(system, self.details["name"], **options | {"size": entry.size})
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """fsspec would open the current version, which may not be the one whose header has been read."""
+        return _Reader, (self.fs, self._entry, self._options), {"loc": self.loc}
 
     def _fetch_range(self, start: int, end: int) -> bytes:
         with _files.Reader(self.fs._http, self._entry, end) as reader:

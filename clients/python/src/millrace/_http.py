@@ -5,7 +5,7 @@ import ipaddress
 import time
 import urllib.parse
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Any, TypeVar
+from typing import Any, NoReturn, TypeVar
 
 import httpx
 
@@ -98,6 +98,12 @@ class Http:
                 trust_env=not direct,
                 auth=self._authorize,
             )
+        )
+
+    def __reduce__(self) -> NoReturn:
+        raise TypeError(
+            "a Millrace client can't be pickled: call connect() in the other process, "
+            "or pass a millrace.StoredPath to the call of an executor"
         )
 
     def _authorize(self, request: httpx.Request) -> httpx.Request:

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from . import _files
-from ._errors import MillraceError, in_python_terms
+from ._errors import MillraceError, in_python_terms, warn
 from ._http import Http, retry
 from ._names import Name, StoredPath
 from ._progress import Bar
@@ -18,9 +18,12 @@ ENDED = ("SUCCEEDED", "FAILED", "CANCELLED")
 class Job:
     """A job at the server. It goes on when this program ends."""
 
-    def __init__(self, http: Http, job_id: str, progress: bool) -> None:
+    def __init__(self, http: Http, job_id: str, progress: bool, notes: Iterable[str] = ()) -> None:
         self._http = http
         self._progress = progress
+        # Some notes are only in the response that accepts the job.
+        self._first_notes = list(notes)
+        self._warned: set[str] = set()
         self.id = job_id
 
     def status(self) -> dict[str, Any]:
@@ -29,8 +32,11 @@ class Job:
 
     @property
     def notes(self) -> list[str]:
-        """What you should know about its result, once it has ended."""
-        return [in_python_terms(note) for note in self.status().get("notes", [])]
+        """What you should know about its result, once it has ended. `wait` and `read` issue these as warnings."""
+        return self._notes(self.status())
+
+    def _notes(self, status: dict[str, Any]) -> list[str]:
+        return [*map(in_python_terms, dict.fromkeys(self._first_notes + status.get("notes", [])))]
 
     def wait(self, timeout: float | None = None) -> "Job":
         """Returns when it has succeeded. Raises JOB_FAILED, CANCELLED, or TimeoutError after `timeout` seconds."""
@@ -49,6 +55,10 @@ class Job:
         if job["state"] != "SUCCEEDED":
             code = "CANCELLED" if job["state"] == "CANCELLED" else "JOB_FAILED"
             raise MillraceError(code, in_python_terms(job.get("failure", f"job {self.id}: it was cancelled")))
+        for note in self._notes(status):
+            if note not in self._warned:
+                self._warned.add(note)
+                warn(note)
         return self
 
     @property

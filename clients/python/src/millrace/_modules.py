@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
+from . import _variables
 from ._payloads import Payload
 from ._runner import source_digest
 
@@ -21,11 +22,17 @@ _DATA_FILES = 1000
 
 
 class Modules(NamedTuple):
-    """`archive` has the `local` packages. `expected` has the version and the digest of each other module."""
+    """`archive` has the `local` packages. `expected` has the version and the digest of each other module.
+
+    `variables` has the import root and the variables' digests of each imported module. `own` lists the packages
+    that are not installed.
+    """
 
     archive: Payload | None
     local: tuple[str, ...]
     expected: tuple[tuple[str, tuple[str, str]], ...]
+    own: tuple[str, ...] = ()
+    variables: tuple[tuple[str, object], ...] = ()
 
 
 class _File(NamedTuple):
@@ -60,7 +67,7 @@ def needed(names: Iterable[str]) -> Modules:
     """Follows the imports of local modules, so that no other file of the working folder is sent."""
     waiting, seen = set(names), set[str]()
     packages: dict[str, list[_File]] = {}
-    expected = {}
+    expected, editable = {}, set()
     while waiting:
         name = waiting.pop()
         seen.add(name)
@@ -73,12 +80,19 @@ def needed(names: Iterable[str]) -> Modules:
             waiting |= {top}.union(*map(_imports_of, packages[top])) - seen
             # Any file of a package that is not installed may have been edited.
             if top not in sys.stdlib_module_names and not all(map(_is_installed, places)):
+                editable.add(top)
                 waiting |= {one for one in list(sys.modules) if one.startswith(f"{top}.")} - seen
         if not packages[top] and top not in sys.stdlib_module_names:
             expected[name] = _fingerprint(name)
     files = tuple(sorted(itertools.chain(*packages.values())))
     local = tuple(sorted(top for top in packages if packages[top]))
-    return Modules(_archive(files) if files else None, local, tuple(sorted(expected.items())))
+    own, variables = tuple(sorted(editable.union(local))), []
+    for name in sorted(seen):
+        module = sys.modules.get(name)
+        if isinstance(module, types.ModuleType) and (name in expected or name.partition(".")[0] in local):
+            root = _variables.import_root(module)
+            variables.append((name, (root, tuple(_variables.digests(module, root, own).items()))))
+    return Modules(_archive(files) if files else None, local, tuple(sorted(expected.items())), own, tuple(variables))
 
 
 def _places(top: str) -> list[Path]:

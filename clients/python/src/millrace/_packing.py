@@ -5,8 +5,8 @@ import heapq
 import math
 from collections.abc import Iterable
 
-from ._call_job import further_files, input_of
 from ._calls import Call
+from ._stored_files import MAX_FILES
 
 # The first calls of a map run alone. The others wait for their duration, but whenever that has not come within
 # this time, twice as many follow alone.
@@ -16,10 +16,12 @@ TRIAL_SECONDS = 5.0
 RUN_SECONDS = 2.0
 
 _RUN_BYTES = 4 << 20
-# A server lists the first 2,000 attempts of a job, ships 256 files with it, and shows it 1,000 stored files.
+# A server lists the first 2,000 attempts of a job, and ships 256 files with it.
 _JOB_RUNS = 1000
 _JOB_PAYLOADS = 200
+# Every task lists the `--with` files of its whole job, and a worker without FUSE copies them all.
 _JOB_FILES = 1000
+_JOB_TREE_BYTES = 4 << 30
 # Each worker fetches all payloads of a job.
 _JOB_BYTES = 256 << 20
 
@@ -37,21 +39,31 @@ class _Load:
     """What a job has to bring to its workers."""
 
     def __init__(self, first: Call) -> None:
-        self._has_inputs = bool(input_of(first))
+        self._has_inputs = bool(first.files.input)
         self._payloads = {one.digest for one in first.payloads}
         self._further_bytes = 0
-        self._versions = {name: version for name, version, _ in further_files(first)}
+        self._sets = {first.files}
+        self._versions = {name: version for name, version, _ in first.files.shared}
+        self._max_files = _JOB_FILES
+        if len(self._versions) > _JOB_FILES:
+            self._max_files = min(len(self._versions) + _JOB_FILES, MAX_FILES)
+        self._tree_bytes = 0
 
     def add(self, call: Call) -> bool:
         """Returns whether the call fits."""
         self._further_bytes += sum(len(one.content or b"") for one in call.payloads if one.digest not in self._payloads)
         self._payloads.update(one.digest for one in call.payloads)
+        files = () if call.files in self._sets else call.files.shared
+        self._sets.add(call.files)
+        if call.files.is_tree:
+            self._tree_bytes += sum(size for name, _, size in files if name not in self._versions)
         return (
-            all(self._versions.setdefault(name, version) == version for name, version, _ in further_files(call))
-            and bool(input_of(call)) == self._has_inputs
+            all(self._versions.setdefault(name, version) == version for name, version, _ in files)
+            and bool(call.files.input) == self._has_inputs
             and len(self._payloads) <= _JOB_PAYLOADS
-            and len(self._versions) <= _JOB_FILES
+            and len(self._versions) <= self._max_files
             and self._further_bytes <= _JOB_BYTES
+            and self._tree_bytes <= _JOB_TREE_BYTES
         )
 
 

@@ -1,6 +1,7 @@
 """Pickles a function or its arguments, and notes the files, modules and random generators in them."""
 
 import hashlib
+import os
 import pathlib
 import pickle
 import random
@@ -12,7 +13,7 @@ from ._files import Entry
 from ._modules import imports
 from ._names import StoredPath
 from ._payloads import Payload
-from ._runner import FILES
+from ._runner import ROOT_VARIABLE
 
 try:
     import cloudpickle
@@ -45,7 +46,12 @@ class Pickled(cloudpickle.Pickler):  # type: ignore[misc]
         if isinstance(value, StoredPath | Entry):
             name = value.name if isinstance(value, Entry) else str(value)
             self.files.add(name)
-            return pathlib.Path, (FILES + name.removeprefix("mr://"),)
+            return pathlib.Path, (_Root(), name.removeprefix("mr://"))
+        if type(value).__module__ == f"{__package__}._filesystem":
+            raise TypeError(
+                "a call has no network, so it can't use a file or a lazy dataset that was opened from mr://: "
+                "pass a millrace.StoredPath(name), and open it in the function"
+            )
         if shared := _shared_generator(value):
             return getattr, shared
         self.generators |= generator_state(value)
@@ -57,6 +63,13 @@ class Pickled(cloudpickle.Pickler):  # type: ignore[misc]
         elif reduced is NotImplemented and callable(value) and hasattr(value, "__qualname__"):
             self.modules.add(str(getattr(value, "__module__", "")))
         return reduced
+
+
+class _Root:
+    """Unpickles as the folder of the stored files, whose path only the worker knows."""
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return os.getenv, (ROOT_VARIABLE,)
 
 
 class _Pieces:

@@ -20,15 +20,23 @@ import struct
 import sys
 import time
 import traceback
+import warnings
+from collections.abc import Iterator
 from typing import Any, BinaryIO
+
+from ._diagnostics import STRING_ADVICE, Diagnostics, is_about_a_stored_name
+from ._variables import Changes
 
 # A mark, the position of the run's first call in its batch, and the length of what follows.
 FRAME = struct.Struct("!4sQQ")
 MARK = b"\x89run"
-FILES = "/tmp/.mr/"
+ROOT_VARIABLE = "MILLRACE_CALL_FILES"
 
-_PROGRAM = "/program/"
-_WRITABLE = ("/tmp", "/dev/shm")
+_PROGRAM = os.environ.get("MILLRACE_PROGRAM", "") + "/"
+_SCRATCH = os.environ.get("TMPDIR", "")
+# Without namespaces, /dev/shm and /proc are those of the whole machine, and a run must leave them alone.
+_HAS_NAMESPACES = _PROGRAM == "/program/"
+_WRITABLE = (_SCRATCH, "/dev/shm") if _HAS_NAMESPACES else (_SCRATCH,)
 _RESULT_BYTES = 32 << 20
 # A run imports these once for all its calls. Another module may draw a random seed or start threads when it is
 # imported, so each call imports it again.
@@ -43,7 +51,7 @@ def source_digest(file: object) -> str:
         return hashlib.sha256(source.read().replace(b"\r\n", b"\n")).hexdigest()
 
 
-def _differences(expected: "dict[str, tuple[str, str]]") -> "list[str]":
+def _differences(expected: "dict[str, tuple[str, str]]") -> "dict[str, str]":
     """One sentence for each package that is not the caller's."""
     found: dict[str, str] = {}
     for name in sorted(expected.keys() & sys.modules.keys()):
@@ -55,18 +63,39 @@ def _differences(expected: "dict[str, tuple[str, str]]") -> "list[str]":
         elif digest and source_digest(fields.get("__file__")) not in ("", digest):
             remedy = "add the environment again, or put the module into the working folder"
             found.setdefault(package, f"module {name}: the workers ran a copy that differs from yours: {remedy}")
-    return list(found.values())
+    return found
 
 
 class _Imports:
     """Notes the imports that later runs can share, so that their time does not count as the call's."""
 
-    def __init__(self) -> None:
+    def __init__(self, changes: Changes) -> None:
+        self._changes = changes
+        self._depth = 0
         self.names: list[str] = []
         self.seconds = 0.0
         self._plain = builtins.__import__
 
+    @contextlib.contextmanager
+    def loading(self) -> "Iterator[None]":
+        """Compares module variables after the outermost import, because modules may set each other's."""
+        self._depth += 1
+        try:
+            yield
+            if self._depth == 1:
+                self._changes.check()
+        finally:
+            self._depth -= 1
+
     def __call__(self, name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:
+        # An import statement inside a function runs often, and usually has nothing to load.
+        module = None if level else sys.modules.get(name)
+        if module and all(one in getattr(module, "__dict__", ()) for one in fromlist or ()):
+            return self._plain(name, globals, locals, fromlist, level)
+        with self.loading():
+            return self._import(name, globals, locals, fromlist, level)
+
+    def _import(self, name: str, globals: Any, locals: Any, fromlist: Any, level: int) -> Any:
         package = name.partition(".")[0]
         if level or not (package in _SHARED or package in sys.stdlib_module_names):
             return self._plain(name, globals, locals, fromlist, level)
@@ -98,39 +127,66 @@ def _seed() -> None:
         sys.modules["numpy.random"].seed()
 
 
-def _attempt(function: Any, arguments: Any) -> "tuple[str, bytes, str]":
-    """How the call ended, its pickled value or exception, and a text."""
+def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str]") -> "tuple[Any, ...]":
+    """How the call ended, its pickled value or exception, a text, and then its warnings."""
     import cloudpickle
 
+    diagnostics = Diagnostics(b"".join(part for part in function + arguments if isinstance(part, bytes)), _SCRATCH)
+    diagnostics.install()
     try:
         _seed()
-        function, (positional, keywords) = _load(function), _load(arguments)
+        with imports.loading():
+            function, (positional, keywords) = _load(function), _load(arguments)
         _seed()  # a module may have set a seed when it was imported
-        return "returned", cloudpickle.dumps(function(*positional, **keywords)), ""
+        outcome = "returned", diagnostics.pickle_result(function(*positional, **keywords), stored), ""
     except SystemExit as error:
-        return "ended", b"", f"exit({error.code!r})"
+        outcome = "ended", b"", f"exit({error.code!r})"
     except BaseException as error:  # noqa: BLE001 - the caller gets it
-        text = traceback.format_exc()
-        try:
-            return "raised", cloudpickle.dumps(error), text
-        except Exception:  # noqa: BLE001 - the traceback stands for it
-            return "raised", b"", text
+        outcome = "raised", b"", traceback.format_exc()
+        with contextlib.suppress(Exception):  # otherwise the traceback stands for it
+            outcome = "raised", cloudpickle.dumps(error), outcome[2]
+        if is_about_a_stored_name(outcome[2]):  # the exception gets the advice
+            diagnostics.notes.pop(STRING_ADVICE, None)
+    return (*outcome, *diagnostics.notes, *diagnostics.warnings)
 
 
-def _child(pipe: int, function: Any, arguments: Any, expected: Any) -> None:
+def _child(pipe: int, header: Any, call: Any, stored: "list[str]") -> None:
     try:
-        os.setsid()
-        own = os.getpid()
-        builtins.__import__ = imports = _Imports()
-        outcome = _attempt(function, arguments)
+        if _HAS_NAMESPACES:  # Otherwise the worker finds the processes of a run by their session.
+            os.setsid()
+        own, changes = os.getpid(), Changes(header["variables"], header["own"])
+        builtins.__import__ = imports = _Imports(changes)
+        outcome = _attempt(header["functions"][call[0]], call[1], imports, stored)
+        changes.check()
         for stream in sys.stdout, sys.stderr:
             with contextlib.suppress(Exception):
                 stream.flush()
         if os.getpid() == own:
+            differences = _differences(header["expected"])
+            # Another version of a package has other variables too.
+            notes = [note for name, note in changes.notes.items() if note and name.split(".")[0] not in differences]
+            checked = {*changes.notes, *(header["expected"].keys() & sys.modules.keys())}
+            sent = outcome, imports.names, imports.seconds, [*differences.values(), *notes], checked, _has_children()
             with os.fdopen(pipe, "wb") as file:
-                pickle.dump((outcome, imports.names, imports.seconds, _differences(expected)), file)
+                pickle.dump(sent, file)
     finally:
         os._exit(0)
+
+
+def _has_children() -> bool:
+    with contextlib.suppress(ChildProcessError):
+        while os.waitpid(-1, os.WNOHANG)[0]:
+            pass
+        return True
+    return False
+
+
+def _send_signal(kill: Any, process: int, number: int) -> bool:
+    """A sandbox without namespaces may refuse all signals."""
+    with contextlib.suppress(OSError):
+        kill(process, number)
+        return True
+    return False
 
 
 def _await(child: int, pipe: BinaryIO, deadline: float) -> Any:
@@ -147,8 +203,7 @@ def _await(child: int, pipe: BinaryIO, deadline: float) -> Any:
                 return pickle.load(pipe)
     finally:
         for kill in os.kill, os.killpg:
-            with contextlib.suppress(ProcessLookupError):
-                kill(child, signal.SIGKILL)
+            _send_signal(kill, child, signal.SIGKILL)
         status = os.waitpid(child, 0)[1]
     return os.waitstatus_to_exitcode(status)
 
@@ -159,7 +214,7 @@ def _files() -> "set[str]":
 
 
 def _processes() -> "set[str]":
-    return {name for name in os.listdir("/proc") if name.isdigit()}
+    return {name for name in os.listdir("/proc") if name.isdigit()} if _HAS_NAMESPACES else set()
 
 
 def _restore(files: "set[str]", processes: "set[str]") -> bool:
@@ -173,21 +228,30 @@ def _restore(files: "set[str]", processes: "set[str]") -> bool:
     return files <= present and _processes() <= processes
 
 
-def _show(names: "list[str]") -> None:
-    """Gives the run's input and the files of `--with` one tree, so that they keep their folders and neighbours."""
-    for index, name in enumerate(names):
-        os.makedirs(os.path.dirname(FILES + name), exist_ok=True)
-        os.symlink((index == 0 and os.environ.get("MILLRACE_FILE")) or "/with/" + name, FILES + name)
-    for folder, _, _ in os.walk(FILES):
+def _show(links: "list[str] | None") -> "list[str]":
+    """Makes the stored files available under one root, and returns the prefixes that their paths can have.
+
+    Without `links`, all of them are in the folder of `--with`. Otherwise the first is the run's input.
+    """
+    own, shared = os.environ.get("MILLRACE_FILE", ""), os.environ.get("MILLRACE_WITH", "")
+    root = os.environ[ROOT_VARIABLE] = shared if links is None else os.path.join(_SCRATCH, ".mr")
+    for index, name in enumerate(links or ()):
+        os.makedirs(os.path.dirname(os.path.join(root, name)), exist_ok=True)
+        os.symlink((index == 0 and own) or os.path.join(shared, name), os.path.join(root, name))
+    for folder, _, _ in os.walk(root) if links else ():
         os.chmod(folder, 0o555)
+    places = [os.path.join(shared, bucket) for bucket in os.listdir(shared)] if shared else []
+    places += [own, root] if links else []
+    return list({form for place in places if place for form in (place, os.path.realpath(place))})
 
 
 def _run(header: Any, calls: "list[Any]", patience: float, answer: int) -> "dict[str, Any]":
     report: dict[str, Any] = {"outcomes": [], "imports": set(), "seconds": 0, "notes": [], "stopped": False}
+    stored, can_stop = _show(calls[0][2]), _send_signal(os.kill, os.getpid(), 0)
     alone, clean, size = len(calls) == 1, (_files(), _processes()), 0
     end = time.monotonic() + 2 * patience
     gc.freeze()
-    for index, (function, arguments, _) in enumerate(calls):
+    for index, call in enumerate(calls):
         start = time.monotonic()
         if index and (start > end or size > _RESULT_BYTES or not _restore(*clean)):
             break
@@ -195,24 +259,30 @@ def _run(header: Any, calls: "list[Any]", patience: float, answer: int) -> "dict
         child = os.fork()
         if child == 0:
             os.close(answer)
-            _child(sink, header["functions"][function], arguments, {} if index else header["expected"])
+            _child(sink, header, call, stored)
         os.close(sink)
         with os.fdopen(source, "rb") as pipe:
-            sent = _await(child, pipe, float("inf") if alone else start + patience)
+            sent = _await(child, pipe, float("inf") if alone or not can_stop else start + patience)
         report["seconds"] += time.monotonic() - start
         if sent in (None, -signal.SIGKILL):
             if alone:  # The worker knows whether the memory was the reason, and then tries with more.
-                os.kill(os.getpid(), signal.SIGKILL)
+                _send_signal(os.kill, os.getpid(), signal.SIGKILL)
+                os._exit(128 + signal.SIGKILL)
             report["stopped"] = True
             break
         if isinstance(sent, int):
-            sent = ("ended", b"", f"exit code {sent}" if sent >= 0 else f"signal {-sent}"), [], 0, []
-        outcome, imported, import_seconds, notes = sent
+            sent = ("ended", b"", f"exit code {sent}" if sent >= 0 else f"signal {-sent}"), [], 0, [], [], True
+        outcome, imported, import_seconds, notes, checked, has_children = sent
+        for name in checked:
+            header["expected"].pop(name, None)
+            header["variables"].pop(name, None)
         report["outcomes"].append(outcome)
         report["imports"].update(imported)
         report["seconds"] -= import_seconds
         report["notes"] += notes
         size += len(outcome[1])
+        if has_children and not _HAS_NAMESPACES:
+            break
     return report
 
 
@@ -226,7 +296,7 @@ def main() -> None:
             header = pickle.load(file)
             file.seek(start, os.SEEK_CUR)
             calls = [pickle.load(file) for _ in range(count)]
-            _show([name for name, _, _ in calls[0][2]])
+            warnings.filterwarnings("default", category=DeprecationWarning)  # The caller's filters decide.
             importlib.import_module("cloudpickle")
             sys.path.insert(1, _PROGRAM + "modules")
             for name in shared if count > 1 else ():
@@ -237,7 +307,3 @@ def main() -> None:
         body = pickle.dumps(report, protocol=4)
         answer.write(FRAME.pack(MARK, start, len(body)))
         answer.write(body)
-
-
-if __name__ == "__main__":
-    main()

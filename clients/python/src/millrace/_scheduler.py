@@ -19,6 +19,8 @@ _MAP_JOBS = 16
 # Single calls have a job for each slot that calls have used so far. These further jobs find the other slots.
 _SPARE_JOBS = 4
 _MOST_JOBS = 256
+# The server keeps the stored files of all running jobs in memory.
+_GROUP_FILES = 60_000
 # The calls that a run has left undone are divided among this many runs.
 _SPLIT = 8
 
@@ -100,13 +102,21 @@ class Scheduler:
         slots = len(self._slots)
         singles = sum(len(group.jobs) for group in self._groups.values() if not group.stored)
         for key, group in list(self._groups.items()):
-            while len(group.jobs) < _MAP_JOBS if group.stored else singles < min(slots + _SPARE_JOBS, _MOST_JOBS):
+            while self._has_room(group, singles):
                 if not (runs := group.queue.take(slots, self._run_seconds, time.monotonic(), not group.jobs)):
                     break
                 self._begin(group, CallJob(self.store, runs))
                 singles += not group.stored
             if not group.jobs and not group.queue.first():
                 del self._groups[key]
+
+    def _has_room(self, group: Group, singles: int) -> bool:
+        wanted = min(len(self._slots) + _SPARE_JOBS, _MOST_JOBS)
+        if sum(len(job.runs[0][0].files.files) for job in group.jobs) >= _GROUP_FILES:
+            return False
+        if not group.stored:
+            return singles < wanted
+        return len(group.jobs) < _MAP_JOBS or sum(len(job.runs) for job in group.jobs) < wanted
 
     def _begin(self, group: Group, job: CallJob) -> None:
         thread = threading.Thread(target=self._follow, args=(group, job), name="millrace-executor", daemon=group.keep)

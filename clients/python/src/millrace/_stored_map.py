@@ -14,6 +14,9 @@ from ._http import patiently
 from ._names import Name
 from ._payloads import GONE, Payload, Store
 
+# Version 0.5 of this package can't read our batches. It refuses a map whose Python version has this suffix.
+_FORMAT = " with millrace 0.6"
+
 
 class StoredMap:
     """A description names the map's payloads. Its jobs have its id as their tag, and keep their outputs."""
@@ -32,7 +35,7 @@ class StoredMap:
             "function": function,
             "calls": len(batch.calls),
             "refused": next((str(error) for error in errors), None),
-            "python": _calls._VERSION,
+            "python": _calls._VERSION + _FORMAT,
             "settings": settings,
             "shipped": {name: one.digest for name, one in batch.shipped.items()},
             "payloads": [one.digest for one in payloads],
@@ -52,7 +55,7 @@ class StoredMap:
 
     def load(self) -> tuple[Batch, list[CallJob]]:
         """Its calls, and the jobs that have results or still run, oldest first."""
-        if (version := self.description["python"]) != _calls._VERSION:
+        if (version := self.description["python"]).removesuffix(_FORMAT) != _calls._VERSION:
             raise MillraceError("PRECONDITION_FAILED", f"map {self.id}: Python {version} began it: use that version")
         shipped = {name: Payload(digest) for name, digest in self.description["shipped"].items()}
         batch = Batch.read(self.store.read(shipped["calls"].digest), shipped)
