@@ -21,6 +21,9 @@
           <dt>Address</dt><dd>${machine.address()}</dd>
           <dt>Roles</dt><dd>${String.join(", ", machine.roles())}</dd>
           <dt>Runs at once</dt><dd>${formats.count(machine.slots(), "piece")}</dd>
+          @if(machine.roles().contains("worker"))
+            <dt>Sandbox level</dt><dd>${machine.sandbox().map(level -> level.label()).orElse("not available")}</dd>
+          @endif
           <dt>Stores</dt><dd>${formats.size(machine.storedBytes())}${machine.damagedChunks() > 0 ? ", with " + formats.count(machine.damagedChunks(), "damaged chunk") : ""}</dd>
         </dl>
         @for(var disk : machine.disks())

@@ -46,6 +46,9 @@
       <p class="voice">The job is running. <span>There is no estimate at the moment.</span></p>
       <p class="status__detail">You can close this page: the job keeps running.</p>
     @endif
+    @if(job.sandboxLevel().isPresent())
+      <p class="status__detail" id="job-sandbox">Sandbox level: ${job.sandboxLevel().get().label()}</p>
+    @endif
     @if(progress.volunteers().isPresent())
       <p class="status__detail" id="job-volunteers">${progress.volunteers().get().describe()}.</p>
     @endif

@@ -22,6 +22,7 @@ import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.net.task.RemoteWorkers;
 import dev.millrace.net.task.TaskTransport;
 import dev.millrace.program.Programs;
+import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import dev.millrace.service.volunteers.VolunteerRecords;
 import dev.millrace.wire.peer.BalancerCalls;
 import java.time.Duration;
@@ -109,6 +110,7 @@ final class BalancerRole implements AutoCloseable {
           var balancer =
               new Balancer(fenced, content, workers, programs, epoch, context.ids(), clock);
           balancer.admitVolunteers(new VolunteerRecords(fenced));
+          balancer.followSandboxPolicy(new StoredSandboxPolicy(fenced));
           return closer.add(balancer);
         };
     return new BalancerRole(

@@ -93,6 +93,7 @@ final class ClusterNode implements AutoCloseable {
             () -> Optional.ofNullable(master).ifPresent(MasterRole::verify),
             () -> atLeader(MasterRole::rotateKey),
             compute::checkup,
+            compute.guardedSandbox(),
             current -> atLeader(role -> role.ledger(current)));
     this.admin =
         new NodeAdmin(
@@ -199,7 +200,8 @@ final class ClusterNode implements AutoCloseable {
                 cluster,
                 () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
                 new PopularReads(files, keys.content(), storage.nodes(), network.peers()),
-                new ClusterBackupMasters(membership(), network.peers())));
+                new ClusterBackupMasters(membership(), network.peers()),
+                true));
     service
         .handlers()
         .add(

@@ -16,14 +16,16 @@ import dev.millrace.net.LocalWorkers;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.program.Instructions;
+import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import dev.millrace.sandbox.BubblewrapSandbox;
-import dev.millrace.sandbox.SandboxReport.Property;
+import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.sandbox.SharedFolders;
 import dev.millrace.service.volunteers.VolunteerRecords;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.ProxyWorkers;
 import dev.millrace.worker.data.CatalogTaskData;
 import dev.millrace.worker.data.TaskData;
+import dev.millrace.worker.executable.DowngradeGuard;
 import dev.millrace.worker.executable.Environments;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
@@ -48,6 +50,7 @@ final class Compute implements AutoCloseable {
   private final Resources capacity;
   private final Plugins plugins;
   private final BubblewrapSandbox sandbox;
+  private final DowngradeGuard guarded;
   private final Views views;
   private final WaitingProcesses waiting;
   private final ShippedFiles shipped;
@@ -70,6 +73,7 @@ final class Compute implements AutoCloseable {
             clock,
             new SharedFolders(config.sandboxFolders(), secret),
             new EncryptedScratch(scratchDisk(home, config), clock));
+    this.guarded = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
     this.views = new Views(sandbox);
     this.waiting = new WaitingProcesses(sandbox, views);
     if (sandbox.removeRemains()) {
@@ -113,7 +117,8 @@ final class Compute implements AutoCloseable {
   }
 
   OwnEquipment equipment() {
-    return new OwnEquipment(plugins.instructions(), sandbox);
+    return new OwnEquipment(
+        plugins.instructions(), () -> sandbox.lastReport().map(guarded::checked));
   }
 
   /// Lets this node's worker tell the balancers what the machine has.
@@ -137,8 +142,15 @@ final class Compute implements AutoCloseable {
   }
 
   /// What `doctor` shows.
-  List<Property> checkup() {
-    return Stream.concat(sandbox.report().properties().stream(), Stream.of(views.test())).toList();
+  SandboxReport checkup() {
+    SandboxReport report = guarded.report();
+    return new SandboxReport(
+        report.level(),
+        Stream.concat(report.properties().stream(), Stream.of(views.test())).toList());
+  }
+
+  DowngradeGuard guardedSandbox() {
+    return guarded;
   }
 
   /// The balancer of a single machine, and the host of its volunteers.
@@ -156,6 +168,7 @@ final class Compute implements AutoCloseable {
     Balancer balancer =
         closer.add(new Balancer(catalog, JobContent.of(content), workers, programs, 0, ids, clock));
     balancer.admitVolunteers(new VolunteerRecords(catalog));
+    balancer.followSandboxPolicy(new StoredSandboxPolicy(catalog));
     return new Local(balancer, new ProxyWorkers(programs, data, workers::add, clock));
   }
 
@@ -181,7 +194,7 @@ final class Compute implements AutoCloseable {
   }
 
   private LocalPrograms programs(Instructions instructions) {
-    return new LocalPrograms(instructions, sandbox, shipped, views, environments, waiting);
+    return new LocalPrograms(instructions, guarded, shipped, views, environments, waiting);
   }
 
   /// Decides which jobs of an earlier balancer continue.

@@ -161,6 +161,7 @@ public final class EmbeddedNode implements Millrace {
                 raft::verify,
                 new KeyRotationTask(catalog, keys, keys::addKey)::run,
                 compute::checkup,
+                compute.guardedSandbox(),
                 health::report),
             compute.slots());
   }
@@ -239,7 +240,8 @@ public final class EmbeddedNode implements Millrace {
     if (service == null) {
       service =
           closer.add(
-              assembly.newService(this, this::publicUrl, files()::openChosen, backups.master()));
+              assembly.newService(
+                  this, this::publicUrl, files()::openChosen, backups.master(), false));
       service.s3IsAt(config.s3Url());
       service
           .handlers()

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.Finding;
@@ -10,13 +11,15 @@ import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.net.storage.DiskThreads;
-import dev.millrace.sandbox.SandboxReport.Property;
+import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.storage.maintenance.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreUsage;
+import dev.millrace.worker.executable.DowngradeGuard;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -40,7 +43,8 @@ final class NodeAdmin implements Admin {
       Scrubber scrubber,
       Runnable catalogCheck,
       Supplier<KeyRotation> rotation,
-      Supplier<List<Property>> checkup,
+      Supplier<SandboxReport> checkup,
+      DowngradeGuard sandbox,
       Function<Boolean, LedgerReport> ledger) {}
 
   NodeAdmin(NodeId node, DiskSet diskSet, Disks disks, Tasks tasks, int slots) {
@@ -111,8 +115,9 @@ final class NodeAdmin implements Admin {
 
   @Override
   public Checkup doctor() {
+    SandboxReport report = tasks.checkup().get();
     return new Checkup(
-        tasks.checkup().get().stream()
+        report.properties().stream()
             .map(property ->
                 new Finding(
                     property.name(),
@@ -120,6 +125,19 @@ final class NodeAdmin implements Admin {
                     property.needed(),
                     property.detail(),
                     property.remedy()))
-            .toList());
+            .toList(),
+        report.level());
+  }
+
+  @Override
+  public Optional<SandboxLevel> sandboxLevel() {
+    return Optional.of(tasks.sandbox().report())
+        .filter(SandboxReport::complete)
+        .map(SandboxReport::level);
+  }
+
+  @Override
+  public void acceptSandboxLevel(SandboxLevel level) {
+    tasks.sandbox().accept(level);
   }
 }

@@ -5,7 +5,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
-import dev.millrace.sandbox.BubblewrapSandbox;
+import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.wire.task.ResultKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,14 +30,14 @@ final class OwnEquipment implements Supplier<Equipment> {
   private final int cores = Runtime.getRuntime().availableProcessors();
   private final long memoryBytes = memoryBytes();
   private final Map<String, String> programs;
-  private final BubblewrapSandbox sandbox;
+  private final Supplier<Optional<SandboxReport>> lastReport;
 
-  OwnEquipment(Instructions instructions, BubblewrapSandbox sandbox) {
+  OwnEquipment(Instructions instructions, Supplier<Optional<SandboxReport>> lastReport) {
     this.programs =
         instructions.all().stream()
             .limit(Equipment.PROGRAMS)
             .collect(Collectors.toUnmodifiableMap(one -> one.info().name(), OwnEquipment::digest));
-    this.sandbox = sandbox;
+    this.lastReport = lastReport;
   }
 
   /// The digest by which jobs and their results name an instruction.
@@ -57,11 +58,12 @@ final class OwnEquipment implements Supplier<Equipment> {
   @Override
   public Equipment get() {
     Map<String, Boolean> holds = new HashMap<>();
-    sandbox
-        .lastReport()
+    lastReport
+        .get()
         .ifPresent(report -> {
           report.properties().forEach(property -> holds.put(property.name(), property.holds()));
-          holds.put(Equipment.COMPLETE, report.complete());
+          holds.put(Equipment.COMPLETE, false);
+          holds.put(Equipment.entryOf(report.level()), report.complete());
         });
     return new Equipment(cores, memoryBytes, programs, holds);
   }

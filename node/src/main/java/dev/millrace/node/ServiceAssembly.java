@@ -13,6 +13,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.records.feed.OriginCatalog;
+import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import dev.millrace.service.Service;
 import dev.millrace.service.events.EventSender;
 import dev.millrace.service.retention.Requests;
@@ -69,7 +70,8 @@ final class ServiceAssembly {
       Millrace engine,
       Supplier<Optional<String>> publicUrl,
       SharedReads shared,
-      BackupMaster backups) {
+      BackupMaster backups,
+      boolean inCluster) {
     var service =
         new Service(
             new Service.Parts(
@@ -86,6 +88,7 @@ final class ServiceAssembly {
     new BackupAdmin(
             store.catalog(), backups, service.audit(), store.keys(), ids, clock, keepResults)
         .addTo(service.handlers());
+    new StoredSandboxPolicy(store.catalog()).addTo(service.handlers(), service.audit(), inCluster);
     return service;
   }
 

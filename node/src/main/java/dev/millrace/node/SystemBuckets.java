@@ -6,6 +6,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -13,10 +14,14 @@ import java.util.stream.Collectors;
 final class SystemBuckets {
   private SystemBuckets() {}
 
-  /// Creates the missing ones.
+  /// Creates the missing ones. A store without any bucket is new, and first gets its sandbox
+  /// policy.
   static void ensure(Catalog catalog, StoragePolicy policy) {
     Set<BucketName> present =
         CatalogQuery.ListBuckets.all(catalog::query).map(Bucket::name).collect(Collectors.toSet());
+    if (present.isEmpty()) {
+      new StoredSandboxPolicy(catalog).initialize();
+    }
     for (BucketName name : BucketName.SYSTEM) {
       if (!present.contains(name)) {
         catalog.execute(new CatalogCommand.CreateBucket(name, policy));

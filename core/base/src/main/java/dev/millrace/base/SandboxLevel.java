@@ -1,6 +1,8 @@
 package dev.millrace.base;
 
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// How well a machine isolates commands and queries, from the weakest level to the strongest.
 
@@ -26,5 +28,10 @@ public enum SandboxLevel {
   /// The name that users see and type.
   public String label() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// The level with this [#label], if there is one.
+  public static Optional<SandboxLevel> ofLabel(String label) {
+    return Stream.of(values()).filter(level -> level.label().equals(label)).findFirst();
   }
 }

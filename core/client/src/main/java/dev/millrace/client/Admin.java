@@ -2,6 +2,7 @@ package dev.millrace.client;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
@@ -67,10 +68,29 @@ public interface Admin {
   /// its machine. Takes about a second the first time.
   Checkup doctor();
 
+  /// The sandbox level of this node, or nothing if its sandbox can't be used. Like [#doctor], it
+  /// takes about a second the first time.
+  default Optional<SandboxLevel> sandboxLevel() {
+    return Optional.of(doctor()).filter(Checkup::complete).map(Checkup::level);
+  }
+
+  /// Lets this node run commands and queries again after its sandbox level has dropped. Fails with
+  /// PRECONDITION_FAILED if `level` is not its current level.
+  default void acceptSandboxLevel(SandboxLevel level) {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "sandbox: this node has no levels: upgrade it");
+  }
+
   /// What the test found.
   ///
   /// @param sandbox one row for each property of the sandbox
-  record Checkup(List<Finding> sandbox) {
+  /// @param level the level that was tested, which is the best that the machine offers
+  record Checkup(List<Finding> sandbox, SandboxLevel level) {
+    /// Creates the result of a test of the full level.
+    public Checkup(List<Finding> sandbox) {
+      this(sandbox, SandboxLevel.FULL);
+    }
+
     public Checkup {
       sandbox = List.copyOf(sandbox);
     }

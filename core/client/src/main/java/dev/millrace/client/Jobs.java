@@ -9,6 +9,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -111,6 +112,22 @@ public interface Jobs {
           reuse,
           prefixes,
           Optional.empty());
+    }
+
+    /// Returns a copy with another sandbox. The server ignores its level, and grants trust only to
+    /// administrators, so a client can use this only to give up trust.
+    public JobRequest withSandbox(Optional<JobSandbox> other) {
+      return new JobRequest(
+          program,
+          inputs,
+          labels,
+          outputBucket,
+          outputKey,
+          options.withSandbox(other),
+          reuse,
+          prefixes,
+          owner,
+          orphans);
     }
 
     /// Returns a copy with another owner.

@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import dev.millrace.base.SandboxLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -62,5 +63,16 @@ public record JobInfo(
   /// The job that computed this one's answer, when it was given that answer instead of being run.
   public Optional<JobId> reusedFrom() {
     return provenance.flatMap(Provenance::reusedFrom);
+  }
+
+  /// The weakest sandbox level at which the job's tasks run. It is absent for a job that starts no
+  /// processes, such as one whose result was reused.
+  public Optional<SandboxLevel> sandboxLevel() {
+    if (!spec.program().startsProcesses() || reusedFrom().isPresent()) {
+      return Optional.empty();
+    }
+    JobOptions options = spec.options();
+    return Optional.of(
+        options.unsandboxed() ? SandboxLevel.NONE : options.requiredSandbox().level());
   }
 }

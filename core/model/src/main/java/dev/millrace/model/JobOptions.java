@@ -1,14 +1,29 @@
 package dev.millrace.model;
 
+import java.util.Optional;
+
 /// Options that decide how a job runs. They don't change its answer.
 ///
 /// @param limits of each task of an executable
 /// @param unsandboxed whether an executable may run without its sandbox
 /// @param priority compared with other jobs
 /// @param volunteers whether they may compute its pieces
+/// @param sandbox set by the server. It is absent for a job that uses no sandbox, and for one that
+///   was accepted before the upgrade to release 0.6 was finished
+
 public record JobOptions(
-    TaskLimits limits, boolean unsandboxed, Priority priority, VolunteerUse volunteers) {
+    TaskLimits limits,
+    boolean unsandboxed,
+    Priority priority,
+    VolunteerUse volunteers,
+    Optional<JobSandbox> sandbox) {
   public static final JobOptions USUAL = new JobOptions(TaskLimits.USUAL, false, Priority.NORMAL);
+
+  /// The options of a job that the server has not seen yet.
+  public JobOptions(
+      TaskLimits limits, boolean unsandboxed, Priority priority, VolunteerUse volunteers) {
+    this(limits, unsandboxed, priority, volunteers, Optional.empty());
+  }
 
   /// The options of a job without volunteers.
   public JobOptions(TaskLimits limits, boolean unsandboxed, Priority priority) {
@@ -16,11 +31,21 @@ public record JobOptions(
   }
 
   public JobOptions with(VolunteerUse other) {
-    return new JobOptions(limits, unsandboxed, priority, other);
+    return new JobOptions(limits, unsandboxed, priority, other, sandbox);
   }
 
   /// Returns a copy with another priority.
   public JobOptions with(Priority other) {
-    return new JobOptions(limits, unsandboxed, other, volunteers);
+    return new JobOptions(limits, unsandboxed, other, volunteers, sandbox);
+  }
+
+  /// Returns a copy with another sandbox.
+  public JobOptions withSandbox(Optional<JobSandbox> other) {
+    return new JobOptions(limits, unsandboxed, priority, volunteers, other);
+  }
+
+  /// The isolation that the job's processes need, unless the job is unsandboxed.
+  public JobSandbox requiredSandbox() {
+    return sandbox.orElse(JobSandbox.STRICTEST);
   }
 }

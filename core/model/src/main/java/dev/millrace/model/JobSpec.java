@@ -33,4 +33,9 @@ public record JobSpec(
   public JobSpec ownedBy(Optional<JobOwner> other) {
     return new JobSpec(program, inputs, labels, outputBucket, outputKey, options, other);
   }
+
+  /// Returns a copy with other options.
+  public JobSpec with(JobOptions other) {
+    return new JobSpec(program, inputs, labels, outputBucket, outputKey, other, owner);
+  }
 }

@@ -69,6 +69,7 @@ import dev.millrace.cli.process.DoctorCommand;
 import dev.millrace.cli.process.DownCommand;
 import dev.millrace.cli.process.LocalCommand;
 import dev.millrace.cli.process.MonitorCommand;
+import dev.millrace.cli.process.SandboxCommand;
 import dev.millrace.cli.process.SetupCommand;
 import dev.millrace.cli.process.StatusCommand;
 import dev.millrace.cli.process.UpCommand;
@@ -193,6 +194,7 @@ final class Commands {
                       "Run the node as a service that starts with the PC"),
                   new Summary("monitor", "[HOME…]", "Keep this machine's nodes running"),
                   new Summary("monitors", "", "List monitors and their processes"),
+                  new Summary("sandbox", "", "Show or change who may use which sandbox level"),
                   new Summary("doctor", "", "Check this machine's sandbox, or the network"))),
           new Subject(
               "Health and recovery",
@@ -328,6 +330,7 @@ final class Commands {
       case "upgrade" -> new UpgradeCommand();
       case "disks" -> new DisksCommand();
       case "scrub" -> new ScrubCommand();
+      case "sandbox" -> new SandboxCommand();
       case "doctor" -> new DoctorCommand();
       case "key" -> new KeyCommand();
       case "backup" -> new BackupCommand();

@@ -379,6 +379,9 @@ final class CommandLineTest {
 
             processor limit:
               do this
+
+            level     full
+            policy    allows commands and SQL at this level
             """);
     JsonNode json = shell.run("doctor", "--json").json();
     assertThat(json.get("complete").asBoolean()).isTrue();
@@ -389,7 +392,7 @@ final class CommandLineTest {
   @Test
   void doctorShowsWhatHoldsAndTheRemediesOfTheRest() {
     assertThat(shell.run("doctor").out())
-        .isEqualTo("PROPERTY  HOLDS  WHAT WAS TRIED\nnetwork   yes    connect out\n");
+        .startsWith("PROPERTY  HOLDS  WHAT WAS TRIED\nnetwork   yes    connect out\n");
     assertThat(shell.run("doctor").status()).isZero();
     String remedy = "do this:\nthen that";
     shell.millrace.findings.add(new Finding("memory limit", false, true, "no controller", remedy));
@@ -408,6 +411,9 @@ final class CommandLineTest {
             memory limit, process limit:
               do this:
               then that
+
+            level     full, but it can't be used: see the rows marked NO
+            policy    allows commands and SQL at this level
             """);
     JsonNode json = shell.run("doctor", "--json").json();
     assertThat(json.get("complete").asBoolean()).isFalse();

@@ -1,5 +1,6 @@
 package dev.millrace.gateway;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
@@ -18,9 +19,10 @@ final class AdminRoutes {
   private static final String SCRUB = ApiNames.ROOT + "/scrub";
   private static final String DISKS = ApiNames.ROOT + "/disks";
   private static final String DOCTOR = ApiNames.ROOT + "/doctor";
+  private static final String ACCEPT_LEVEL = ApiNames.ROOT + "/sandbox/accept";
 
   /// The paths that every node of a cluster answers for itself.
-  static final Set<String> OF_ONE_NODE = Set.of(SCRUB, DISKS, DOCTOR);
+  static final Set<String> OF_ONE_NODE = Set.of(SCRUB, DISKS, DOCTOR, ACCEPT_LEVEL);
 
   static final List<CustomRoute<AdminRoutes>> ROUTES =
       List.of(
@@ -54,7 +56,15 @@ final class AdminRoutes {
               .handledBy(AdminRoutes::scrubAll),
           RouteSchema.at("doctor", "GET", DOCTOR, "Tests the sandbox of the node that answers")
               .answers(AdminSchemas.Checkup.class)
-              .handledBy(AdminRoutes::doctor));
+              .handledBy(AdminRoutes::doctor),
+          RouteSchema.at(
+                  "accept-sandbox-level",
+                  "POST",
+                  ACCEPT_LEVEL,
+                  "Accepts a lower sandbox level on the node that answers")
+              .takes(AdminSchemas.AcceptedLevel.class)
+              .answers(AdminSchemas.AcceptedLevel.class)
+              .handledBy(AdminRoutes::acceptLevel));
 
   private final Admin admin;
 
@@ -97,5 +107,12 @@ final class AdminRoutes {
 
   private void doctor(Exchange exchange, Map<String, String> path) {
     Json.respond(exchange, AdminJson.of(admin.doctor()));
+  }
+
+  private void acceptLevel(Exchange exchange, Map<String, String> path) {
+    SandboxLevel level =
+        AdminJson.sandboxLevel(Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of("level")));
+    admin.acceptSandboxLevel(level);
+    Json.respond(exchange, new JsonObject().with("level", level.label()));
   }
 }

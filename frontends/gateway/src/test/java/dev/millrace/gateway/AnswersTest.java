@@ -197,6 +197,7 @@ class AnswersTest {
         "POST /api/v1/cluster/nodes/1/drain",
         "DELETE /api/v1/cluster/nodes/1",
         "GET /api/v1/doctor",
+        "POST /api/v1/sandbox/accept {\"level\":\"full\"}",
         "POST /api/v1/plans/%s/place {}".formatted(job),
         "POST /api/v1/plans/%s/failed {}".formatted(job),
         "POST /api/v1/plans/%s/commit {}".formatted(job),

@@ -2,6 +2,7 @@ package dev.millrace.gateway;
 
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.Finding;
@@ -112,4 +113,7 @@ final class FakeAdmin implements Admin {
   void failWith(MillraceException failure) {
     this.failure = failure;
   }
+
+  @Override
+  public void acceptSandboxLevel(SandboxLevel level) {}
 }

@@ -298,6 +298,7 @@ final class RouteSchemasTest {
     api.call("POST /scrub");
     api.call("POST /scrub/all");
     api.call("GET /doctor");
+    api.call("POST /sandbox/accept {\"level\":\"watched\"}");
     api.call("GET /sessions");
     api.call("GET /health/live");
     api.call("GET /health/ready");

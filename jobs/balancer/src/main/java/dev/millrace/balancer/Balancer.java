@@ -7,6 +7,7 @@ import dev.millrace.balancer.admission.JobAdmission;
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
 import dev.millrace.balancer.admission.JobAdmission.Asked;
 import dev.millrace.balancer.admission.OfferedPrograms;
+import dev.millrace.balancer.admission.SandboxAdmission;
 import dev.millrace.balancer.admission.VolunteerRule;
 import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.balancer.reuse.Origins;
@@ -47,6 +48,7 @@ import dev.millrace.model.task.AnswerUpdate;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.SandboxSettings;
 import dev.millrace.net.VolunteerLedger;
 import dev.millrace.net.Workers;
 import dev.millrace.program.Programs;
@@ -79,6 +81,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final OfferedPrograms programs;
   private final IdSource ids;
   private final JobAdmission admission;
+  private final SandboxAdmission sandboxes;
   private final EachPlanner each;
   private final Reuse reuse;
   private final PartialReuse partial;
@@ -114,6 +117,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.programs = new OfferedPrograms(programs, workers, inCluster);
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
+    this.sandboxes = new SandboxAdmission(this.programs, inCluster);
     this.each = new EachPlanner(catalog, content::losses, this.programs);
     this.reuse = new Reuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
@@ -127,6 +131,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Lets jobs use volunteers. Call it before the first job begins.
   public void admitVolunteers(VolunteerLedger ledger) {
     live.volunteers().use(ledger);
+  }
+
+  /// Lets jobs use the sandbox levels that the store allows, instead of only the full level. Call
+  /// it before the first job begins.
+  public void followSandboxPolicy(SandboxSettings settings) {
+    sandboxes.follow(settings);
   }
 
   /// Continues all jobs that have not ended.
@@ -258,6 +268,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Returns why the job can't go on.
   private Optional<String> resume(Job job, List<TaskResult> done) {
     try {
+      sandboxes.recheck(job.spec());
       live.begin(job, admission.readmit(job), done);
       return Optional.empty();
     } catch (MillraceException e) {
@@ -301,9 +312,10 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     }
   }
 
-  private JobProgress acceptAsItIs(JobId id, JobRequest request) {
+  private JobProgress acceptAsItIs(JobId id, JobRequest submitted) {
     wake();
     live.checkRoom();
+    JobRequest request = sandboxes.assign(submitted);
     Asked asked = admission.ask(id, request);
     if (request.options().volunteers().wanted()) {
       VolunteerRule.check(request, asked.call(), live.volunteers().ledger());
@@ -323,7 +335,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     List<String> notes = new ArrayList<>(ofPlan);
     asked.linkNote().ifPresent(notes::add);
     notes.addAll(begun.notes());
-    return begun.withNotes(notes);
+    return SandboxAdmission.withWarning(begun.withNotes(notes));
   }
 
   private JobProgress accept(JobId id, JobRequest request, Asked asked) {
@@ -387,7 +399,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public JobProgress progress(JobId id) {
-    return live.progress(id).orElseGet(() -> notLive(id));
+    return SandboxAdmission.withWarning(live.progress(id).orElseGet(() -> notLive(id)));
   }
 
   @Override
@@ -397,7 +409,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     if (atMost.isPositive() && isPostponed(id)) {
       Waits.pause("job " + id, Collections.min(List.of(atMost, POSTPONED_PAUSE)));
     }
-    return live.await(id, revision, atMost).orElseGet(() -> notLive(id));
+    return SandboxAdmission.withWarning(
+        live.await(id, revision, atMost).orElseGet(() -> notLive(id)));
   }
 
   @Override
@@ -493,9 +506,10 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     wake();
     live.checkRoom();
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
+    sandboxes.recheck(failed.spec());
     Admitted admitted = admission.readmit(failed); // first: what can't run stays as it is
     Job job = catalog.execute(new CatalogCommand.RetryJob(id));
-    return live.begin(job, admitted, tasks(id));
+    return SandboxAdmission.withWarning(live.begin(job, admitted, tasks(id)));
   }
 
   private List<TaskResult> tasks(JobId id) {

@@ -4,11 +4,14 @@ import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
+import dev.millrace.model.SandboxPolicy;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.net.Registration;
+import dev.millrace.net.SandboxSettings;
 import dev.millrace.net.Workers;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
@@ -45,6 +48,9 @@ final class MixedWorkers implements Workers, AutoCloseable {
   private final Map<NodeId, LocalWorker> workers = new ConcurrentHashMap<>();
   private final List<Balancer> balancers = new ArrayList<>();
 
+  final List<SandboxRequest> started = new CopyOnWriteArrayList<>();
+  volatile SandboxSettings settings = () -> SandboxPolicy.FULL_ONLY;
+
   MixedWorkers(JobFixture fixture) {
     this.fixture = fixture;
   }
@@ -55,6 +61,20 @@ final class MixedWorkers implements Workers, AutoCloseable {
 
   /// Replaces the balancer. It has no plug-in, and its sandbox is incomplete.
   Balancer takeOver() {
+    return start(new TestedSandbox(node(0), SandboxLevel.FULL, false), balancers.size() + 1L);
+  }
+
+  /// Replaces the balancer and worker 1 with those of a single machine.
+  Balancer alone(SandboxLevel level) {
+    if (workers.containsKey(node(1))) {
+      lose(1);
+    }
+    var sandbox = new TestedSandbox(node(1), level, true);
+    join(1, sandbox);
+    return start(sandbox, 0);
+  }
+
+  private Balancer start(Sandbox own, long epoch) {
     if (!balancers.isEmpty()) {
       balancers.getLast().close();
     }
@@ -63,11 +83,12 @@ final class MixedWorkers implements Workers, AutoCloseable {
             fixture.catalog,
             JobContent.of(fixture.store),
             this,
-            programs(new TestedSandbox(node(0), false)),
-            balancers.size() + 1L,
+            programs(own),
+            epoch,
             ids,
             Clock.system());
     balancers.add(next);
+    next.followSandboxPolicy(settings);
     next.resumeAll();
     return next;
   }
@@ -76,7 +97,17 @@ final class MixedWorkers implements Workers, AutoCloseable {
   ///
   /// @param more are added to the built-in instructions, or replace those of the same name
   void join(int number, boolean sandboxComplete, Instruction... more) {
-    TestedSandbox sandbox = new TestedSandbox(node(number), sandboxComplete);
+    join(number, new TestedSandbox(node(number), SandboxLevel.FULL, sandboxComplete), more);
+  }
+
+  /// Adds a worker whose sandbox works at this level, and returns that sandbox.
+  Sandbox join(int number, SandboxLevel level) {
+    var sandbox = new TestedSandbox(node(number), level, true);
+    join(number, sandbox);
+    return sandbox;
+  }
+
+  private void join(int number, TestedSandbox sandbox, Instruction... more) {
     LocalPrograms programs = programs(sandbox, more);
     Map<String, String> digests = new HashMap<>();
     for (InstructionInfo info : programs.instructions().infos()) {
@@ -135,10 +166,12 @@ final class MixedWorkers implements Workers, AutoCloseable {
   /// Changes its worker's offer when it is tested. It can't limit processors.
   private final class TestedSandbox implements Sandbox {
     private final NodeId node;
+    private final SandboxLevel level;
     private final boolean complete;
     private volatile Map<String, Boolean> holds = Map.of();
 
-    TestedSandbox(NodeId node, boolean complete) {
+    TestedSandbox(NodeId node, SandboxLevel level, boolean complete) {
+      this.level = level;
       this.node = node;
       this.complete = complete;
     }
@@ -156,10 +189,11 @@ final class MixedWorkers implements Workers, AutoCloseable {
     @Override
     public SandboxReport report() {
       if (holds.isEmpty()) {
-        holds = Map.of(Equipment.COMPLETE, complete, Equipment.PROCESSOR_LIMIT, false);
+        holds = Map.of(Equipment.entryOf(level), complete, Equipment.PROCESSOR_LIMIT, false);
         offer(node);
       }
       return new SandboxReport(
+          level,
           List.of(
               new SandboxReport.Property("network", complete, true, "it is open", "close it"),
               new SandboxReport.Property(
@@ -168,6 +202,7 @@ final class MixedWorkers implements Workers, AutoCloseable {
 
     @Override
     public RunningProgram start(SandboxRequest request) {
+      started.add(request);
       return plain.start(request);
     }
   }

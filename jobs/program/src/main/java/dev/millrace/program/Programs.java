@@ -1,5 +1,6 @@
 package dev.millrace.program;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
@@ -20,4 +21,9 @@ public interface Programs {
   ///   SANDBOX_INCOMPLETE for an executable if the sandbox is incomplete, NO_SUCH_KEY if a shipped
   ///   file does not exist
   Call call(Program program, JobOptions options);
+
+  /// The level of this machine's sandbox. The first call runs its self-test.
+  ///
+  /// @throws dev.millrace.base.MillraceException SANDBOX_INCOMPLETE if the sandbox can't be used
+  SandboxLevel sandboxLevel();
 }

@@ -1,6 +1,7 @@
 package dev.millrace.node.cluster;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.model.DiskInfo;
@@ -91,5 +92,10 @@ final class GatewayAdmin implements Admin {
   @Override
   public Checkup doctor() {
     return own.doctor();
+  }
+
+  @Override
+  public void acceptSandboxLevel(SandboxLevel level) {
+    own.acceptSandboxLevel(level);
   }
 }

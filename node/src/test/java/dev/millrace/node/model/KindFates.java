@@ -81,6 +81,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       backup-target backup-schedule backup-disk garbage-hold:             - - - - -
       restored-store volunteer volunteer-presence volunteer-gateway:      - - - - -
       volunteer-history job-volunteer job-volunteer-bucket:               - - - - -
+      job-sandbox-policy:                                                 - - - - -
       job-unchecked job-unchecked-index sign-in-callback:                 - - - - -
       """;
 

@@ -21,6 +21,8 @@ import dev.millrace.client.operation.RuleOperations.RuleInput;
 import dev.millrace.client.operation.RuleOperations.RuleState;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.model.CompanionRule;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.Program;
@@ -394,5 +396,19 @@ public final class RulesTest extends AbstractRulesTest {
         .call(
             QuotaOperations.SET_BUCKET,
             new QuotaOperations.SetBucketQuota(bucket, Optional.of(bytes), Optional.empty()));
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void evenTheRuleOfTheHomesOwnerIsNotTrusted() {
+    put("in/a", "a");
+    add(
+        "a",
+        "in/",
+        "out/",
+        new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of()));
+    assertThat(settle("a").rule().done()).isEqualTo(1);
+    JobOptions options = lab.node().jobs().list().getFirst().job().spec().options();
+    assertThat(options.sandbox().map(JobSandbox::trusted)).contains(false);
   }
 }

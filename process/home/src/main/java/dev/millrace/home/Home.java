@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 /// disk/           the first disk: volumes
 /// plugins/        jars of instructions, optional
 /// plugin-jobs     what the next start must know about unfinished jobs
+/// sandbox-level   the best sandbox level that the node has had
 /// programs/       copies of files that were shipped with programs, while in use
 /// sandbox/        while sandboxed programs run
 /// local/          the homes of `millrace local`

@@ -19,7 +19,7 @@ public final class HomeFolderCheck {
   private static final Pattern OWN =
       Pattern.compile(
           "(millrace\\.toml|home|lock|node|socket|token|keys|cluster|gateways|machines|authority\\.pem"
-              + "|tls|login|known-servers|catalog|disks?|plugins|plugin-jobs|programs|sandbox|local"
+              + "|tls|login|known-servers|catalog|disks?|plugins|plugin-jobs|programs|sandbox|sandbox-level|local"
               + "|monitor|logs|tidied|cache|damaged|scrubbed|resumed|start|backup\\.scratch)"
               + "(\\.(new|removed|restoring|collected|copy|checkpoint|replaced-.*))?");
 

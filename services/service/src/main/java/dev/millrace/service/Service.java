@@ -286,6 +286,7 @@ public final class Service implements Access, AutoCloseable {
   private RuleParts ruleParts(Parts parts, Records records, AnalysisRecords analyses) {
     return new RuleParts(
         parts.catalog(),
+        records,
         parts.engine(),
         guard,
         analyses,

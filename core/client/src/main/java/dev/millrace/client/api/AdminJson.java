@@ -2,6 +2,7 @@ package dev.millrace.client.api;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.Finding;
 import dev.millrace.client.Admin.KeyRotation;
@@ -113,11 +114,23 @@ public final class AdminJson {
   }
 
   public static JsonObject of(Checkup checkup) {
-    return new JsonObject().withObjects("sandbox", checkup.sandbox(), AdminJson::of);
+    return new JsonObject()
+        .withObjects("sandbox", checkup.sandbox(), AdminJson::of)
+        .with("level", checkup.level().label());
   }
 
   public static Checkup checkup(JsonObject json) {
-    return new Checkup(json.objects("sandbox", AdminJson::finding));
+    return new Checkup(
+        json.objects("sandbox", AdminJson::finding),
+        json.has("level") ? sandboxLevel(json) : SandboxLevel.FULL);
+  }
+
+  /// Reads the field `level`.
+  public static SandboxLevel sandboxLevel(JsonObject json) {
+    return SandboxLevel.ofLabel(json.text("level"))
+        .orElseThrow(() ->
+            MillraceException.invalid(
+                "level: not a sandbox level: use full, watched, restricted or none"));
   }
 
   private static JsonObject of(Finding finding) {

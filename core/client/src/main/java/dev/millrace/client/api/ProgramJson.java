@@ -2,11 +2,13 @@ package dev.millrace.client.api;
 
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.CompanionRule;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
@@ -189,8 +191,12 @@ final class ProgramJson {
   }
 
   static JsonObject of(JobOptions options) {
-    return new JsonObject()
-        .with("limits", of(options.limits()))
+    JsonObject json = new JsonObject();
+    options
+        .sandbox()
+        .ifPresent(sandbox ->
+            json.with("sandboxLevel", sandbox.level().label()).with("trusted", sandbox.trusted()));
+    return json.with("limits", of(options.limits()))
         .withOptional(
             "volunteers",
             Optional.of(options.volunteers()).filter(VolunteerUse::wanted).map(VolunteerUse::word))
@@ -206,7 +212,12 @@ final class ProgramJson {
         json.has("priority") ? json.parsed("priority", Priority::parse) : Priority.NORMAL,
         json.optionalText("volunteers")
             .map(text -> parse(VolunteerUse.values(), "use of volunteers", text))
-            .orElse(VolunteerUse.NONE));
+            .orElse(VolunteerUse.NONE),
+        json.optionalText("sandboxLevel")
+            .map(text ->
+                new JobSandbox(
+                    parse(SandboxLevel.values(), "sandbox level", text),
+                    json.has("trusted") && json.flag("trusted"))));
   }
 
   private static JsonObject of(TaskLimits limits) {

@@ -34,6 +34,7 @@ public final class Operations {
     all.addAll(PolicyOperations.ALL);
     all.addAll(PreviewOperations.ALL);
     all.addAll(QuotaOperations.ALL);
+    all.addAll(SandboxOperations.ALL);
     all.addAll(ResultOperations.ALL);
     all.addAll(RetentionOperations.ALL);
     all.addAll(RuleOperations.ALL);

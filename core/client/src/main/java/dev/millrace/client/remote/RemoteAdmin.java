@@ -1,6 +1,7 @@
 package dev.millrace.client.remote;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.api.AdminJson;
@@ -76,5 +77,14 @@ final class RemoteAdmin implements Admin {
   @Override
   public Checkup doctor() {
     return AdminJson.checkup(api.json(Call.of("GET", Api.path("doctor"))));
+  }
+
+  @Override
+  public void acceptSandboxLevel(SandboxLevel level) {
+    var _ =
+        api.ownNode()
+            .json(
+                Call.of("POST", Api.path("sandbox").segment("accept")),
+                new JsonObject().with("level", level.label()));
   }
 }

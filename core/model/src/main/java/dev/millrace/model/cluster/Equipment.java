@@ -1,7 +1,10 @@
 package dev.millrace.model.cluster;
 
+import dev.millrace.base.SandboxLevel;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a node can compute with, by its own report.
 ///
@@ -13,7 +16,8 @@ public record Equipment(
   /// A node reports no more programs, so that the report fits into a control message.
   public static final int PROGRAMS = 256;
 
-  /// The entry of `sandbox` that says whether all properties hold that commands need.
+  /// The entry of `sandbox` that says whether the self-test passed at the full level. Balancers of
+  /// release 0.5 know no other level.
   public static final String COMPLETE = "complete";
 
   /// The only property of a sandbox that commands can do without.
@@ -27,7 +31,19 @@ public record Equipment(
     sandbox = Map.copyOf(sandbox);
   }
 
-  /// Whether the sandbox was tested, and commands may run in it.
+  /// The entry of `sandbox` that says whether the self-test passed at this level.
+  public static String entryOf(SandboxLevel level) {
+    return level == SandboxLevel.FULL ? COMPLETE : "level " + level.label();
+  }
+
+  /// The level at which the node runs commands. It is absent until its self-test has passed.
+  public Optional<SandboxLevel> sandboxLevel() {
+    return Stream.of(SandboxLevel.values())
+        .filter(level -> sandbox.getOrDefault(entryOf(level), false))
+        .findFirst();
+  }
+
+  /// Whether the sandbox has passed its self-test at the full level.
   public boolean sandboxComplete() {
     return sandbox.getOrDefault(COMPLETE, false);
   }

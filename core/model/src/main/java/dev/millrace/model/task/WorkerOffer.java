@@ -52,7 +52,7 @@ public record WorkerOffer(
   }
 
   /// Whether the worker has what the tasks of a job need: the same version of the instruction, or
-  /// for a command a complete sandbox, free space and enough capacity. Free places don't matter
+  /// for a command a permitted sandbox, free space and enough capacity. Free places don't matter
   /// here.
   public boolean canRun(JobProgram job) {
     if (volunteer.isPresent()
@@ -74,7 +74,11 @@ public record WorkerOffer(
   private boolean canStartProcesses(JobProgram job) {
     return !foreign()
         && scratchBytes > 0
-        && (job.options().unsandboxed() || equipment.sandboxComplete());
+        && (job.options().unsandboxed()
+            || equipment
+                .sandboxLevel()
+                .filter(level -> job.options().requiredSandbox().permits(level, job.program()))
+                .isPresent());
   }
 
   public WorkerOffer hostedBy(NodeId member) {

@@ -1,10 +1,12 @@
 package dev.millrace.wire.catalog;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.CompanionRule;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobOwner;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
@@ -204,8 +206,14 @@ public final class ProgramCodec {
   }
 
   public static JobOptionsRow write(JobOptions options) {
-    return JobOptionsRow.newBuilder()
-        .setLimits(message(options.limits()))
+    JobOptionsRow.Builder row = JobOptionsRow.newBuilder();
+    options
+        .sandbox()
+        .ifPresent(sandbox ->
+            row.getSandboxBuilder()
+                .setLevel(sandbox.level().label())
+                .setTrusted(sandbox.trusted()));
+    return row.setLimits(message(options.limits()))
         .setUnsandboxed(options.unsandboxed())
         .setVolunteers(options.volunteers().wanted())
         .setVerifyAll(options.volunteers() == VolunteerUse.ALL)
@@ -231,7 +239,18 @@ public final class ProgramCodec {
         fromProto(row.getLimits()),
         row.getUnsandboxed(),
         priority,
-        row.getVolunteers() ? checks : VolunteerUse.NONE);
+        row.getVolunteers() ? checks : VolunteerUse.NONE,
+        sandbox(row));
+  }
+
+  private static Optional<JobSandbox> sandbox(JobOptionsRow row) {
+    if (!row.hasSandbox()) {
+      return Optional.empty();
+    }
+    SandboxLevel level =
+        SandboxLevel.ofLabel(row.getSandbox().getLevel())
+            .orElseThrow(() -> ValueCodec.newer("a job's sandbox level"));
+    return Optional.of(new JobSandbox(level, row.getSandbox().getTrusted()));
   }
 
   static JobOwnerRow write(JobOwner owner) {

@@ -1,6 +1,7 @@
 package dev.millrace.cli.cluster;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -13,6 +14,7 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.NodeStatus;
 import java.util.List;
+import java.util.Optional;
 
 /// Lists nodes.
 public final class NodesCommand implements Command {
@@ -40,10 +42,16 @@ public final class NodesCommand implements Command {
   }
 
   private static void ofOneMachine(Session session) {
+    Optional<String> level = session.millrace().admin().sandboxLevel().map(SandboxLevel::label);
     session.list(
         session.millrace().admin().nodes().stream(),
-        node -> ClusterJsonViews.alone(node, VersionCommand.version()),
-        new Table("NODE", "STATE", "HOST", "ADDRESS", ">STORED", ">FREE", ">DAMAGED", "ROLES"),
+        node -> {
+          var fields = ClusterJsonViews.alone(node, VersionCommand.version());
+          fields.put("sandbox_level", level.orElse(null));
+          return fields;
+        },
+        new Table(
+            "NODE", "STATE", "HOST", "ADDRESS", ">STORED", ">FREE", ">DAMAGED", "ROLES", "SANDBOX"),
         node ->
             List.of(
                 node.id(),
@@ -53,6 +61,7 @@ public final class NodesCommand implements Command {
                 ByteUnits.format(node.storedBytes()),
                 ByteUnits.format(node.disks().stream().mapToLong(DiskInfo::freeBytes).sum()),
                 node.damagedChunks(),
-                String.join(",", node.roles())));
+                String.join(",", node.roles()),
+                level.orElse("unusable")));
   }
 }

@@ -116,6 +116,7 @@ public final class JobCommand implements Command {
         .ifPresent(only -> session.field("note", only));
     progress.notes().forEach(note -> session.field("note", note));
     progress.volunteers().ifPresent(work -> session.field("checks", work.describe()));
+    job.sandboxLevel().ifPresent(level -> session.field("sandbox", level.label()));
     if (!progress.notLimited().isEmpty()) {
       session.field("limits", JobText.notLimited(progress) + " not limited: see 'millrace doctor'");
     }

@@ -1,5 +1,7 @@
 package dev.millrace.cli.process;
 
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
@@ -11,6 +13,10 @@ import dev.millrace.cli.show.Table;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.Finding;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.SandboxOperations;
+import dev.millrace.model.JobSandbox;
+import dev.millrace.model.SandboxPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -33,12 +39,16 @@ public final class DoctorCommand implements Command {
       return;
     }
     Checkup checkup = session.atOwnNode(Admin::doctor);
-    if (!checkup.complete()) {
+    Verdict policy = verdict(checkup.level(), session);
+    if (!checkup.complete() || policy.refuses()) {
       session.status(ExitStatus.FAILED);
     }
     if (session.json()) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("complete", checkup.complete());
+      fields.put("level", checkup.level().label());
+      fields.put("policy", policy.text());
+      fields.put("refusedByPolicy", policy.refuses());
       fields.put("sandbox", checkup.sandbox().stream().map(JsonViews::finding).toList());
       session.printJson(fields);
       return;
@@ -49,6 +59,40 @@ public final class DoctorCommand implements Command {
     }
     table.print(session.out());
     showRemedies(checkup, session);
+    session.line("");
+    session.field(
+        "level",
+        checkup.level().label()
+            + (checkup.complete() ? "" : ", but it can't be used: see the rows marked NO"));
+    session.field("policy", policy.text());
+  }
+
+  /// What the store's policy says about a level.
+  ///
+  /// @param refuses whether even an administrator's commands are refused
+  private record Verdict(boolean refuses, String text) {}
+
+  private static Verdict verdict(SandboxLevel level, Session session) {
+    var allowed = new Verdict(false, "allows commands and SQL at this level");
+    if (level == SandboxLevel.FULL) {
+      return allowed;
+    }
+    SandboxOperations.SandboxPolicyState state;
+    try {
+      state = session.millrace().call(SandboxOperations.GET_POLICY, Operation.NONE);
+    } catch (MillraceException e) {
+      // A worker's machine can be tested even if it has no access to a gateway.
+      return new Verdict(false, "unknown (" + e.getMessage() + ")");
+    }
+    var policy = new SandboxPolicy(state.minimum(), state.restrictedCommands());
+    return policy
+        .refusal(new JobSandbox(level, true), false, state.singleUser())
+        .map(why -> new Verdict(true, "refuses commands and SQL: " + why))
+        .or(() ->
+            policy
+                .refusal(new JobSandbox(level, false), false, state.singleUser())
+                .map(why -> new Verdict(false, "allows your commands and SQL; " + why)))
+        .orElse(allowed);
   }
 
   private static String holds(Finding finding) {

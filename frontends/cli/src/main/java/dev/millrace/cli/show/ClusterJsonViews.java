@@ -1,5 +1,6 @@
 package dev.millrace.cli.show;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClientKey;
@@ -89,6 +90,8 @@ public final class ClusterJsonViews {
     fields.put("memory_bytes", node.equipment().memoryBytes());
     fields.put("programs", new TreeMap<>(node.equipment().programs()));
     fields.put("sandbox", new TreeMap<>(node.equipment().sandbox()));
+    fields.put(
+        "sandbox_level", node.equipment().sandboxLevel().map(SandboxLevel::label).orElse(null));
     fields.put("client_refusals", usage.clients().refusals());
     return fields;
   }

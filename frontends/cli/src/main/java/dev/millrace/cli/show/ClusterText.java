@@ -1,6 +1,7 @@
 package dev.millrace.cli.show;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.Master;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClientUsage;
@@ -33,7 +34,8 @@ public final class ClusterText {
             ">FREE",
             ">BUSY",
             "HEARTBEAT",
-            "VERSION");
+            "VERSION",
+            "SANDBOX");
     for (NodeStatus node : status.nodes()) {
       Member member = node.member();
       Addresses addresses = member.addresses();
@@ -50,7 +52,11 @@ public final class ClusterText {
           reported ? ByteUnits.format(node.usage().freeBytes()) : UNKNOWN,
           open ? Integer.toString(node.contact().busy()) : UNKNOWN,
           open && !node.contact().byPulse() ? "tcp" : age(node.contact().age()),
-          node.version().isEmpty() ? UNKNOWN : node.version());
+          node.version().isEmpty() ? UNKNOWN : node.version(),
+          node.equipment()
+              .sandboxLevel()
+              .map(SandboxLevel::label)
+              .orElse(node.equipment().sandbox().isEmpty() ? UNKNOWN : "unusable"));
       for (ClientUsage.Foreign worker : node.foreignWorkers()) {
         table.row(
             worker.id().brief(),
@@ -62,7 +68,8 @@ public final class ClusterText {
             UNKNOWN,
             worker.busy() ? 1 : 0,
             UNKNOWN,
-            worker.program() + " " + worker.version());
+            worker.program() + " " + worker.version(),
+            UNKNOWN);
       }
     }
     return table;

@@ -125,6 +125,7 @@ public final class JsonViews {
     fields.put("stall", progress.stall().orElse(null));
     fields.put("outputBytes", progress.outputBytes());
     fields.put("notLimited", progress.notLimited());
+    progress.job().sandboxLevel().ifPresent(level -> fields.put("sandboxLevel", level.label()));
     fields.put("notes", progress.notes());
     progress
         .volunteers()

@@ -1,5 +1,6 @@
 package dev.millrace.console.admin;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
@@ -9,10 +10,12 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.model.cluster.Role;
 import java.util.List;
+import java.util.Optional;
 
 /// A node as the page Machines shows it.
 ///
 /// @param state as `millrace nodes` has it
+/// @param sandbox absent if its sandbox is untested or can't be used
 public record Machine(
     NodeId id,
     String name,
@@ -23,8 +26,9 @@ public record Machine(
     List<DiskInfo> disks,
     int slots,
     long storedBytes,
-    long damagedChunks) {
-  static Machine of(NodeInfo node) {
+    long damagedChunks,
+    Optional<SandboxLevel> sandbox) {
+  static Machine of(NodeInfo node, Optional<SandboxLevel> sandbox) {
     return new Machine(
         node.id(),
         node.host(),
@@ -35,7 +39,8 @@ public record Machine(
         node.disks(),
         node.slots(),
         node.storedBytes(),
-        node.damagedChunks());
+        node.damagedChunks(),
+        sandbox);
   }
 
   static Machine of(NodeStatus node, ClusterStatus cluster) {
@@ -51,7 +56,8 @@ public record Machine(
         usage.disks(),
         usage.slots(),
         usage.storedBytes(),
-        usage.damagedChunks());
+        usage.damagedChunks(),
+        node.equipment().sandboxLevel());
   }
 
   public String url() {

@@ -77,7 +77,7 @@ public final class MachinePages {
   public static List<Machine> machines(Admin admin, Optional<ClusterStatus> status) {
     return status
         .map(it -> it.nodes().stream().map(node -> Machine.of(node, it)))
-        .orElseGet(() -> admin.nodes().stream().map(Machine::of))
+        .orElseGet(() -> admin.nodes().stream().map(node -> Machine.of(node, admin.sandboxLevel())))
         .sorted(Comparator.comparing(Machine::name))
         .toList();
   }

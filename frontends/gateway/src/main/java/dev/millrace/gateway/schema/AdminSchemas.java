@@ -1,5 +1,6 @@
 package dev.millrace.gateway.schema;
 
+import dev.millrace.base.SandboxLevel;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,7 +56,9 @@ public final class AdminSchemas {
       String node,
       Optional<String> failure) {}
 
-  public record Checkup(List<Finding> sandbox) {}
+  public record Checkup(List<Finding> sandbox, SandboxLevel level) {}
+
+  public record AcceptedLevel(SandboxLevel level) {}
 
   record Finding(String name, boolean holds, boolean needed, String detail, String remedy) {}
 

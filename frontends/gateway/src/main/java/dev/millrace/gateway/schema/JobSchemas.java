@@ -1,6 +1,7 @@
 package dev.millrace.gateway.schema;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Jobs.JobRequest.Reuse;
 import dev.millrace.gateway.schema.FileSchemas.Reference;
 import dev.millrace.model.FailureKind;
@@ -86,6 +87,8 @@ public final class JobSchemas {
       Optional<Priority> priority) {}
 
   record Options(
+      Optional<SandboxLevel> sandboxLevel,
+      Optional<Boolean> trusted,
       Optional<Limits> limits,
       Optional<VolunteerUse> volunteers,
       Optional<Boolean> unsandboxed,

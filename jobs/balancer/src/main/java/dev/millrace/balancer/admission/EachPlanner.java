@@ -232,10 +232,11 @@ public final class EachPlanner {
   }
 
   /// Only a job that was accepted with a key for its answer may give answers to later jobs.
-  private static boolean isLike(JobInfo job, Asked asked) {
+  private boolean isLike(JobInfo job, Asked asked) {
     return job.provenance()
-        .filter(from -> from.result().isPresent())
-        .map(from -> ResultKey.kin(job.spec().program(), from.program(), false))
-        .equals(Optional.of(ResultKey.kin(asked.program(), asked.digest(), false)));
+            .filter(from -> from.result().isPresent())
+            .map(from -> ResultKey.kin(job.spec().program(), from.program(), false))
+            .equals(Optional.of(ResultKey.kin(asked.program(), asked.digest(), false)))
+        && new ReuseCheck(catalog).allows(job.id(), asked.program(), asked.options());
   }
 }

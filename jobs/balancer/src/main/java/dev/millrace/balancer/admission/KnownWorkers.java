@@ -1,13 +1,18 @@
 package dev.millrace.balancer.admission;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramShape;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Worker;
 import dev.millrace.net.Workers;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 
 /// The live workers, as the admission of jobs sees them. A worker gets no command before its
 /// sandbox was tested. So from the first command on, each worker that joins is asked to test it.
@@ -29,6 +35,9 @@ final class KnownWorkers implements Workers.Listener {
 
   private static final Executor TESTS =
       test -> Thread.ofVirtual().name("millrace-sandbox-test").start(test);
+
+  /// A sandbox that has passed its self-test.
+  record Tested(SandboxLevel level, List<String> notLimited) {}
 
   /// A worker with its last offer.
   record Known(Worker worker, WorkerOffer offer) {
@@ -44,7 +53,7 @@ final class KnownWorkers implements Workers.Listener {
   private final Set<NodeId> suspects = new HashSet<>();
 
   @GuardedBy("this")
-  private final Map<NodeId, CompletableFuture<ProgramShape>> tests = new HashMap<>();
+  private final Map<NodeId, CompletableFuture<Tested>> tests = new HashMap<>();
 
   @GuardedBy("this")
   private boolean commandsRun;
@@ -58,7 +67,10 @@ final class KnownWorkers implements Workers.Listener {
   }
 
   private synchronized void add(Known known) {
-    workers.put(known.node(), known);
+    Known before = workers.put(known.node(), known);
+    if (before != null && before.offer().equipment().sandboxLevel().isPresent()) {
+      tests.remove(known.node()); // The worker may have restarted at another level.
+    }
     if (commandsRun && !known.offer().foreign() && known.offer().equipment().sandbox().isEmpty()) {
       var _ = test(known);
     }
@@ -89,15 +101,30 @@ final class KnownWorkers implements Workers.Listener {
         .toList();
   }
 
-  /// Starts a test at each worker whose sandbox is not known to be complete.
+  /// The usable sandboxes. The result of a test may arrive before the offer that reports it.
+  synchronized List<Tested> sandboxes() {
+    List<Tested> found = new ArrayList<>();
+    for (Known known : all()) {
+      Equipment equipment = known.offer().equipment();
+      CompletableFuture<Tested> test = tests.get(known.node());
+      if (equipment.sandboxLevel().isPresent()) {
+        found.add(new Tested(equipment.sandboxLevel().get(), equipment.notLimited()));
+      } else if (test != null && test.state() == Future.State.SUCCESS) {
+        found.add(test.resultNow());
+      }
+    }
+    return found;
+  }
+
+  /// Starts a test at each worker that has not reported a usable sandbox.
   ///
   /// @return the tests in the order of [#all]. One fails with SANDBOX_INCOMPLETE, or because its
   ///   node is away
-  synchronized Map<NodeId, CompletableFuture<ProgramShape>> testSandboxes() {
+  synchronized Map<NodeId, CompletableFuture<Tested>> testSandboxes() {
     commandsRun = true;
-    Map<NodeId, CompletableFuture<ProgramShape>> started = new LinkedHashMap<>();
+    Map<NodeId, CompletableFuture<Tested>> started = new LinkedHashMap<>();
     for (Known known : all()) {
-      if (!known.offer().foreign() && !known.offer().equipment().sandboxComplete()) {
+      if (!known.offer().foreign() && known.offer().equipment().sandboxLevel().isEmpty()) {
         started.put(known.node(), test(known));
       }
     }
@@ -105,13 +132,34 @@ final class KnownWorkers implements Workers.Listener {
   }
 
   @GuardedBy("this")
-  private CompletableFuture<ProgramShape> test(Known known) {
+  private CompletableFuture<Tested> test(Known known) {
     return tests.compute(
         known.node(),
         (_, last) ->
-            last != null && !last.isDone()
+            last != null && !last.isCompletedExceptionally()
                 ? last
                 : CompletableFuture.supplyAsync(
-                    () -> known.worker().describe(ANY_COMMAND, JobOptions.USUAL), TESTS));
+                    () -> probe(known.worker(), SandboxLevel.FULL), TESTS));
+  }
+
+  /// Finds the strongest level, from `level` down, at which a worker accepts a command. A worker of
+  /// release 0.5 ignores the level, and so can only be found to be full.
+  private static Tested probe(Worker worker, SandboxLevel level) {
+    JobOptions options = JobOptions.USUAL.withSandbox(Optional.of(new JobSandbox(level, true)));
+    try {
+      return new Tested(level, worker.describe(ANY_COMMAND, options).notLimited());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.SANDBOX_INCOMPLETE) {
+        throw e;
+      }
+      return probe(
+          worker,
+          switch (level) {
+            case FULL -> SandboxLevel.WATCHED;
+            case WATCHED -> SandboxLevel.RESTRICTED;
+            case RESTRICTED -> SandboxLevel.NONE;
+            case NONE -> throw e;
+          });
+    }
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.balancer.admission;
 import dev.millrace.balancer.admission.KnownWorkers.Known;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobOptions;
@@ -12,7 +13,6 @@ import dev.millrace.model.Program;
 import dev.millrace.model.ProgramShape;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskLimits;
-import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Worker;
@@ -21,13 +21,13 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Programs;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,10 +73,7 @@ public final class OfferedPrograms implements AutoCloseable {
     }
     return switch (program) {
       case Program.Executable _ ->
-          new Prepared(
-              plan(program, options),
-              own.digest(program),
-              options.unsandboxed() ? List.of() : requireSandbox());
+          new Prepared(plan(program, options), own.digest(program), notLimited(program, options));
       case Program.Instruction instruction ->
           isOwn(instruction.name())
               ? ofBalancer(instruction, options)
@@ -114,8 +111,8 @@ public final class OfferedPrograms implements AutoCloseable {
     if (!versions.digests().isEmpty() && !versions.digests().contains(digest.toString())) {
       throw versions.notOfBalancer();
     }
-    boolean confined = program.startsProcesses() && !options.unsandboxed();
-    return new Prepared(plan(program, options), digest, confined ? requireSandbox() : List.of());
+
+    return new Prepared(plan(program, options), digest, notLimited(program, options));
   }
 
   private Prepared described(Program.Instruction program, JobOptions options, String digest) {
@@ -137,26 +134,35 @@ public final class OfferedPrograms implements AutoCloseable {
     }
   }
 
-  /// Refuses a command when every worker says that its sandbox is incomplete.
-  ///
-  /// @return the resources that are not limited
-  private List<String> requireSandbox() {
-    if (offers().stream().noneMatch(offer -> offer.equipment().sandboxComplete())) {
-      workers.awaitKnown();
-    }
-    Map<NodeId, CompletableFuture<ProgramShape>> tests = known.testSandboxes();
-    List<Equipment> complete =
-        offers().stream().map(WorkerOffer::equipment).filter(Equipment::sandboxComplete).toList();
-    return complete.isEmpty()
-        ? awaitSandbox(tests)
-        : complete.stream().flatMap(one -> one.notLimited().stream()).distinct().toList();
+  /// The resources that one of the job's possible workers can't limit.
+  private List<String> notLimited(Program program, JobOptions options) {
+    return options.sandbox().stream()
+        .flatMap(chosen ->
+            known.sandboxes().stream().filter(one -> chosen.permits(one.level(), program)))
+        .flatMap(one -> one.notLimited().stream())
+        .distinct()
+        .toList();
   }
 
-  private static List<String> awaitSandbox(Map<NodeId, CompletableFuture<ProgramShape>> tests) {
+  /// The sandbox levels of the live workers. The result is empty if a job has to wait for a worker.
+  ///
+  /// @param sufficient whether a level makes it unnecessary to wait for further self-tests
+  /// @throws MillraceException SANDBOX_INCOMPLETE if no worker's sandbox can be used
+  SortedSet<SandboxLevel> sandboxLevels(Predicate<SandboxLevel> sufficient) {
+    if (!inCluster) {
+      return new TreeSet<>(Set.of(own.sandboxLevel()));
+    }
+    if (knownLevels().stream().noneMatch(sufficient)) {
+      workers.awaitKnown();
+    }
+    var tests = known.testSandboxes();
     List<String> refusals = new ArrayList<>();
-    for (Map.Entry<NodeId, CompletableFuture<ProgramShape>> test : tests.entrySet()) {
+    for (var test : tests.entrySet()) {
+      if (knownLevels().stream().anyMatch(sufficient)) {
+        break;
+      }
       try {
-        return test.getValue().join().notLimited();
+        var _ = test.getValue().join();
       } catch (CompletionException e) {
         if (e.getCause() instanceof MillraceException why
             && why.code() == ErrorCode.SANDBOX_INCOMPLETE) {
@@ -166,13 +172,18 @@ public final class OfferedPrograms implements AutoCloseable {
         }
       }
     }
-    if (tests.isEmpty() || refusals.size() < tests.size()) {
-      return List.of(); // the job waits for a worker
+    SortedSet<SandboxLevel> levels = knownLevels();
+    if (levels.isEmpty() && !tests.isEmpty() && refusals.size() == tests.size()) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "command: no worker has a complete sandbox (%s): %s"
+              .formatted(ProgramVersions.nodes(tests.keySet()), refusals.getFirst()));
     }
-    throw new MillraceException(
-        ErrorCode.SANDBOX_INCOMPLETE,
-        "command: no worker has a complete sandbox (%s): %s"
-            .formatted(ProgramVersions.nodes(tests.keySet()), refusals.getFirst()));
+    return levels;
+  }
+
+  private SortedSet<SandboxLevel> knownLevels() {
+    return new TreeSet<>(known.sandboxes().stream().map(KnownWorkers.Tested::level).toList());
   }
 
   /// All instructions, by name. One is left out while none of its workers answers.

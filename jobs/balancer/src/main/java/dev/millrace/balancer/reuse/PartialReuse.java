@@ -1,6 +1,7 @@
 package dev.millrace.balancer.reuse;
 
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -68,7 +69,10 @@ public final class PartialReuse {
               job.layout(),
               job.call(),
               cut);
-      if (taken.inputBytes() > most && hasAllCopies(job, earlier)) {
+      if (taken.inputBytes() > most
+          && hasAllCopies(job, earlier)
+          && new ReuseCheck(catalog)
+              .allows(earlier.job().id(), job.spec().program(), job.spec().options())) {
         most = taken.inputBytes();
         best = Optional.of(found(job, earlier, taken));
       }

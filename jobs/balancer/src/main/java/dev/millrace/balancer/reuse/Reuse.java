@@ -1,6 +1,7 @@
 package dev.millrace.balancer.reuse;
 
 import dev.millrace.balancer.admission.JobAdmission.Asked;
+import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.balancer.run.JobViews;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -56,6 +57,8 @@ public final class Reuse {
     if (catalog
         .query(new CatalogQuery.FindResult(result))
         .filter(found -> suits(found, asked.bucket()))
+        .filter(
+            found -> new ReuseCheck(catalog).allows(found.job(), asked.program(), asked.options()))
         .isEmpty()) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package dev.millrace.balancer.schedule;
 
+import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.balancer.reuse.ReusedParts;
 import dev.millrace.balancer.run.CatalogAction;
 import dev.millrace.balancer.run.FilesAnswer;
@@ -30,6 +31,7 @@ import dev.millrace.program.Piece;
 import dev.millrace.program.RunNotes;
 import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -288,7 +290,12 @@ final class JobDriver implements Runnable {
   }
 
   private static List<String> notes(CatalogAction.Publish duty) {
-    return RunNotes.ofTasks(duty.job().spec().program(), duty.pieces(), duty.results());
+    List<String> notes =
+        new ArrayList<>(
+            RunNotes.ofTasks(duty.job().spec().program(), duty.pieces(), duty.results()));
+    ReuseCheck.markOf(Stream.concat(duty.pieces().stream(), duty.results().stream()))
+        .ifPresent(notes::add);
+    return notes;
   }
 
   /// Makes the answer. If that fails, it tells the job and returns nothing.

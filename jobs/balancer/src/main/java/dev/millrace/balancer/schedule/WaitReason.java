@@ -1,5 +1,6 @@
 package dev.millrace.balancer.schedule;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskId;
@@ -40,16 +41,21 @@ final class WaitReason {
     }
     List<WorkerLoad> capable = pool.capable(live.program);
     if (capable.isEmpty()) {
+      SandboxLevel level = live.program.options().requiredSandbox().level();
+      String sandbox =
+          level == SandboxLevel.FULL ? "a complete sandbox" : "a " + level.label() + " sandbox";
       return switch (live.program.program()) {
         case Program.Instruction instruction ->
             "no worker that answers has its version of '%s'%s"
                 .formatted(
                     Text.printable(instruction.name()),
                     instruction.startsProcesses()
-                        ? ", a complete sandbox, " + ResourceRule.demand(live).describe()
+                        ? ", " + sandbox + ", " + ResourceRule.demand(live).describe()
                         : "");
         case Program.Executable _ ->
-            "no worker that answers has a complete sandbox, free scratch space, "
+            "no worker that answers has "
+                + sandbox
+                + ", free scratch space, "
                 + ResourceRule.demand(live).describe();
       };
     }

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
 import dev.millrace.model.InputQuery;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Shipped;
@@ -279,7 +281,7 @@ public final class LocalPrograms implements Programs {
       check(shipped, names);
     }
     WithPaths with = WithPaths.of(executable.settings().with());
-    List<String> notLimited = requireSandbox(options);
+    List<String> notLimited = requireSandbox(executable, options);
     Shell.Viewer viewer = (input, context) -> views.show(input, with, context);
     Shell shell =
         new Shell(
@@ -325,7 +327,7 @@ public final class LocalPrograms implements Programs {
     return call(query)
         .with(
             new SandboxRunner(
-                query.name(), sandbox, views, waiting, options, requireSandbox(options)));
+                query.name(), sandbox, views, waiting, options, requireSandbox(query, options)));
   }
 
   private Call scripted(Program.Instruction analysis, JobOptions options) {
@@ -341,20 +343,37 @@ public final class LocalPrograms implements Programs {
             new SandboxedScript(
                 with.files().values().iterator().next(),
                 settings.environmentArchive(),
-                requireSandbox(options),
+                requireSandbox(analysis, options),
                 new Shell(sandbox, files, environments, List.of(), settings, options, viewer)));
   }
 
   /// Returns the resources that the sandbox can't limit.
-  private List<String> requireSandbox(JobOptions options) {
+  private List<String> requireSandbox(Program program, JobOptions options) {
     if (options.unsandboxed()) {
       return List.of();
     }
+    SandboxReport report = passedReport();
+    JobSandbox required = options.requiredSandbox();
+    if (!required.permits(report.level(), program)) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "sandbox: the job was accepted for the level '%s', but this machine now has '%s': submit it as a new job"
+              .formatted(required.level().label(), report.level().label()));
+    }
+    return report.notLimited();
+  }
+
+  @Override
+  public SandboxLevel sandboxLevel() {
+    return passedReport().level();
+  }
+
+  private SandboxReport passedReport() {
     SandboxReport report = sandbox.report();
     if (!report.complete()) {
       throw new MillraceException(ErrorCode.SANDBOX_INCOMPLETE, report.refusal());
     }
-    return report.notLimited();
+    return report;
   }
 
   private static void checkLength(String what, String command) {

@@ -239,6 +239,12 @@ final class Shell {
 
   private SandboxRequest request(
       List<String> words, Map<String, String> environment, TaskLimits limits) {
+    SandboxRequest strict = strictRequest(words, environment, limits);
+    return options.requiredSandbox().trusted() ? strict.relaxed() : strict;
+  }
+
+  private SandboxRequest strictRequest(
+      List<String> words, Map<String, String> environment, TaskLimits limits) {
     return new SandboxRequest(
         words,
         environment,

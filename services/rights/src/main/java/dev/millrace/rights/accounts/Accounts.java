@@ -148,6 +148,7 @@ public final class Accounts {
         Account.KIND,
         Account.Name.KIND,
         Account.Name.ALIAS,
+        StoredSandboxPolicy.KIND,
         Invitations.KIND,
         LoginApprovals.KIND,
         StoredSettings.KIND,

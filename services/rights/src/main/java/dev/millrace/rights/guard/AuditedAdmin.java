@@ -1,5 +1,6 @@
 package dev.millrace.rights.guard;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.model.DiskInfo;
@@ -7,6 +8,7 @@ import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
+import java.util.Optional;
 
 /// Reports what an administrator changes on a node. Thread-safe.
 final class AuditedAdmin implements Admin {
@@ -66,5 +68,16 @@ final class AuditedAdmin implements Admin {
   @Override
   public Checkup doctor() {
     return admin.doctor();
+  }
+
+  @Override
+  public Optional<SandboxLevel> sandboxLevel() {
+    return admin.sandboxLevel();
+  }
+
+  @Override
+  public void acceptSandboxLevel(SandboxLevel level) {
+    admin.acceptSandboxLevel(level);
+    trail.administered("accept-sandbox-level", level.label());
   }
 }

@@ -18,6 +18,7 @@ import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Versions;
@@ -26,6 +27,7 @@ import dev.millrace.rights.accounts.DenyCheck;
 import dev.millrace.rights.accounts.RightCheck;
 import dev.millrace.rights.accounts.Withheld;
 import dev.millrace.rights.quotas.StoredQuotas;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -129,9 +131,14 @@ public final class Guard implements RightCheck {
                     .submit(LimitedJobs.marked(ids.timeOrdered(), caller), request));
   }
 
-  /// Returns the jobs of a caller. A submitted job gets this id, so that it is accepted only once.
+  /// Returns the jobs of a rule's owner. A submitted job gets this id, so that it is accepted only
+  /// once. It is never trusted, because rules process other people's uploads.
   public Jobs jobs(Caller caller, JobId id) {
-    return jobs(caller, (jobs, request) -> ((PrimaryJobs) jobs).submit(id, request));
+    return jobs(
+        caller,
+        (jobs, request) ->
+            ((PrimaryJobs) jobs)
+                .submit(id, request.withSandbox(Optional.of(JobSandbox.STRICTEST))));
   }
 
   private Jobs jobs(Caller caller, BiFunction<Jobs, JobRequest, JobProgress> submission) {

@@ -1,5 +1,6 @@
 package dev.millrace.rights.guard;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.access.Caller;
@@ -8,8 +9,10 @@ import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
@@ -53,7 +56,19 @@ final class OwnedJobs implements Jobs {
   @Override
   public JobProgress submit(JobRequest request) {
     String origin = (request.orphans().prune() ? "with --prune " : "") + "from " + inputs(request);
-    return started(submission.apply(jobs, request.ownedBy(owner())), origin);
+    return started(submission.apply(jobs, withTrust(request).ownedBy(owner())), origin);
+  }
+
+  /// A request can give up trust but can't claim it. So a job stays untrusted when an administrator
+  /// repeats it with the options that it had as another account's or a rule's.
+  private JobRequest withTrust(JobRequest request) {
+    boolean trusted =
+        trail.caller().administrator()
+            && request.options().sandbox().map(JobSandbox::trusted).orElse(true);
+    return request.withSandbox(
+        request.program().startsProcesses()
+            ? Optional.of(new JobSandbox(SandboxLevel.FULL, trusted))
+            : Optional.empty());
   }
 
   private JobProgress started(JobProgress progress, String origin) {
@@ -83,7 +98,9 @@ final class OwnedJobs implements Jobs {
   /// When an administrator repeats the job of another, the new job is the administrator's.
   @Override
   public JobProgress again(JobId id) {
-    if (jobs.progress(id).job().spec().owner().equals(owner())) {
+    JobSpec earlier = jobs.progress(id).job().spec();
+    boolean own = earlier.owner().equals(owner());
+    if (own && !trustDiffers(id, earlier)) {
       return started(jobs.again(id), "as job " + id);
     }
     Explanation from = jobs.explain(id, Integer.MAX_VALUE);
@@ -95,9 +112,24 @@ final class OwnedJobs implements Jobs {
             from.inputs().stream().map(Explanation.Input::label).toList(),
             Optional.empty(),
             Optional.empty(),
-            spec.options().with(VolunteerUse.NONE),
+            spec.options()
+                .with(VolunteerUse.NONE)
+                .withSandbox(
+                    own ? spec.options().sandbox() : Optional.of(spec.options().requiredSandbox())),
             JobRequest.Reuse.APART,
             List.of()));
+  }
+
+  /// Whether a job's recorded trust can't be copied: its owner is no longer an administrator, or it
+  /// was accepted before trust was recorded.
+  private boolean trustDiffers(JobId id, JobSpec spec) {
+    if (!spec.program().startsProcesses() || spec.options().unsandboxed()) {
+      return false;
+    }
+    JobOptions computed = jobs.explain(id, 0).computed().spec().options();
+    return trail.caller().administrator()
+        ? computed.sandbox().isEmpty()
+        : computed.requiredSandbox().trusted();
   }
 
   @Override

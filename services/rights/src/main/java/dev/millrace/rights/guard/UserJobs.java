@@ -16,6 +16,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
@@ -215,6 +216,11 @@ final class UserJobs implements Jobs {
   @Override
   public JobProgress retryFailed(JobId id) {
     JobSpec spec = requireRunnable(id);
+    JobSandbox sandbox = spec.options().requiredSandbox();
+    if (sandbox.trusted() && !sandbox.level().hasNamespaces()) {
+      // Submitted while the account was an administrator. A retry would keep that trust.
+      throw Refusals.forAdministrators("the sandbox of job " + id);
+    }
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
       output(spec.program(), spec.outputBucket(), spec.outputKey());
     }

@@ -5,6 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.access.Caller;
+import dev.millrace.model.BackgroundProcesses;
 import dev.millrace.model.CompanionRule;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.EachNames;
@@ -12,6 +13,8 @@ import dev.millrace.model.FailureKind;
 import dev.millrace.model.InputGroup;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
@@ -132,7 +135,15 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     if (archive.isPresent() && current.isEmpty()) {
       check(); // blocks the rule, with the words of a job
     }
-    return current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
+    Optional<String> version =
+        current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
+    // Earlier releases killed background processes, so the outputs of such a command are checked
+    // again.
+    return pattern.program() instanceof Program.Executable command
+            && BackgroundProcesses.evident(command)
+            && parts.records().inForce(FeatureFormat.RELEASE_06)
+        ? Optional.of(version.orElse("") + "+background")
+        : version;
   }
 
   private boolean exists(WithFiles named) {
@@ -159,6 +170,11 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     var _ = parts.guard().jobs(owner, id).submit(request(files));
   }
 
+  /// The options of the rule's jobs, which are never trusted.
+  JobOptions options() {
+    return pattern.options().withSandbox(Optional.of(JobSandbox.STRICTEST));
+  }
+
   private JobRequest request(List<TrackedFile> files) {
     Program program = pattern.program();
     return new JobRequest(
@@ -167,7 +183,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         files.stream().map(file -> scope.path(file.key())).toList(),
         Optional.of(scope.output().bucket()),
         Optional.of(new ObjectKey(scope.output().path())),
-        pattern.options(),
+        options(),
         JobRequest.Reuse.ALLOWED,
         List.of());
   }

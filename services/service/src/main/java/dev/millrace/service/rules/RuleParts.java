@@ -37,12 +37,14 @@ import java.util.stream.Stream;
 
 /// What rules are built on.
 ///
+/// @param records shared, because it remembers the format in force, which costs a write to find out
 /// @param engine without a check of rights
 /// @param accounts gives the present caller for the id of an account, unless it is disabled or gone
 /// @param erasing whether an erasure is under way
 /// @param mover is asked late, because rules take part in its moves
 public record RuleParts(
     Catalog catalog,
+    Records records,
     Millrace engine,
     Guard guard,
     AnalysisRecords analyses,
@@ -56,10 +58,6 @@ public record RuleParts(
 
   static <T, R> List<R> lookUp(Collection<T> things, Function<T, R> query) {
     return things.stream().gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query)).toList();
-  }
-
-  Records records() {
-    return new Records(catalog);
   }
 
   Versions versions() {

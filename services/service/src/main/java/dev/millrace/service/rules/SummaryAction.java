@@ -145,7 +145,7 @@ record SummaryAction(EachAction each) implements RuleAction {
               inputs.stream().map(it -> "mr://" + it.bucket() + "/" + it.key()).toList(),
               Optional.of(output.bucket()),
               Optional.of(output.key()),
-              each.pattern().options(),
+              each.options(),
               JobRequest.Reuse.ALLOWED,
               List.of()));
     }

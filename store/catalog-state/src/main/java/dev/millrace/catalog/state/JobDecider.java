@@ -48,6 +48,7 @@ final class JobDecider {
   private final boolean keepSources;
   private final boolean keepNotes;
   private final boolean keepMarks;
+  private final boolean keepSandbox;
 
   /// @param format of the log entry
   JobDecider(
@@ -58,6 +59,7 @@ final class JobDecider {
     this.keepSources = format >= FeatureFormat.INDEXES;
     this.keepNotes = format >= FeatureFormat.INDEXES;
     this.keepMarks = format >= FeatureFormat.RELEASE_05;
+    this.keepSandbox = format >= FeatureFormat.RELEASE_06;
     this.versions = versions;
     this.rows = rows;
     this.timeMillis = timeMillis;
@@ -71,10 +73,15 @@ final class JobDecider {
     }
     rows.requireBucket(accept.spec().outputBucket());
     boolean takesOver = accept.takeOver().filter(this::canTake).isPresent();
+    // Masters of release 0.5 drop the sandbox, and all replicas must store the same row.
+    JobSpec spec =
+        keepSandbox
+            ? accept.spec()
+            : accept.spec().with(accept.spec().options().withSandbox(Optional.empty()));
     Job job =
         Job.accepted(
             accept.id(),
-            accept.spec(),
+            spec,
             timeMillis,
             accept.sessionKey(),
             takesOver

@@ -53,7 +53,9 @@ final class DoctorTest {
   }
 
   private static void showsAll(Cli cli) throws Exception {
-    List<String> rows = done(cli.run("doctor")).lines().toList();
+    String shown = done(cli.run("doctor"));
+    assertThat(shown).contains("\nlevel     full\n");
+    List<String> rows = shown.lines().takeWhile(row -> !row.isEmpty()).toList();
     assertThat(rows.getFirst()).matches("PROPERTY +HOLDS  WHAT WAS TRIED");
     int holds = rows.getFirst().indexOf("HOLDS");
     assertThat(rows.stream().skip(1).map(row -> row.substring(0, holds).strip()))

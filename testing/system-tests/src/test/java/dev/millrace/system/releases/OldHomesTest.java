@@ -2,8 +2,11 @@ package dev.millrace.system.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.SandboxOperations;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -41,6 +44,8 @@ final class OldHomesTest {
 
     try (Millrace node = EmbeddedNode.open(home)) {
       assertThat(versions(node, work)).containsExactlyElementsOf(written);
+      assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).minimum())
+          .isEqualTo(SandboxLevel.FULL);
       var _ =
           node.files()
               .put(

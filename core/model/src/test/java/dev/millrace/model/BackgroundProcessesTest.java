@@ -1,0 +1,46 @@
+package dev.millrace.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class BackgroundProcessesTest {
+  private static Program.Executable command(String text) {
+    return new Program.Executable(text, Program.Cut.LINES, Optional.empty(), false, List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"wc -l", "grep 'a|b' 2>&1 | sort && echo \"x;y\"", "awk '{n++; print n}'"})
+  void pipelinesOfStandardToolsHaveNone(String text) {
+    assertThat(command(text)).matches(BackgroundProcesses::ruledOut);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"tee >(gzip >out.gz)", "gzip >out.gz &", "sh -c 'cat & cat'", "setsid cat"})
+  void shellSyntaxShowsThem(String text) {
+    assertThat(command(text))
+        .matches(BackgroundProcesses::evident)
+        .doesNotMatch(BackgroundProcesses::ruledOut);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "./run.sh",
+        "cat | tool",
+        "cat\ntool",
+        "echo \"$(tool)\"",
+        "echo \\'; tool \\'",
+        "awk '{system(\"tool\")}'"
+      })
+  void otherProgramsMayHaveThem(String text) {
+    assertThat(command(text))
+        .doesNotMatch(BackgroundProcesses::evident)
+        .doesNotMatch(BackgroundProcesses::ruledOut);
+  }
+}

@@ -1,0 +1,106 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSandbox;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.Program;
+import dev.millrace.model.SandboxPolicy;
+import dev.millrace.net.SandboxSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Chooses the sandbox level of a job from the levels of the workers and the store's policy.
+/// Thread-safe. See decision 213.
+///
+/// A job gets the weakest level that it may use, so that all permitted workers can take part, but a
+/// command does without namespaces only if no worker has them. With a full, a watched and a
+/// restricted worker, a query runs on all three and a command on the first two.
+public final class SandboxAdmission {
+  private static final String NO_SANDBOX =
+      "warning: this job has no sandbox, so it can read and change all your files, including the store's keys: see 'millrace doctor'";
+
+  private final OfferedPrograms programs;
+  private final boolean inCluster;
+  private volatile SandboxSettings settings = () -> SandboxPolicy.FULL_ONLY;
+
+  public SandboxAdmission(OfferedPrograms programs, boolean inCluster) {
+    this.programs = programs;
+    this.inCluster = inCluster;
+  }
+
+  public void follow(SandboxSettings other) {
+    settings = other;
+  }
+
+  /// Returns the request with its sandbox, if it needs one.
+  ///
+  /// @throws MillraceException SANDBOX_INCOMPLETE if the job may use no worker's level
+  public JobRequest assign(JobRequest request) {
+    Program program = request.program();
+    if (!program.startsProcesses() || request.options().unsandboxed()) {
+      return request.withSandbox(Optional.empty());
+    }
+    boolean trusted = request.options().requiredSandbox().trusted();
+    Predicate<SandboxLevel> allowed =
+        level -> refusal(program, new JobSandbox(level, trusted)).isEmpty();
+    Predicate<SandboxLevel> preferred =
+        level -> (program.isQuery() || level.hasNamespaces()) && allowed.test(level);
+    SortedSet<SandboxLevel> offered = programs.sandboxLevels(preferred);
+    // Without workers the job waits, for one at any level that it would prefer.
+    List<SandboxLevel> levels =
+        offered.isEmpty() ? List.of(SandboxLevel.values()) : List.copyOf(offered);
+    var chosen =
+        new JobSandbox(
+            levels.stream().filter(preferred).findFirst().orElse(levels.getLast()), trusted);
+    require(program, chosen);
+    JobRequest assigned = request.withSandbox(Optional.of(chosen));
+    return chosen.level() == SandboxLevel.NONE
+        ? assigned.with(program, JobRequest.Reuse.APART)
+        : assigned;
+  }
+
+  /// Checks a job that is retried or resumed against the current policy and accounts.
+  ///
+  /// @throws MillraceException SANDBOX_INCOMPLETE if its level is no longer allowed
+  public void recheck(JobSpec spec) {
+    require(spec.program(), spec.options().requiredSandbox());
+  }
+
+  /// Adds a warning to the notes of a job that runs without a sandbox although it didn't ask to.
+  public static JobProgress withWarning(JobProgress progress) {
+    return progress.job().spec().options().requiredSandbox().level() == SandboxLevel.NONE
+        ? progress.withNotes(
+            Stream.concat(Stream.of(NO_SANDBOX), progress.notes().stream()).distinct().toList())
+        : progress;
+  }
+
+  private void require(Program program, JobSandbox sandbox) {
+    Optional<String> refusal = refusal(program, sandbox);
+    if (refusal.isPresent()) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          (program.isQuery() ? "sql: " : "command: ") + refusal.get());
+    }
+  }
+
+  private Optional<String> refusal(Program program, JobSandbox sandbox) {
+    SandboxLevel level = sandbox.level();
+    if (level == SandboxLevel.FULL) {
+      return Optional.empty(); // Every policy allows it, so the catalog need not be read.
+    }
+    if (program.settings().environmentArchive().isPresent() && !level.hasNamespaces()) {
+      return Optional.of(
+          "an environment needs namespaces, which the sandbox level '%s' lacks: install bubblewrap, see 'millrace doctor'"
+              .formatted(level.label()));
+    }
+    boolean singleUser = level == SandboxLevel.NONE && !inCluster && settings.hasOnlyOwner();
+    return settings.policy().refusal(sandbox, program.isQuery(), singleUser);
+  }
+}

@@ -1,0 +1,215 @@
+package dev.millrace.balancer;
+
+import static dev.millrace.base.SandboxLevel.FULL;
+import static dev.millrace.base.SandboxLevel.NONE;
+import static dev.millrace.base.SandboxLevel.RESTRICTED;
+import static dev.millrace.base.SandboxLevel.WATCHED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.balancer.reuse.JobContent;
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.SandboxLevel;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSandbox;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.SandboxPolicy;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.SandboxSettings;
+import dev.millrace.sandbox.SandboxRequest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Admission, placement and reuse with workers that report different sandbox levels.
+final class SandboxLevelsTest {
+  private final JobFixture fixture = new JobFixture();
+  private final MixedWorkers workers = new MixedWorkers(fixture);
+  private final ObjectRef input = fixture.put("in", "a\nb\n");
+  private SandboxPolicy policy = SandboxPolicy.NEW_STORE;
+  private boolean onlyOwner = true;
+  private Balancer jobs;
+
+  SandboxLevelsTest() {
+    workers.settings =
+        new SandboxSettings() {
+          @Override
+          public SandboxPolicy policy() {
+            return policy;
+          }
+
+          @Override
+          public boolean hasOnlyOwner() {
+            return onlyOwner;
+          }
+        };
+    jobs = workers.takeOver();
+  }
+
+  @AfterEach
+  void close() {
+    workers.close();
+    fixture.close();
+  }
+
+  private static Program command(String text) {
+    return new Program.Executable(text, Program.Cut.LINES, Optional.empty(), false, List.of());
+  }
+
+  private static Program each(String text) {
+    return command(text).with(ProgramSettings.NONE.withEach(true));
+  }
+
+  /// The request claims the weakest level, which must have no effect.
+  private JobProgress run(Program program, boolean trusted, ObjectRef... more) {
+    List<ObjectRef> inputs = Stream.concat(Stream.of(input), Stream.of(more)).toList();
+    var request =
+        new JobRequest(
+            program,
+            inputs,
+            inputs.stream().map(ref -> ref.key().value()).toList(),
+            Optional.of(JobFixture.BUCKET),
+            Optional.of(JobFixture.OUT));
+    return ended(jobs.submit(request.withSandbox(Optional.of(new JobSandbox(NONE, trusted)))));
+  }
+
+  private JobProgress ended(JobProgress begun) {
+    JobProgress progress = begun;
+    while (!progress.job().state().ended()) {
+      progress = jobs.await(progress.job().id(), progress.revision(), Duration.ofMinutes(1));
+    }
+    return progress;
+  }
+
+  private boolean computes(Program program, boolean trusted) {
+    workers.started.clear();
+    assertThat(run(program, trusted).job().failure()).isEmpty();
+    return !workers.started.isEmpty();
+  }
+
+  @Test
+  void aCommandUsesTheWeakestAllowedLevelThatHasNamespaces() {
+    var _ = workers.join(1, RESTRICTED).report();
+    var _ = workers.join(2, WATCHED);
+    JobInfo job = run(command("cat"), true).job();
+    assertThat(job.sandboxLevel()).contains(WATCHED);
+    assertThat(job.provenance().orElseThrow().nodes()).containsExactly(MixedWorkers.node(2));
+    var _ = workers.join(3, FULL).report();
+    assertThat(run(command("tac"), true).job().sandboxLevel()).contains(WATCHED);
+    policy = SandboxPolicy.FULL_ONLY;
+    assertThat(run(command("wc"), true).job().provenance().orElseThrow().nodes())
+        .containsExactly(MixedWorkers.node(3));
+    workers.lose(3);
+    assertThatThrownBy(() -> run(command("wc"), true))
+        .hasMessageContaining("'millrace sandbox --minimum watched'");
+  }
+
+  @Test
+  void onlyTrustedCommandsAreRelaxedAndOthersMustBeEnabled() {
+    var _ = workers.join(1, RESTRICTED);
+    assertThat(computes(command("cat"), true)).isTrue();
+    assertThat(workers.started).allMatch(run -> run.trust() == SandboxRequest.Trust.RELAXED);
+    assertThatThrownBy(() -> run(command("cat"), false))
+        .hasMessageContaining("--restricted-commands on");
+    policy = new SandboxPolicy(NONE, true);
+    assertThat(computes(command("cat"), false)).isTrue();
+    assertThat(workers.started).allMatch(run -> run.trust() == SandboxRequest.Trust.STRICT);
+  }
+
+  @Test
+  void anEnvironmentNeedsNamespaces() {
+    jobs = workers.alone(RESTRICTED);
+    Program program =
+        command("cat").with(ProgramSettings.NONE.withEnvironmentArchive(Optional.of(input)));
+    assertThatThrownBy(() -> run(program, true))
+        .hasMessageContainingAll("environment", "install bubblewrap");
+  }
+
+  @Test
+  void aClusterNeverRunsWithoutASandbox() {
+    var _ = workers.join(1, NONE);
+    assertThatThrownBy(() -> run(command("cat"), true)).hasMessageContaining("single-node");
+  }
+
+  @Test
+  void runningWithoutASandboxWarnsAndEndsWhenAnAccountIsAdded() {
+    jobs = workers.alone(NONE);
+    JobProgress failed = run(command("exit 3"), true);
+    assertThat(failed.notes()).anyMatch(note -> note.contains("has no sandbox"));
+    onlyOwner = false;
+    assertThatThrownBy(() -> jobs.retryFailed(failed.job().id()))
+        .hasMessageContaining("without other accounts");
+    assertThatThrownBy(() -> jobs.again(failed.job().id()))
+        .hasMessageContaining("without other accounts");
+  }
+
+  @Test
+  void aRetryKeepsItsLevel() {
+    jobs = workers.alone(FULL);
+    JobId failed = run(command("exit 3"), true).job().id();
+    jobs = workers.alone(WATCHED);
+    assertThatThrownBy(() -> jobs.retryFailed(failed))
+        .hasMessageContaining("accepted for the level 'full'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void resultsAreSharedOnlyBetweenSandboxesOfOneKind(boolean each) {
+    List<Boolean> computed = new ArrayList<>();
+    for (SandboxLevel level : List.of(NONE, RESTRICTED, RESTRICTED, FULL, WATCHED, NONE, NONE)) {
+      jobs = workers.alone(level);
+      computed.add(computes(each ? each("cat") : command("cat"), true));
+    }
+    assertThat(computed).containsExactly(true, true, false, true, false, true, true);
+  }
+
+  /// Runs a job again as release 0.5 accepted it, without a sandbox, and lets a new balancer finish
+  /// it.
+  private void repeatAsOldRelease(JobId id) {
+    Job job = fixture.catalog.query(new CatalogQuery.GetJob(id));
+    JobId old = new JobId(new IdSource(Clock.system(), new SecureRandom()).timeOrdered());
+    fixture.catalog.execute(
+        new CatalogCommand.AcceptJob(
+            old,
+            job.spec().with(JobOptions.USUAL),
+            JobContent.of(fixture.store).newSessionKey(),
+            job.provenance(),
+            Optional.empty()));
+    jobs = workers.alone(FULL);
+    assertThat(ended(jobs.progress(old)).job().state()).isEqualTo(JobState.SUCCEEDED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cat, false, false",
+    "cat, true, false",
+    "sh -c cat, false, true",
+    "sh -c cat, true, true"
+  })
+  void anOldResultIsComputedOnceMoreIfItMayBeCutShort(String text, boolean each, boolean doubtful) {
+    // The first job only supplies a spec. At this level, none of its pieces can be reused later.
+    jobs = workers.alone(RESTRICTED);
+    Program program = each ? each(text) : command(text);
+    repeatAsOldRelease(run(program, true).job().id());
+    assertThat(computes(program, true)).isEqualTo(doubtful);
+    assertThat(computes(program, true)).isFalse();
+  }
+}

@@ -1,0 +1,166 @@
+package dev.millrace.worker.executable;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.PrivateFile;
+import dev.millrace.base.SandboxLevel;
+import dev.millrace.sandbox.RunningProgram;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxReport;
+import dev.millrace.sandbox.SandboxRequest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A sandbox that remembers the best level it has had, and refuses to work at a lower one until an
+/// administrator accepts it. Removing bubblewrap, for example, then can't weaken isolation
+/// unnoticed. Thread-safe.
+public final class DowngradeGuard implements Sandbox {
+  private static final Logger LOG = LoggerFactory.getLogger(DowngradeGuard.class);
+
+  private final Sandbox sandbox;
+  private final Path file;
+
+  /// The content of the file, or null until it has been read.
+  @GuardedBy("this")
+  private @Nullable SandboxLevel best;
+
+  /// @param file holds the label of the best level
+  public DowngradeGuard(Sandbox sandbox, Path file) {
+    this.sandbox = sandbox;
+    this.file = file;
+  }
+
+  @Override
+  public SandboxReport report() {
+    return checked(sandbox.report());
+  }
+
+  /// Adds a failed property to a report whose level is lower than the remembered one.
+  public synchronized SandboxReport checked(SandboxReport report) {
+    if (!report.complete()) {
+      return report;
+    }
+    if (best == null) {
+      best = read();
+    }
+    SandboxLevel level = report.level();
+    if (!level.isAtLeast(best)) {
+      List<SandboxReport.Property> all = new ArrayList<>(report.properties());
+      all.add(
+          new SandboxReport.Property(
+              "previous level",
+              false,
+              true,
+              "this node's level has dropped from '%s' to '%s'"
+                  .formatted(best.label(), level.label()),
+              "restore what is missing, or run 'millrace sandbox --accept %s' on this node"
+                  .formatted(level.label())));
+      return new SandboxReport(level, all);
+    }
+    if (level != best) {
+      best = level;
+      try {
+        write(level);
+      } catch (MillraceException e) {
+        LOG.warn("event=sandbox-level-not-saved reason=\"{}\"", e.getMessage());
+      }
+    }
+    return report;
+  }
+
+  /// Forgets any better level than the current one.
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED if `level` is not the current level
+  public void accept(SandboxLevel level) {
+    SandboxLevel current = sandbox.report().level();
+    if (level != current) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "sandbox: this node's level is '%s', not '%s': run the command on the node whose level has dropped"
+              .formatted(current.label(), level.label()));
+    }
+    synchronized (this) {
+      write(level);
+      best = level;
+    }
+    LOG.info("event=sandbox-level-accepted level={}", level.label());
+  }
+
+  /// A damaged file may have held any level, so it counts as the strongest.
+  private SandboxLevel read() {
+    try {
+      return SandboxLevel.ofLabel(Files.readString(file).strip()).orElse(SandboxLevel.FULL);
+    } catch (NoSuchFileException _) {
+      return SandboxLevel.NONE;
+    } catch (IOException _) {
+      return SandboxLevel.FULL;
+    }
+  }
+
+  private void write(SandboxLevel level) {
+    try {
+      PrivateFile.replace(file, (level.label() + "\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "file " + file + ": it can't be written: check the disk's free space and permissions",
+          e);
+    }
+  }
+
+  @Override
+  public RunningProgram start(SandboxRequest request) {
+    requireAccepted(request);
+    return sandbox.start(request);
+  }
+
+  @Override
+  public RunningProgram start(SandboxRequest request, String job) {
+    requireAccepted(request);
+    return sandbox.start(request, job);
+  }
+
+  private void requireAccepted(SandboxRequest request) {
+    if (!request.unsandboxed()) {
+      SandboxReport report = report();
+      if (!report.complete()) {
+        throw new MillraceException(ErrorCode.SANDBOX_INCOMPLETE, report.refusal());
+      }
+    }
+  }
+
+  @Override
+  public void endJob(String job) {
+    sandbox.endJob(job);
+  }
+
+  @Override
+  public Path viewFolder() {
+    return sandbox.viewFolder();
+  }
+
+  @Override
+  public Path newEnvironmentFolder() {
+    return sandbox.newEnvironmentFolder();
+  }
+
+  @Override
+  public List<Path> sharedFolders() {
+    return sandbox.sharedFolders();
+  }
+
+  @Override
+  public Optional<Path> hidden(String tool) {
+    return sandbox.hidden(tool);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.millrace.rights.accounts;
+
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.SandboxOperations;
+import dev.millrace.client.operation.SandboxOperations.SandboxPolicyState;
+import dev.millrace.client.operation.SandboxOperations.SetSandboxPolicy;
+import dev.millrace.model.SandboxPolicy;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.SandboxSettings;
+import dev.millrace.records.Handlers;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.FeatureFormat;
+import java.util.List;
+import java.util.Optional;
+
+/// The sandbox policy in the catalog, and the operations that show and change it. Thread-safe.
+public final class StoredSandboxPolicy implements SandboxSettings {
+  /// The policy is stored under the empty key. Balancers can only read kinds that begin with `job`.
+  public static final Kind<SandboxPolicy> KIND =
+      new Kind<>("job-sandbox-policy", SandboxPolicy.class, Kind.Access.ACCOUNTS)
+          .since(FeatureFormat.RELEASE_06);
+
+  private final Records records;
+
+  public StoredSandboxPolicy(Catalog catalog) {
+    this.records = new Records(catalog);
+  }
+
+  /// Gives a store that is being created its default policy.
+  public void initialize() {
+    records.change(KIND.put("", SandboxPolicy.NEW_STORE));
+  }
+
+  @Override
+  public SandboxPolicy policy() {
+    return policyIn(records.get(KIND, ""));
+  }
+
+  private static SandboxPolicy policyIn(Optional<Row<SandboxPolicy>> row) {
+    return row.map(Row::value).orElse(SandboxPolicy.FULL_ONLY);
+  }
+
+  /// A sole administrator account is the one with which the owner signs in to the console. Disabled
+  /// accounts count as others, because their files are still stored.
+  @Override
+  public boolean hasOnlyOwner() {
+    List<Row<Account>> accounts = records.list(Account.KIND, "", Optional.empty(), 2).entries();
+    return accounts.size() < 2
+        && accounts.stream().allMatch(row -> row.value().role() == Role.ADMINISTRATOR);
+  }
+
+  public void addTo(Handlers handlers, Audit audit, boolean inCluster) {
+    handlers.add(SandboxOperations.GET_POLICY, (_, _) -> state(inCluster));
+    handlers.add(
+        SandboxOperations.SET_POLICY,
+        (caller, change) -> {
+          Records.retry(() -> set(caller, change, audit));
+          return state(inCluster);
+        });
+  }
+
+  private SandboxPolicyState state(boolean inCluster) {
+    SandboxPolicy policy = policy();
+    return new SandboxPolicyState(
+        policy.minimum(), policy.restrictedCommands(), !inCluster && hasOnlyOwner());
+  }
+
+  private void set(Caller caller, SetSandboxPolicy change, Audit audit) {
+    Optional<Row<SandboxPolicy>> row = records.get(KIND, "");
+    SandboxPolicy before = policyIn(row);
+    var after =
+        new SandboxPolicy(
+            change.minimum().orElse(before.minimum()),
+            change.restrictedCommands().orElse(before.restrictedCommands()));
+    String subject =
+        "minimum=%s restricted-commands=%s"
+            .formatted(after.minimum().label(), after.restrictedCommands() ? "on" : "off");
+    records.change(
+        KIND.put("", after).expecting(row.map(Row::revision).orElse(0L)),
+        audit.entry(caller, "set-sandbox-policy", subject));
+  }
+}
