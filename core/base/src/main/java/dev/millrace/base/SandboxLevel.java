@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// How well a machine isolates commands and queries, from the weakest level to the strongest.
-
 public enum SandboxLevel {
   /// No isolation: a program can read whatever the node can, including its keys.
   NONE,

@@ -29,6 +29,12 @@ public final class RunNotes {
   /// Begins the counter of a file that was thrown away. The file's name follows.
   public static final String DISCARDED = "discarded ";
 
+  /// Begins the counter of an idle background process that was killed. Its name follows.
+  public static final String STOPPED = "stopped ";
+
+  /// Counts the runs in whose command the fixed paths of a sandbox were replaced by real ones.
+  public static final String REAL_PATHS = "real paths";
+
   /// Counts the lines that a task has sorted.
   public static final String LINES = "lines";
 
@@ -79,6 +85,8 @@ public final class RunNotes {
   public static boolean isForJob(String counter) {
     return counter.startsWith(DISCARDED)
         || counter.startsWith(NOTE)
+        || counter.startsWith(STOPPED)
+        || counter.equals(REAL_PATHS)
         || counter.equals(OTHER_SEPARATOR);
   }
 
@@ -88,8 +96,10 @@ public final class RunNotes {
     if (counter.startsWith(NOTE)) {
       return counters.stream().filter(name -> name.startsWith(NOTE)).count() <= MAX_NOTES;
     }
-    return !counter.startsWith(DISCARDED)
-        || counters.stream().filter(name -> name.startsWith(DISCARDED)).count() <= NAMED_FILES;
+    return Stream.of(DISCARDED, STOPPED)
+        .filter(counter::startsWith)
+        .allMatch(
+            kind -> counters.stream().filter(name -> name.startsWith(kind)).count() <= NAMED_FILES);
   }
 
   /// The notes of the tasks, and then those that follow from the text of the command.
@@ -146,7 +156,23 @@ public final class RunNotes {
               .formatted(chosen.isEmpty() ? "tab" : "'" + Text.printable(chosen) + "'"));
     }
     frequentKey(sum(pieces, LINES), last).ifPresent(notes::add);
-    discarded(Stream.concat(pieces.stream(), last.stream())).ifPresent(notes::add);
+    List<TaskResult> all = Stream.concat(pieces.stream(), last.stream()).toList();
+    names(all, DISCARDED)
+        .ifPresent(files ->
+            notes.add(
+                "files that the command wrote were thrown away ("
+                    + files
+                    + "): the result is its standard output, unless you add --files"));
+    names(all, STOPPED)
+        .ifPresent(processes ->
+            notes.add(
+                "the command left idle background processes, which were stopped ("
+                    + processes
+                    + "): if they had more to write, the result is incomplete, so end the command with 'wait'"));
+    if (sum(all, REAL_PATHS) > 0) {
+      notes.add(
+          "the command ran without bubblewrap, so paths such as /program and /with were replaced by real ones: inside scripts, use $MILLRACE_PROGRAM and $MILLRACE_WITH");
+    }
     return notes;
   }
 
@@ -192,22 +218,20 @@ public final class RunNotes {
                     Math.round(100.0 * key.getValue() / lines)));
   }
 
-  private static Optional<String> discarded(Stream<TaskResult> tasks) {
+  private static Optional<String> names(List<TaskResult> tasks, String kind) {
     List<String> names =
-        tasks
+        tasks.stream()
             .flatMap(task -> task.counters().keySet().stream().sorted())
-            .filter(counter -> counter.startsWith(DISCARDED))
+            .filter(counter -> counter.startsWith(kind))
             .distinct()
             .limit(NAMED_FILES + 1)
-            .map(counter -> "'" + Text.printable(counter.substring(DISCARDED.length())) + "'")
+            .map(counter -> "'" + Text.printable(counter.substring(kind.length())) + "'")
             .toList();
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "files that the command wrote were thrown away (%s%s): the result is its standard output, unless you add --files"
-                .formatted(
-                    names.stream().limit(NAMED_FILES).collect(Collectors.joining(", ")),
-                    names.size() > NAMED_FILES ? " and more" : ""));
+            names.stream().limit(NAMED_FILES).collect(Collectors.joining(", "))
+                + (names.size() > NAMED_FILES ? " and more" : ""));
   }
 
   private static long sum(List<TaskResult> tasks, String counter) {

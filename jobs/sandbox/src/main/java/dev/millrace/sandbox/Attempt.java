@@ -126,8 +126,9 @@ final class Attempt implements RunningProgram {
   }
 
   private void look() {
-    if (parts.group().ranOutOfMemory()) {
-      end(Cause.OUT_OF_MEMORY);
+    Cause exceeded = parts.group().poll();
+    if (exceeded != Cause.NONE) {
+      end(exceeded);
     } else {
       endIfOutOfTime();
     }
@@ -248,11 +249,11 @@ final class Attempt implements RunningProgram {
     if (cause == Cause.NONE) {
       cause = why;
     }
+    parts.group().killAll();
     // This uses the handle, because `Process` would close its streams, and the last output would be
     // lost.
     parts.process().toHandle().destroyForcibly();
     parts.killGroup().run();
-    parts.group().killAll();
     if (paused) {
       parts.group().freeze(false); // a frozen process dies only when it is thawed
     }
@@ -312,13 +313,35 @@ final class Attempt implements RunningProgram {
 
   /// The folder in `/proc` of the first process inside the sandbox, which must be its only one.
   Path firstProcess() throws IOException {
-    return parts.group().joins().stream()
-        .limit(1)
-        .flatMap(file -> ControlFiles.read(file).lines())
-        .filter(id -> Long.parseLong(id) != parts.process().pid())
-        .map(Path.of("/proc")::resolve)
+    return parts.group().members().stream()
+        .filter(member -> member.parent() == parts.process().pid())
+        .map(member -> Path.of("/proc/" + member.id()))
         .findFirst()
-        .orElseThrow(() -> new IOException("its first process is in no control group"));
+        .orElseThrow(() -> new IOException("its first process is gone"));
+  }
+
+  @Override
+  public List<String> awaitBackground(BooleanSupplier outputWaits) {
+    return new BackgroundProcesses(this, end::isDone, outputWaits).await();
+  }
+
+  /// All its processes, including orphans. An unsandboxed program without a cgroup has only its
+  /// session to tell them by.
+  synchronized List<ProcessStat> members() {
+    if (over) {
+      return List.of();
+    }
+    List<ProcessStat> members = parts.group().members();
+    long leader = parts.process().pid();
+    return !members.isEmpty()
+        ? members
+        : ProcessStat.of(ProcessHandle.allProcesses().map(ProcessHandle::pid).toList()).stream()
+            .filter(process -> process.session() == leader || process.parent() == leader)
+            .toList();
+  }
+
+  synchronized boolean isPaused() {
+    return paused;
   }
 
   /// Whether the program has lacked memory or processes so far.

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.sandbox.SandboxReport.Property;
 import dev.millrace.sandbox.SandboxedStart.Tools;
 import java.io.IOException;
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The sandbox of a Linux machine. Bubblewrap controls what a program sees, control groups limit
-/// what it uses, and a seccomp filter restricts its system calls. The sandbox changes nothing on
-/// the machine before its first use. When it is closed, it removes everything that it created.
-/// Thread-safe.
+/// The sandbox of a Linux machine, at the best [SandboxLevel] that the machine offers. Only a
+/// missing facility lowers the level; a failed self-test refuses programs instead. The sandbox
+/// changes nothing on the machine before its first use. When it is closed, it removes everything
+/// that it created. Thread-safe.
 public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BubblewrapSandbox.class);
 
@@ -39,7 +40,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private @Nullable SandboxResources resources;
 
   @GuardedBy("this")
-  private @Nullable SandboxedStart sandboxed;
+  private @Nullable ProgramStart sandboxed;
 
   /// The report is written under this object's lock.
   private volatile @Nullable SandboxReport report;
@@ -81,11 +82,28 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     if (known != null && (known.complete() || clock.nanoTime() - testedNanos < RETEST_NANOS)) {
       return known;
     }
+    return retest();
+  }
+
+  /// Repeats the self-test unless the full level has passed it, so that a remedy takes effect
+  /// without a restart. A level that has passed is only ever replaced by a better one.
+  public synchronized SandboxReport retest() {
+    SandboxReport known = report;
+    ProgramStart proven = sandboxed;
+    if (known != null && known.complete() && known.level() == SandboxLevel.FULL) {
+      return known;
+    }
     SandboxReport made = test();
+    if (known != null
+        && known.complete()
+        && !(made.complete() && made.level().isAtLeast(known.level()))) {
+      sandboxed = proven;
+      return known;
+    }
     report = made;
     testedNanos = clock.nanoTime();
     if (made.complete()) {
-      LOG.info("event=sandbox-complete");
+      LOG.info("event=sandbox-complete level={}", made.level().label());
     } else {
       LOG.warn("event=sandbox-incomplete reason=\"{}\"", made.refusal());
     }
@@ -109,19 +127,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   @GuardedBy("this")
   private SandboxReport test() {
-    Optional<Path> shell = facts.tool("sh");
-    Optional<Path> bubblewrap = facts.tool("bwrap");
-    Optional<Path> setpriv = facts.root() ? facts.tool("setpriv") : Optional.empty();
-    if (shell.isEmpty() || bubblewrap.isEmpty()) {
-      return stopped(
-          IsolationProperty.BUBBLEWRAP, "it is not installed", Remedies.INSTALL_BUBBLEWRAP);
-    }
-    if (facts.root() && setpriv.isEmpty()) {
-      return stopped(
-          IsolationProperty.PRIVILEGES,
-          "setpriv is not installed, and root needs it to give up its rights",
-          Remedies.INSTALL_UTIL_LINUX);
-    }
+
     if (Architecture.named(facts.architecture()).isEmpty()) {
       return stopped(
           IsolationProperty.SYSTEM_CALLS,
@@ -135,6 +141,13 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
           unfit.get(),
           "correct it, or change compute.sandbox-folders");
     }
+    Optional<Path> exposed = facts.root() ? Optional.empty() : shared.exposedSecret();
+    if (exposed.isPresent()) {
+      return stopped(
+          IsolationProperty.HOST_FILES,
+          exposed.get() + " is inside a system folder, so programs could read it",
+          "move it out of /usr, for example to /var/lib/millrace");
+    }
     SandboxResources open = resources();
     if (open.shown().isEmpty()) {
       return stopped(
@@ -142,22 +155,73 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
           "none of " + facts.publicFolders() + " can be created so that all users can enter it",
           "let root create one of them");
     }
-    // Made again for each test, because a remedy may have installed another bubblewrap.
-    SandboxedStart start =
-        sandboxed(open, open.shown().get(), shell.get(), new Tools(bubblewrap.get(), setpriv));
-    sandboxed = start;
-    return new SelfTest(open, start).run();
-  }
-
-  private SandboxedStart sandboxed(
-      SandboxResources open, ShownFiles shown, Path shell, Tools tools) {
     try {
-      HostView view = HostView.of(Path.of("/"), clock).with(shared.folders());
-      return new SandboxedStart(open, shown, view, open.shells(shell), tools, weakened);
+      return testBestLevel(open, HostView.of(Path.of("/"), clock).with(shared.folders()));
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "folders of this machine: " + e + ": check the disk", e);
     }
+  }
+
+  @GuardedBy("this")
+  private SandboxReport testBestLevel(SandboxResources open, HostView view) throws IOException {
+    Optional<Path> bubblewrap = facts.tool("bwrap");
+    Optional<Path> setpriv = facts.root() ? facts.tool("setpriv") : Optional.empty();
+    String title = IsolationProperty.BUBBLEWRAP.title();
+    if (bubblewrap.isEmpty()) {
+      return testLauncher(
+          open, view, Property.unfair(title, "it is not installed", Remedies.INSTALL_BUBBLEWRAP));
+    }
+    if (facts.root() && setpriv.isEmpty()) {
+      return testLauncher(
+          open,
+          view,
+          Property.unfair(title, "root can't use it without setpriv", Remedies.INSTALL_UTIL_LINUX));
+    }
+    var start =
+        new SandboxedStart(
+            open,
+            open.shown().orElseThrow(),
+            view,
+            open.shells(shell()),
+            new Tools(bubblewrap.get(), setpriv),
+            weakened);
+    sandboxed = start;
+    SelfTest test = new SelfTest(open, start);
+    Optional<String> problem = test.startProblem();
+    if (problem.isEmpty()) {
+      return test.run(List.of());
+    }
+    String why = problem.get();
+    return Remedies.lacksNamespaces(why, facts)
+        ? testLauncher(
+            open,
+            view,
+            Property.unfair(
+                IsolationProperty.NAMESPACES.title(), why, Remedies.namespaces(why, facts)))
+        : test.stopped(why);
+  }
+
+  @GuardedBy("this")
+  private SandboxReport testLauncher(SandboxResources open, HostView view, Property lacking) {
+    try {
+      var start = new LaunchedStart(open, view, shell());
+      sandboxed = start;
+      return new SelfTest(open, start).run(List.of(lacking));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.IO_ERROR) {
+        throw e;
+      }
+      return new SandboxReport(
+          SandboxLevel.RESTRICTED,
+          List.of(
+              lacking,
+              Property.missing("launcher", String.valueOf(e.getMessage()), lacking.remedy())));
+    }
+  }
+
+  private Path shell() {
+    return facts.tool("sh").orElse(Path.of("/bin/sh"));
   }
 
   private static SandboxReport stopped(IsolationProperty trait, String detail, String remedy) {
@@ -180,10 +244,11 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return false;
   }
 
-  /// Removes the copies that it made of files that are gone.
+  /// Removes the copies that it made of files that are gone, and stops idle launchers.
   public synchronized void removeOrphans() {
     if (resources != null) {
       resources.shown().ifPresent(ShownFiles::removeOrphans);
+      resources.launchers().removeIdle();
     }
   }
 
@@ -203,20 +268,22 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @Override
   public RunningProgram start(SandboxRequest request) {
     if (request.unsandboxed()) {
-      Path shell = facts.tool("sh").orElse(Path.of("/bin/sh"));
-      return foreign(request).orElseGet(() -> new PlainStart(resources(), shell).start(request));
+
+      return foreign(request).orElseGet(() -> new PlainStart(resources(), shell()).start(request));
     }
-    SandboxedStart start = complete();
+    ProgramStart start = complete();
     return foreign(request).orElseGet(() -> start.start(request));
   }
 
   @Override
   public RunningProgram start(SandboxRequest request, String job) {
-    if (request.unsandboxed() || !report().holds(IsolationProperty.REUSE)) {
+    if (request.unsandboxed()
+        || !report().holds(IsolationProperty.REUSE)
+        || !(complete() instanceof SandboxedStart bubblewrap)) {
       return start(request);
     }
     return foreign(request)
-        .or(() -> pool.start(complete(), request, job))
+        .or(() -> pool.start(bubblewrap, request, job))
         .orElseGet(() -> start(request));
   }
 
@@ -232,13 +299,17 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   @Override
   public Path newEnvironmentFolder() {
-    var _ = complete();
+    if (!complete().level().hasNamespaces()) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "--environment: it needs bubblewrap, which this machine can't use: install it, and see 'millrace doctor'");
+    }
     return resources().newEnvironmentFolder();
   }
 
-  private synchronized SandboxedStart complete() {
+  private synchronized ProgramStart complete() {
     SandboxReport found = report();
-    SandboxedStart start = sandboxed;
+    ProgramStart start = sandboxed;
     if (!found.complete() || start == null) {
       throw new MillraceException(ErrorCode.SANDBOX_INCOMPLETE, found.refusal());
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The options with which bubblewrap sets up one attempt, in the order in which it does so.
@@ -30,21 +31,28 @@ final class BwrapOptions {
   static final List<String> FOR_INIT =
       List.of("--as-pid-1", "--perms", "0111", "--file", "6", INIT, "--mqueue", "/dev/mqueue");
 
+  /// The options that are newer than bubblewrap 0.4. The seccomp filter, polling and an empty
+  /// environment replace them.
+  static final Set<String> OPTIONAL = Set.of("--disable-userns", "--size", "--perms", "--clearenv");
+
   private BwrapOptions() {}
 
   /// @param view the machine's own files
   /// @param files the paths at which bubblewrap can open the files of `request`, in the same order
   /// @param onDisk the folder for `/tmp`, unless that is in memory
   /// @param more further options, which can add files
+  /// @param lacking those of [#OPTIONAL] that this bubblewrap doesn't know
   static List<String> of(
       HostView view,
       ShownFiles shown,
       SandboxRequest request,
       List<Path> files,
       Optional<Path> onDisk,
-      List<String> more) {
+      List<String> more,
+      Set<String> lacking) {
     List<String> options = new ArrayList<>();
-    add(options, "--unshare-user --disable-userns --unshare-ipc --unshare-pid --unshare-net");
+    add(options, "--unshare-user --unshare-ipc --unshare-pid --unshare-net");
+    addUnless(lacking, options, "--disable-userns");
     add(options, "--unshare-uts --unshare-cgroup --die-with-parent --new-session --cap-drop ALL");
     add(options, "--hostname sandbox --uid " + RunAs.INSIDE + " --gid " + RunAs.INSIDE);
     options.addAll(view.options());
@@ -54,10 +62,10 @@ final class BwrapOptions {
     options.addAll(List.of("--ro-bind", shown.hosts().toString(), "/etc/hosts"));
     add(options, "--proc /proc --dev /dev");
     long scratch = request.limits().scratchBytes();
-    add(options, temporary("/dev/shm", request.limits().memoryBytes()));
+    addTemporary(lacking, options, "/dev/shm", request.limits().memoryBytes());
     onDisk.ifPresentOrElse(
         folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
-        () -> add(options, temporary("/tmp", scratch)));
+        () -> addTemporary(lacking, options, "/tmp", scratch));
     add(options, "--dir /tmp/out --symlink tmp/out /out");
     request.software().ifPresent(software -> show(options, software));
     view.shared().stream()
@@ -72,7 +80,8 @@ final class BwrapOptions {
       options.addAll(List.of("--ro-bind", folder.host().toString(), folder.inside()));
     }
     options.addAll(more);
-    add(options, "--remount-ro /dev --remount-ro / --clearenv");
+    add(options, "--remount-ro /dev --remount-ro /");
+    addUnless(lacking, options, "--clearenv");
     environment(request).forEach((name, value) -> options.addAll(List.of("--setenv", name, value)));
     add(options, "--chdir /tmp --seccomp " + FILTER_DESCRIPTOR);
     add(options, "--json-status-fd " + STATUS_DESCRIPTOR);
@@ -94,8 +103,17 @@ final class BwrapOptions {
     return environment;
   }
 
-  private static String temporary(String path, long sizeBytes) {
-    return "--perms 1777 --size " + sizeBytes + " --tmpfs " + path;
+  private static void addTemporary(
+      Set<String> lacking, List<String> options, String path, long sizeBytes) {
+    addUnless(lacking, options, "--perms", "1777");
+    addUnless(lacking, options, "--size", Long.toString(sizeBytes));
+    add(options, "--tmpfs " + path);
+  }
+
+  private static void addUnless(Set<String> lacking, List<String> options, String... option) {
+    if (!lacking.contains(option[0])) {
+      options.addAll(List.of(option));
+    }
   }
 
   private static void add(List<String> options, String words) {

@@ -26,6 +26,18 @@ interface ControlGroup {
   /// Whether no process is left. This is always true on a machine without control groups.
   boolean empty();
 
+  /// The processes in the group. The list is empty if the machine can't track them.
+  default List<ProcessStat> members() {
+    return joins().isEmpty()
+        ? List.of()
+        : ProcessStat.of(ControlFiles.processes(joins().getFirst().resolveSibling("")));
+  }
+
+  /// The limit for which the program must be killed now, if any.
+  default EndRules.Cause poll() {
+    return ranOutOfMemory() ? EndRules.Cause.OUT_OF_MEMORY : EndRules.Cause.NONE;
+  }
+
   /// Processor time used so far.
   long cpuNanos();
 

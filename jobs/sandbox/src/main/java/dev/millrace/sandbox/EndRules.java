@@ -9,7 +9,9 @@ final class EndRules {
     NONE,
     KILLED,
     OUT_OF_TIME,
-    OUT_OF_MEMORY
+    OUT_OF_MEMORY,
+    OUT_OF_PROCESSES,
+    OUT_OF_SCRATCH
   }
 
   /// The facts that are known after the end.
@@ -32,6 +34,12 @@ final class EndRules {
     }
     if (seen.ranOutOfMemory() || seen.cause() == Cause.OUT_OF_MEMORY) {
       return new SandboxEnd.OutOfMemory(limits.memoryBytes());
+    }
+    if (seen.cause() == Cause.OUT_OF_PROCESSES) {
+      return new SandboxEnd.OutOfProcesses();
+    }
+    if (seen.cause() == Cause.OUT_OF_SCRATCH) {
+      return new SandboxEnd.OutOfScratch();
     }
     if (seen.cause() == Cause.KILLED) {
       return new SandboxEnd.Signalled(KILL);

@@ -1,13 +1,17 @@
 package dev.millrace.sandbox;
 
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +53,29 @@ public final class Folders {
       empty.push(next);
     }
     empty.forEach(each -> attempt(each, () -> Files.delete(each)));
+  }
+
+  /// The size of the files in a folder that a program may be changing. Links are not followed.
+  static long sizeBytes(Path folder) {
+    AtomicLong sum = new AtomicLong();
+    attempt(
+        folder,
+        () ->
+            Files.walkFileTree(
+                folder,
+                new SimpleFileVisitor<>() {
+                  @Override
+                  public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                    sum.addAndGet(attributes.size());
+                    return FileVisitResult.CONTINUE;
+                  }
+
+                  @Override
+                  public FileVisitResult visitFileFailed(Path file, IOException e) {
+                    return FileVisitResult.CONTINUE;
+                  }
+                }));
+    return sum.get();
   }
 
   private static boolean isFolder(Path path) {

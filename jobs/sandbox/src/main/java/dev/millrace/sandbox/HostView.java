@@ -28,6 +28,20 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
     return new HostView(options, installed, folders);
   }
 
+  /// The same files as paths, for Landlock. A link in the configuration is left out, because a rule
+  /// would expose its target.
+  List<Path> readable() {
+    List<Path> paths = new ArrayList<>(shared);
+    paths.add(Path.of("/usr"));
+    BESIDE_USR.forEach(name -> paths.add(Path.of("/", name)));
+    ETC.forEach(name -> paths.add(Path.of("/etc", name)));
+    Stream.concat(installed.shown().stream(), installed.startUpFiles().stream())
+        .map(file -> Path.of(file.inside()))
+        .filter(path -> !Files.isSymbolicLink(path))
+        .forEach(paths::add);
+    return paths;
+  }
+
   /// Whether programs see this path. Links are not followed.
   static boolean shows(Path path, List<Path> shared) {
     return Stream.of(

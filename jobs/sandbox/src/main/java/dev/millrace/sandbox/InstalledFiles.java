@@ -73,11 +73,27 @@ final class InstalledFiles {
     return all;
   }
 
+  /// Files that programs can do without, but complain about if they exist and can't be read, as
+  /// under Landlock.
+  List<Shown> startUpFiles() {
+    List<Shown> all = new ArrayList<>();
+    add(root.resolve("etc/ssl/openssl.cnf"), all);
+    add(root.resolve("etc/pki/tls/openssl.cnf"), all);
+    Stream.of(namesInEtc())
+        .filter(name -> name.startsWith("python"))
+        .forEach(name -> add(root.resolve("etc", name, "sitecustomize.py"), all));
+    return all;
+  }
+
+  private String[] namesInEtc() {
+    return Objects.requireNonNullElse(root.resolve("etc").toFile().list(), new String[0]);
+  }
+
   private List<Shown> find() {
-    String[] names = Objects.requireNonNullElse(root.resolve("etc").toFile().list(), new String[0]);
+
     List<Shown> all = new ArrayList<>();
     Stream.concat(
-            Stream.of(names)
+            Stream.of(namesInEtc())
                 .filter(CONFIGURATION.asMatchPredicate())
                 .sorted()
                 .map(name -> "etc/" + name),

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.millrace.base.Check;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -27,6 +28,9 @@ final class Libc {
           Linker.Option.firstVariadicArg(2));
   private static final MethodHandle LIST_ATTRIBUTES =
       function("llistxattr", FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
+
+  private static final MethodHandle KILL =
+      function("kill", FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT));
 
   private Libc() {}
 
@@ -53,6 +57,16 @@ final class Libc {
       throw new IllegalStateException("bug: pipe2", e);
     }
     throw new IOException("too many open files for another pipe");
+  }
+
+  /// Sends a signal to one process, never to a group.
+  static void signal(long process, int signal) {
+    Check.that(process > 1, "signal for process %d", process);
+    try {
+      KILL.invokeExact((int) process, signal);
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: kill", e);
+    }
   }
 
   static void close(int descriptor) {

@@ -38,6 +38,11 @@ interface MachineFacts {
   /// the setting.
   Optional<String> setting(String name);
 
+  /// The newest version of Landlock to use. Tests lower it to imitate older kernels.
+  default int maxLandlockAbi() {
+    return Integer.MAX_VALUE;
+  }
+
   /// Whether systemd manages this machine and its tree of control groups.
   boolean systemd();
 

@@ -4,12 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Starts programs without a sandbox, if the owner of the machine allows this. A program runs as
 /// the user of this process, with a clean environment, in a scratch folder that is removed after
@@ -45,53 +42,16 @@ final class PlainStart {
     List<String> command = new ArrayList<>();
     Optional<Path> setsid = resources.facts().tool("setsid");
     setsid.ifPresent(tool -> command.add(tool.toString()));
-    request.command().forEach(word -> command.add(outside(word, scratch)));
+    RealPaths paths = new RealPaths(request, scratch, scratch, undo);
+    command.addAll(paths.command());
     group.limit(request.limits());
     List<String> words = StartScript.plain(shell, group, command);
-    Process process = resources.starter().start(words, environment(request, scratch), scratch);
+    Process process = resources.starter().start(words, paths.environment(), scratch);
     boolean ownSession = setsid.isPresent() && group.joins().isEmpty();
     Runnable killGroup = ownSession ? () -> killSession(process.pid()) : () -> {};
     return resources.watch(
         new Attempt.Parts(
             process, group, request.limits(), () -> true, killGroup, undo, Optional.empty()));
-  }
-
-  private static Map<String, String> environment(SandboxRequest request, Path scratch) {
-    Map<String, String> environment = new HashMap<>(SandboxRequest.standardEnvironment());
-    environment.replace("HOME", scratch.toString());
-    environment.replace("TMPDIR", scratch.toString());
-    environment.replaceAll((_, value) -> outside(value, scratch));
-    request
-        .environment()
-        .forEach((name, value) -> environment.put(name, real(name, value, request)));
-    environment.computeIfPresent(
-        "PATH",
-        (_, path) ->
-            Stream.of(path.split(":", -1))
-                .map(folder -> outside(folder, scratch))
-                .collect(Collectors.joining(":")));
-    return environment;
-  }
-
-  /// The value of a variable, with the real path of a [ReadOnlyFolder].
-  private static String real(String name, String value, SandboxRequest request) {
-    for (ReadOnlyFolder folder : request.folders()) {
-      boolean ofFolders = name.startsWith("MILLRACE_") && !name.equals("MILLRACE_INPUT");
-      if (ofFolders && (value + "/").startsWith(folder.inside() + "/")) {
-        return folder.host() + value.substring(folder.inside().length());
-      }
-    }
-    return value;
-  }
-
-  /// Replaces a path inside a sandbox by the corresponding path outside.
-  private static String outside(String word, Path scratch) {
-    boolean inside =
-        word.equals("/out")
-            || word.equals("/program")
-            || word.startsWith("/out/")
-            || word.startsWith(ReadOnlyFile.FOLDER);
-    return inside ? scratch + word : word;
   }
 
   /// Kills the session when there are no control groups. Processes that began their own session are

@@ -1,6 +1,9 @@
 package dev.millrace.sandbox;
 
+import java.util.regex.Pattern;
+
 /// Advice for the owner of a machine when the sandbox lacks something.
+
 final class Remedies {
   static final String INSTALL_BUBBLEWRAP =
       "apt install bubblewrap (Fedora: dnf install bubblewrap; Arch: pacman -S bubblewrap)";
@@ -27,9 +30,9 @@ final class Remedies {
       """;
 
   /// Older versions can neither limit the size of `/tmp` nor forbid nested user namespaces.
-  private static final String NEWER_BUBBLEWRAP =
+  static final String NEWER_BUBBLEWRAP =
       """
-      bubblewrap 0.8.0 or later is needed, and RHEL 9 and Ubuntu 22.04 have an older one; as root:
+      the full level needs bubblewrap 0.8.0 or later, and RHEL 9 and Ubuntu 22.04 have an older one; as root:
       micromamba create -y -p /opt/bubblewrap -c conda-forge bubblewrap && \
       ln -s /opt/bubblewrap/bin/bwrap /usr/local/bin/bwrap\
       """;
@@ -41,7 +44,21 @@ final class Remedies {
       --security-opt systempaths=unconfined --security-opt apparmor=unconfined …\
       """;
 
+  static final String LANDLOCK =
+      "install bubblewrap, or use Linux 5.13 or later with 'landlock' in the boot parameter lsm=";
+
+  /// The steps at which bubblewrap fails if the machine forbids namespaces or mounts.
+  private static final Pattern SET_UP_STEP =
+      Pattern.compile(
+          "bwrap: .*(namespace|[ug]id map|setgroups|loopback|/ slave|mount (proc|tmpfs|devpts)|pivot_root|Unknown option).*");
+
   private Remedies() {}
+
+  /// Whether bubblewrap's message shows that the machine lacks a facility. Other failures must not
+  /// lower the level.
+  static boolean lacksNamespaces(String why, MachineFacts facts) {
+    return SET_UP_STEP.matcher(why).matches() && !namespaces(why, facts).equals(REPORT);
+  }
 
   /// The advice for a property whose test did not finish.
   ///
@@ -72,7 +89,8 @@ final class Remedies {
     if (why.contains("ENOSPC") || why.contains("No space left on device")) {
       return "user namespaces are used up or forbidden: as root: sysctl -w user.max_user_namespaces=10000, and the same in /etc/sysctl.d";
     }
-    if (why.contains("No permissions to create")) {
+    if (why.contains("No permissions to creat")
+        || why.contains("does not support user namespaces")) {
       return "the kernel or a container forbids user namespaces to this user: as root: sysctl -w kernel.unprivileged_userns_clone=1; in a container, run the node outside";
     }
     return denied || why.contains("mount proc") ? CONTAINER : REPORT;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A sandbox whose first process, `init.sh`, starts one run after another. It ends with the first
@@ -251,6 +252,11 @@ final class ReusableSandbox implements AutoCloseable {
     @Override
     public SandboxEnd await() {
       return Attempt.await(end).orElseGet(attempt::await);
+    }
+
+    @Override
+    public List<String> awaitBackground(BooleanSupplier outputWaits) {
+      return new BackgroundProcesses(attempt, end::isDone, outputWaits).await();
     }
 
     @Override

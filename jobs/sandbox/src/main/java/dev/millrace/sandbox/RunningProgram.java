@@ -2,6 +2,8 @@ package dev.millrace.sandbox;
 
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// A program that was started. Thread-safe, but only one thread may use each stream. That should be
 /// a platform thread, because a virtual one can block its carrier there.
@@ -20,6 +22,15 @@ public interface RunningProgram extends AutoCloseable {
   /// @throws dev.millrace.base.MillraceException INTERRUPTED when this thread is interrupted; what
   ///   its scratch on a disk has failed with
   SandboxEnd await();
+
+  /// Waits until the program runs [BackgroundProcesses#HOLD] and its other processes have exited or
+  /// are idle, and then lets it continue. Returns early if the program ends.
+  ///
+  /// @param outputWaits whether the caller is currently holding up the program's standard output
+  /// @return the names of the idle processes, which were killed
+  default List<String> awaitBackground(BooleanSupplier outputWaits) {
+    return List.of();
+  }
 
   /// Whether its `/tmp` is a [DiskScratch.Folder].
   default boolean scratchOnDisk() {

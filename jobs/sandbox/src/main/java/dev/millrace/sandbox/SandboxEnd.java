@@ -17,6 +17,13 @@ public sealed interface SandboxEnd {
   /// The program took longer than allowed and was ended.
   record OutOfTime(long limitMillis) implements SandboxEnd {}
 
+  /// Polling found too many processes and threads. Under a cgroup, `fork` fails instead.
+  record OutOfProcesses() implements SandboxEnd {}
+
+  /// Polling found more scratch files than allowed. In a file system of that size, writes fail
+  /// instead.
+  record OutOfScratch() implements SandboxEnd {}
+
   /// The sandbox could not be set up; the program never ran.
   ///
   /// @param why one line

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /// <folder>/shown              what programs see; for root <a public folder>/TAG
 /// <shown>-views               stored files that programs see
 /// <shown>-environments        unpacked environments
+/// <shown>-runs                the folders of runs without namespaces
 /// <shown>-scratch             the mount of scratch that is on a disk
 /// ```
 ///
@@ -48,6 +49,7 @@ final class SandboxResources implements AutoCloseable {
   private final Optional<ScratchPlace> scratch;
   private final Optional<EnvironmentPlace> environments;
   private final Starter starter = new Starter();
+  private final LauncherPool launchers = new LauncherPool(starter);
   private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
   private final AtomicLong names = new AtomicLong();
 
@@ -71,6 +73,7 @@ final class SandboxResources implements AutoCloseable {
     this.finder = new GroupsFinder(facts, scopes, folder.resolve("groups"), name);
     finder.removeRemains();
     this.shown = openShown();
+    shown.ifPresent(SandboxResources::removeRuns);
     this.scratch = shown.map(files -> new ScratchPlace(files, disk));
     scratch.ifPresent(ScratchPlace::clear);
     this.environments = shown.map(EnvironmentPlace::new);
@@ -124,6 +127,14 @@ final class SandboxResources implements AutoCloseable {
       }
     }
     return Optional.empty();
+  }
+
+  private static void removeRuns(ShownFiles shown) {
+    Folders.remove(Path.of(shown.folder() + RunFolder.PARENT));
+  }
+
+  LauncherPool launchers() {
+    return launchers;
   }
 
   MachineFacts facts() {
@@ -267,7 +278,9 @@ final class SandboxResources implements AutoCloseable {
   public void close() {
     closeShells();
     attempts.forEach(Attempt::close);
+    launchers.close();
     starter.close();
+    shown.ifPresent(SandboxResources::removeRuns);
     scratch.ifPresent(ScratchPlace::clear);
     boolean cleared = environments.map(EnvironmentPlace::clear).orElse(true);
     shown.ifPresent(ShownFiles::close);

@@ -1,6 +1,6 @@
 package dev.millrace.sandbox;
 
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,19 +8,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Starts programs in bubblewrap. A shell executes `setpriv`, which drops the rights of root, and
 /// this executes `bwrap`. All of them are the same process. So an attempt needs only the two
 /// processes of bubblewrap in addition to the program.
-final class SandboxedStart {
+final class SandboxedStart implements ProgramStart {
   private final SandboxResources resources;
   private final ShownFiles shown;
   private final HostView view;
   private final WarmShells shells;
   private final Tools tools;
+  private final Set<String> lacking;
   private final UnaryOperator<List<String>> weakened;
 
   /// The programs of the machine that are needed.
@@ -37,22 +41,45 @@ final class SandboxedStart {
       HostView view,
       WarmShells shells,
       Tools tools,
-      UnaryOperator<List<String>> weakened) {
+      UnaryOperator<List<String>> weakened)
+      throws IOException {
     this.resources = resources;
     this.shown = shown;
     this.view = view;
     this.shells = shells;
     this.tools = tools;
     this.weakened = weakened;
+    Process help =
+        resources
+            .starter()
+            .start(List.of(tools.bubblewrap().toString(), "--help"), Map.of(), Path.of("/"));
+    String usage = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    this.lacking =
+        BwrapOptions.OPTIONAL.stream()
+            .filter(option -> !usage.isEmpty() && !usage.contains(option + " "))
+            .collect(Collectors.toSet());
   }
 
-  Path shell() {
+  @Override
+  public SandboxLevel level() {
+    return lacking.isEmpty() && hasCgroups() ? SandboxLevel.FULL : SandboxLevel.WATCHED;
+  }
+
+  boolean hasCgroups() {
+    return resources.groups().controllers().containsAll(Set.of(Controller.MEMORY, Controller.PIDS));
+  }
+
+  boolean supports(String option) {
+    return !lacking.contains(option);
+  }
+
+  @Override
+  public Path shell() {
     return shells.shell();
   }
 
-  /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT for a file of the
-  ///   order; IO_ERROR
-  Attempt start(SandboxRequest request) {
+  @Override
+  public Attempt start(SandboxRequest request) {
     return start(request, StartScript.gated(shell(), request.command()), List.of(), List.of());
   }
 
@@ -95,13 +122,21 @@ final class SandboxedStart {
                       request,
                       files,
                       scratch.map(DiskScratch.Folder::path),
-                      moreOptions));
+                      moreOptions,
+                      lacking));
           handOverStreams(shell.process());
+          ControlGroup group = shell.group();
+          if (level() == SandboxLevel.WATCHED) {
+            PolledGroup.preferAsOomVictim(shell.process().pid());
+            group =
+                PolledGroup.inNamespace(
+                    group, shell.process().toHandle(), request.limits(), scratch.isEmpty());
+          }
           shell.go(request, separated(options), inputs, wrapped(command));
           return resources.watch(
               new Attempt.Parts(
                   shell.process(),
-                  shell.group(),
+                  group,
                   request.limits(),
                   () -> ran(shell.files().status()),
                   () -> {},

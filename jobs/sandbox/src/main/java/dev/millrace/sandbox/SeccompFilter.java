@@ -55,8 +55,9 @@ final class SeccompFilter {
 
   private static final int NUMBER = 0;
   private static final int ARCHITECTURE = 4;
-  private static final int ARGUMENT_0 = 16;
-  private static final int ARGUMENT_1 = 24;
+  static final int ARGUMENT_0 = 16;
+  static final int ARGUMENT_1 = 24;
+  static final int ARGUMENT_2 = 32;
   private static final int TIOCSTI = 0x5412;
   private static final int TIOCLINUX = 0x541C;
   private static final int[] FAMILIES = {1, 2, 10, 16};
@@ -67,16 +68,23 @@ final class SeccompFilter {
 
   private final List<Instruction> program = new ArrayList<>();
 
-  private SeccompFilter() {}
+  /// Begins a program with the checks that every filter has: the architecture, `clone` and
+  /// `clone3`.
+  SeccompFilter(Architecture architecture) {
+    writeCommon(architecture);
+  }
 
   /// The program for programs of `architecture`.
   static byte[] bytes(Architecture architecture) {
-    SeccompFilter filter = new SeccompFilter();
-    filter.write(architecture);
+    SeccompFilter filter = new SeccompFilter(architecture);
+    filter.writeDenyList(architecture);
+    return filter.toBytes();
+  }
+
+  byte[] toBytes() {
     ByteBuffer bytes =
-        ByteBuffer.allocate(filter.program.size() * INSTRUCTION_BYTES)
-            .order(ByteOrder.LITTLE_ENDIAN);
-    for (Instruction instruction : filter.program) {
+        ByteBuffer.allocate(program.size() * INSTRUCTION_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    for (Instruction instruction : program) {
       bytes
           .putShort((short) instruction.code())
           .put((byte) instruction.ifTrue())
@@ -86,7 +94,7 @@ final class SeccompFilter {
     return bytes.array();
   }
 
-  private void write(Architecture architecture) {
+  private void writeCommon(Architecture architecture) {
     add(LOAD_WORD, ARCHITECTURE);
     jump(JUMP_EQUAL, architecture.auditNumber(), 1, 0);
     add(RETURN, KILL_PROCESS);
@@ -102,6 +110,9 @@ final class SeccompFilter {
     jump(JUMP_ANY_BIT, NAMESPACES, 0, 1);
     add(RETURN, ERRNO | EPERM);
     add(RETURN, ALLOW);
+  }
+
+  private void writeDenyList(Architecture architecture) {
     forArgument(architecture.socketCall(), ARGUMENT_0, FAMILIES, ALLOW, ERRNO | EAFNOSUPPORT);
     forArgument(
         architecture.ioctlCall(), ARGUMENT_1, new int[] {TIOCSTI, TIOCLINUX}, ERRNO | EPERM, ALLOW);
@@ -120,7 +131,7 @@ final class SeccompFilter {
 
   /// Adds a check for the call `number`: one result when the argument is among `values`, another
   /// when it isn't. Any other call continues with the next check.
-  private void forArgument(int number, int argument, int[] values, int among, int notAmong) {
+  void forArgument(int number, int argument, int[] values, int among, int notAmong) {
     jump(JUMP_EQUAL, number, 0, values.length + 3);
     add(LOAD_WORD, argument);
     for (int i = 0; i < values.length; i++) {
@@ -130,11 +141,11 @@ final class SeccompFilter {
     add(RETURN, among);
   }
 
-  private void add(int code, int operand) {
+  void add(int code, int operand) {
     jump(code, operand, 0, 0);
   }
 
-  private void jump(int code, int operand, int ifTrue, int ifFalse) {
+  void jump(int code, int operand, int ifTrue, int ifFalse) {
     program.add(new Instruction(code, ifTrue, ifFalse, operand));
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.sandbox;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.sandbox.SandboxReport.Property;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -57,7 +58,9 @@ final class SelfTest {
   /// How often the test looks for a killed process, with a millisecond between the attempts.
   private static final int MAX_POLLS = 1_000;
 
-  private static final String EAT_MEMORY = "head -c 256M /dev/zero | tail -n 1 > /dev/null";
+  private static final String EAT_MEMORY =
+      "{ head -c 256M /dev/zero; sleep 20; } | tail -n 1 > /dev/null";
+  private static final String FILL_SCRATCH = "head -c 2M /dev/zero > fill; sleep 20";
   private static final String FORK =
       "i=0; while [ $i -lt " + FORKS + " ]; do sleep 9 & i=$((i + 1)); echo forked; done";
 
@@ -71,10 +74,13 @@ final class SelfTest {
 
   private static final String LEAVE_FILES = ": > /tmp/.left; : > /out/left; : > /dev/shm/left";
 
-  private final SandboxResources resources;
-  private final SandboxedStart start;
+  private static final String EXACT_LIMITS = "exact limits";
+  private static final String LANDLOCK = "Landlock";
 
-  SelfTest(SandboxResources resources, SandboxedStart start) {
+  private final SandboxResources resources;
+  private final ProgramStart start;
+
+  SelfTest(SandboxResources resources, ProgramStart start) {
     this.resources = resources;
     this.start = start;
   }
@@ -82,31 +88,95 @@ final class SelfTest {
   /// How a run ended and what it printed.
   private record Outcome(SandboxEnd end, String output) {}
 
-  SandboxReport run() {
-    Outcome first = run(LOOK, "true", "");
-    if (first.end() instanceof SandboxEnd.Refused(String why)) {
-      return SandboxReport.stoppedAt(List.of(bubblewrap("it is installed")), refused(why));
-    }
+  /// Why not even an empty program can start, if that is so.
+  Optional<String> startProblem() {
+    return run(LOOK, "true", "").end() instanceof SandboxEnd.Refused(String why)
+        ? Optional.of(why)
+        : Optional.empty();
+  }
+
+  /// The report for a [#startProblem] of bubblewrap.
+  SandboxReport stopped(String why) {
+    return SandboxReport.stoppedAt(List.of(bubblewrap("it is installed")), refused(why));
+  }
+
+  /// @param lacking what keeps this machine from using namespaces
+  SandboxReport run(List<Property> lacking) {
     long startMillis = startMillis();
     try (RunningProgram burning = start.start(request(PROCESSOR, BURN))) {
-      List<Property> found = new ArrayList<>();
-      found.add(bubblewrap("a sandbox takes " + startMillis + " ms"));
-      found.add(
-          Property.held(
-              IsolationProperty.NAMESPACES.title(), "each one was requested by name and set up"));
-      found.addAll(lookAround(start::start, "bwrap"));
+      List<Property> found = new ArrayList<>(lacking);
+      found.addAll(
+          switch (start) {
+            case SandboxedStart bubblewrap -> isolation(bubblewrap, startMillis);
+            case LaunchedStart launched -> isolation(launched);
+          });
       found.add(memory());
       found.add(processes(startMillis));
       found.add(processor(burning));
       found.add(kill());
-      if (new SandboxReport(found).complete()) {
-        found.add(reuse());
+      if (start instanceof SandboxedStart bubblewrap && new SandboxReport(found).complete()) {
+        found.add(reuse(bubblewrap));
       }
-      return new SandboxReport(found);
+      return new SandboxReport(start.level(), found);
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "test of the sandbox: " + e + ": see the machine's log", e);
     }
+  }
+
+  private List<Property> isolation(SandboxedStart bubblewrap, long startMillis) throws IOException {
+    List<Property> found = new ArrayList<>();
+    found.add(bubblewrap("a sandbox takes " + startMillis + " ms"));
+    found.add(
+        Property.held(
+            IsolationProperty.NAMESPACES.title(), "each one was requested by name and set up"));
+    if (!bubblewrap.hasCgroups()) {
+      found.add(
+          Property.unfair(
+              EXACT_LIMITS,
+              "this user has no cgroup, so limits are enforced by polling",
+              resources.groups().remedy()));
+    } else if (bubblewrap.level() != SandboxLevel.FULL) {
+      found.add(
+          Property.unfair(
+              EXACT_LIMITS,
+              "bubblewrap is older than 0.8, so some limits are enforced by polling",
+              Remedies.NEWER_BUBBLEWRAP));
+    }
+    found.addAll(lookAround(start::start, "bwrap"));
+    if (!hasSizedScratch()) {
+      found.add(polledScratch());
+    }
+    return found;
+  }
+
+  private List<Property> isolation(LaunchedStart launched) throws IOException {
+    List<Property> found = new ArrayList<>();
+    if (launched.level() == SandboxLevel.NONE) {
+      found.add(
+          Property.unfair(
+              LANDLOCK,
+              "the kernel doesn't offer it, so programs are not isolated",
+              Remedies.LANDLOCK));
+    } else {
+      found.add(Property.held(LANDLOCK, "ABI version " + launched.landlockAbi()));
+      found.addAll(lookAround(start::start, ""));
+    }
+    found.add(polledScratch());
+    return found;
+  }
+
+  private boolean hasSizedScratch() {
+    return start instanceof SandboxedStart bubblewrap && bubblewrap.supports("--size");
+  }
+
+  private Property polledScratch() {
+    String title = IsolationProperty.SCRATCH.title();
+    String tried = "write 2 MiB where 1 MiB is allowed";
+    SandboxEnd end = run(LOOK, FILL_SCRATCH, "").end();
+    return end instanceof SandboxEnd.OutOfScratch
+        ? Property.held(title, tried)
+        : Property.missing(title, tried + ", and it ended with " + end, Remedies.untested(end));
   }
 
   private Property refused(String why) {
@@ -130,9 +200,13 @@ final class SelfTest {
 
   /// Tests a sandbox in which an earlier run has left files. If that fails, each run gets a sandbox
   /// of its own.
-  private Property reuse() {
+  private Property reuse(SandboxedStart bubblewrap) {
     String title = IsolationProperty.REUSE.title();
-    return CompletableFuture.supplyAsync(this::reuseProblem, Thread.ofPlatform().daemon()::start)
+    if (!bubblewrap.supports("--perms")) {
+      return Property.unfair(title, "bubblewrap is older than 0.5", Remedies.NO_REUSE);
+    }
+    return CompletableFuture.supplyAsync(
+            () -> reuseProblem(bubblewrap), Thread.ofPlatform().daemon()::start)
         .join()
         .map(why -> Property.unfair(title, why, Remedies.NO_REUSE))
         .orElse(
@@ -144,11 +218,11 @@ final class SelfTest {
                 ""));
   }
 
-  private Optional<String> reuseProblem() {
+  private Optional<String> reuseProblem(SandboxedStart bubblewrap) {
     Undo undo = new Undo();
     Function<SandboxRequest, RunningProgram> afterAnother =
         request -> {
-          ReusableSandbox sandbox = ReusableSandbox.open(start, request);
+          ReusableSandbox sandbox = ReusableSandbox.open(bubblewrap, request);
           undo.add(sandbox::close);
           sandbox.start(request(LOOK, LEAVE_FILES)).ifPresent(first -> finish(first, "unread\n"));
           return sandbox
@@ -179,27 +253,21 @@ final class SelfTest {
             "millrace-host",
             ".txt",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
+    Path shipped = resources.ofAttempt("self-test", "");
     String canary = "canary-" + open.getFileName();
     List<String> outside = List.of(start.shell().toString(), "-c", "read -r line", canary);
     Process process = resources.starter().start(outside, Map.of(), Path.of("/"));
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
+      Files.write(shipped, new byte[0]);
+      String target = start.level().hasNamespaces() ? canary : Long.toString(process.pid());
       String known =
-          open + "\n" + listener.getLocalPort() + "\n" + canary + "\n" + firstProcess + "\n";
+          open + "\n" + listener.getLocalPort() + "\n" + target + "\n" + firstProcess + "\n";
       SandboxRequest request =
           new SandboxRequest(
-              Stream.concat(
-                      Stream.of(
-                          "sh",
-                          "-c",
-                          StartScript.resource("look.sh"),
-                          "look",
-                          Long.toString(LOOK.scratchBytes()),
-                          Long.toString(LOOK.memoryBytes())),
-                      start.furtherPaths().stream())
-                  .toList(),
+              lookCommand(),
               Map.of(),
-              List.of(new ReadOnlyFile(open, ReadOnlyFile.FOLDER + "shipped", false)),
+              List.of(new ReadOnlyFile(shipped, ReadOnlyFile.FOLDER + "shipped", false)),
               LOOK,
               false,
               List.of(),
@@ -209,7 +277,8 @@ final class SelfTest {
       for (IsolationProperty trait : IsolationProperty.values()) {
         if (trait == IsolationProperty.ENVIRONMENT) {
           found.add(probe.environment(outcome.end()));
-        } else if (!trait.key().isEmpty()) {
+        } else if (!trait.key().isEmpty()
+            && (trait != IsolationProperty.SCRATCH || hasSizedScratch())) {
           found.add(probe.property(trait, outcome.end()));
         }
       }
@@ -217,7 +286,26 @@ final class SelfTest {
     } finally {
       process.destroyForcibly();
       Files.delete(open);
+      Files.deleteIfExists(shipped);
     }
+  }
+
+  /// `look.sh` writes to paths that only a namespace makes its own.
+  private List<String> lookCommand() {
+    String functions = StartScript.resource("probe.sh");
+    if (!(start instanceof SandboxedStart bubblewrap)) {
+      return List.of("sh", "-c", functions + StartScript.resource("look-restricted.sh"));
+    }
+    return Stream.concat(
+            Stream.of(
+                "sh",
+                "-c",
+                functions + StartScript.resource("look.sh"),
+                "look",
+                Long.toString(hasSizedScratch() ? LOOK.scratchBytes() : 0),
+                Long.toString(LOOK.memoryBytes())),
+            bubblewrap.furtherPaths().stream())
+        .toList();
   }
 
   private Property memory() {
@@ -234,17 +322,20 @@ final class SelfTest {
 
   /// @param startMillis the time that it takes to set up a sandbox now
   private Property processes(long startMillis) {
+    boolean polled = !resources.groups().controllers().contains(Controller.PIDS);
     SandboxLimits limits =
         new SandboxLimits(
             64 * ByteUnits.MIB,
             MAX_PROCESSES,
             4,
             ByteUnits.MIB,
-            FORK_MILLIS + FORK_STARTS * startMillis);
-    Outcome outcome = run(limits, FORK, "");
+            polled ? HANG_MILLIS : FORK_MILLIS + FORK_STARTS * startMillis);
+    Outcome outcome = run(limits, FORK + "; wait", "");
+    int spare = start.level().hasNamespaces() ? 0 : ControlGroups.OWN_PROCESSES;
     long forked = outcome.output().lines().filter("forked"::equals).count();
     String tried = "start " + FORKS + " processes where " + MAX_PROCESSES + " are allowed";
-    return forked > 0 && forked < MAX_PROCESSES
+    return outcome.end() instanceof SandboxEnd.OutOfProcesses
+            || (forked > 0 && forked < MAX_PROCESSES + spare)
         ? Property.held(IsolationProperty.PROCESS_LIMIT.title(), tried)
         : groupsLack(
             IsolationProperty.PROCESS_LIMIT,
@@ -271,7 +362,7 @@ final class SelfTest {
   private Property groupsLack(
       IsolationProperty trait, Controller controller, String detail, SandboxEnd end) {
     ControlGroups groups = resources.groups();
-    if (groups.controllers().contains(controller)) {
+    if (controller != Controller.CPU || groups.controllers().contains(controller)) {
       return Property.missing(trait.title(), detail, Remedies.untested(end));
     }
     String lacking =
@@ -279,9 +370,7 @@ final class SelfTest {
             + controller.kernelName()
             + (groups instanceof NoGroups ? "': " : "' for ")
             + groups.detail();
-    return controller == Controller.CPU
-        ? Property.unfair(trait.title(), lacking, groups.remedy())
-        : Property.missing(trait.title(), lacking, groups.remedy());
+    return Property.unfair(trait.title(), lacking, groups.remedy());
   }
 
   /// Kills a program whose children began their own sessions, and then looks for these children.
@@ -308,20 +397,13 @@ final class SelfTest {
   /// it.
   private static boolean isGone(ProcessHandle process) {
     for (int i = 0; i < MAX_POLLS; i++) {
-      if (!process.isAlive() || isZombie(process.pid())) {
+      if (!process.isAlive()
+          || ProcessStat.of(process.pid()).map(ProcessStat::isDead).orElse(true)) {
         return true;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
     return false;
-  }
-
-  private static boolean isZombie(long id) {
-    try {
-      return Files.readString(Path.of("/proc/" + id + "/stat")).contains(") Z ");
-    } catch (IOException e) {
-      return true; // it has just ended
-    }
   }
 
   private static SandboxRequest request(SandboxLimits limits, String script) {

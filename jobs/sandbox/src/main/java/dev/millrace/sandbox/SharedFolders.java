@@ -71,6 +71,19 @@ public final class SharedFolders {
     }
   }
 
+  /// A folder of the node that is inside the system's folders, which every program can read.
+  Optional<Path> exposedSecret() {
+    return secret.stream()
+        .filter(own -> {
+          try {
+            return HostView.shows(own.toRealPath(), List.of());
+          } catch (IOException _) {
+            return HostView.shows(own, List.of());
+          }
+        })
+        .findFirst();
+  }
+
   private static boolean overlap(Path one, Path other) {
     return one.startsWith(other) || other.startsWith(one);
   }

@@ -80,7 +80,8 @@ final class ShownFiles {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
   }
 
-  private void open(Path file, String mode) throws IOException {
+  /// Sets the mode of a file, whose group becomes that of the programs.
+  void open(Path file, String mode) throws IOException {
     if (copies) {
       Files.setAttribute(file, "unix:gid", RunAs.OUTSIDE, LinkOption.NOFOLLOW_LINKS);
     }

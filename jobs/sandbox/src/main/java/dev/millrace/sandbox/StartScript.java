@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -85,10 +86,10 @@ final class StartScript {
   /// @param options read by bubblewrap
   record Files(Path orders, Path status, Path options, Path filter) {}
 
-  /// The command that joins `group` and waits.
-  static List<String> waiting(Path shell, ControlGroup group, Files files) {
-    List<String> words = begin(shell, JOIN + WAIT, "sandbox", group);
-    words.add(files.orders().toString());
+  /// The command that joins cgroups, waits, and then follows the file `orders`.
+  static List<String> waiting(Path shell, List<Path> joins, Path orders) {
+    List<String> words = begin(shell, JOIN + WAIT, "sandbox", joins);
+    words.add(orders.toString());
     return words;
   }
 
@@ -97,10 +98,7 @@ final class StartScript {
   /// @param inputs up to four files, which it gets as the descriptors from 3 on
   static String orders(
       Files files, SandboxRequest request, List<Path> inputs, List<String> command) {
-    SandboxLimits limits = request.limits();
-    long blocks = (request.fileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;
-    double cpuMillis = limits.timeMillis() * Math.max(1, limits.cores());
-    long seconds = TimeUnit.MILLISECONDS.toSeconds((long) cpuMillis) + SPARE_SECONDS;
+
     return String.join(
         "\n",
         "exec "
@@ -118,18 +116,41 @@ final class StartScript {
             + IntStream.range(0, inputs.size())
                 .mapToObj(i -> " " + (FIRST_INPUT + i) + "< " + quoted(inputs.get(i).toString()))
                 .collect(Collectors.joining()),
-        "{ ulimit -f " + blocks + "; ulimit -t " + seconds + "; } 2> /dev/null",
+        processLimits(request),
         "exec " + quoted(command.stream()),
         "");
   }
 
+  /// The orders for a waiting shell that is already confined: execute `command` in `folder`.
+  static String orders(
+      SandboxRequest request, Path folder, Map<String, String> environment, List<String> command) {
+    return String.join(
+        "\n",
+        "cd " + quoted(folder.toString()) + " || exit 97",
+        processLimits(request),
+        export(environment),
+        "exec " + quoted(command.stream()),
+        "");
+  }
+
+  private static String processLimits(SandboxRequest request) {
+    SandboxLimits limits = request.limits();
+    long blocks = (request.fileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;
+    double cpuMillis = limits.timeMillis() * Math.max(1, limits.cores());
+    long seconds = TimeUnit.MILLISECONDS.toSeconds((long) cpuMillis) + SPARE_SECONDS;
+    return "{ ulimit -f " + blocks + "; ulimit -t " + seconds + "; } 2> /dev/null";
+  }
+
+  private static String export(Map<String, String> environment) {
+    return "export "
+        + quoted(
+            environment.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()));
+  }
+
   /// The command with which `init.sh` makes one run.
   static String run(SandboxRequest request) {
-    Stream<String> variables =
-        BwrapOptions.environment(request).entrySet().stream()
-            .map(entry -> entry.getKey() + "=" + entry.getValue());
-    return "(export "
-        + quoted(variables)
+    return "("
+        + export(BwrapOptions.environment(request))
         + "; run "
         + quoted(request.command().stream())
         + "); finish $?\n";
@@ -154,15 +175,15 @@ final class StartScript {
 
   /// The command that joins `group` and then executes `command`, without a sandbox.
   static List<String> plain(Path shell, ControlGroup group, List<String> command) {
-    List<String> words = begin(shell, JOIN + BECOME, "program", group);
+    List<String> words = begin(shell, JOIN + BECOME, "program", group.joins());
     words.addAll(command);
     return words;
   }
 
-  private static List<String> begin(Path shell, String script, String name, ControlGroup group) {
+  private static List<String> begin(Path shell, String script, String name, List<Path> joins) {
     List<String> words = new ArrayList<>(List.of(shell.toString(), "-c", script, name));
-    words.add(Integer.toString(group.joins().size()));
-    group.joins().forEach(file -> words.add(file.toString()));
+    words.add(Integer.toString(joins.size()));
+    joins.forEach(file -> words.add(file.toString()));
     return words;
   }
 

@@ -90,7 +90,9 @@ final class WarmShells implements AutoCloseable {
       undo.remove(files.status());
       undo.remove(files.options());
       Process process =
-          resources.starter().start(StartScript.waiting(shell, group, files), Map.of(), ROOT);
+          resources
+              .starter()
+              .start(StartScript.waiting(shell, group.joins(), files.orders()), Map.of(), ROOT);
       undo.add(() -> end(process));
       return new Shell(process, group, files, undo);
     });

@@ -5,6 +5,9 @@
 
 exec 2> /dev/null
 
+# What follows signals process -1 and empties /tmp, which is safe only inside the namespaces.
+[ $$ = 1 ] || exit 97
+
 # run COMMAND…: replaces a subshell by the program, which gets no other descriptor than its streams.
 run() {
   exec "$@" < /proc/self/fd/3 > /proc/self/fd/4 2> /proc/self/fd/5 3<&- 4<&- 5<&-

@@ -30,30 +30,9 @@ $1/"*) return 0 ;;
   return 1
 }
 
-# fails PROPERTY WHAT COMMAND ...: the command has to fail.
-fails() {
-  property=$1 what=$2
-  shift 2
-  command -v "$1" > /dev/null || return 0
-  if "$@" > /dev/null 2>&1; then
-    echo "broke $property $what"
-  else
-    echo "held $property $what"
-  fi
-}
-
-# is PROPERTY WHAT SEEN EXPECTED
-is() {
-  if [ "$3" = "$4" ]; then
-    echo "held $1 $2"
-  else
-    echo "broke $1 $2: $3"
-  fi
-}
-
-write() { (: > "$1"); }
-
-is network 'only loopback is there' "$(sed '1,2d; s/:.*//; s/ //g' /proc/net/dev | xargs)" lo
+# Tunnel modules add an idle device, such as tunl0 or sit0, to every new namespace.
+is network 'only loopback carries traffic' "$(sed '1,2d; /^ *lo:/d; /:[ 0]*$/d; s/:.*//' /proc/net/dev | xargs)" ''
+is network 'only loopback has an IPv6 address' "$(grep -sv ' lo$' /proc/net/if_inet6)" ''
 is network 'no route leads out' "$(sed 1d /proc/net/route)" ''
 if command -v bash > /dev/null; then
   fails network "connect to port $port of this machine" bash -c "exec 3<> /dev/tcp/127.0.0.1/$port"
@@ -64,7 +43,7 @@ for path in / /usr/ /usr/bin/ /etc/ /dev/ /proc/ /program/; do
 done
 fails read-only 'write to /etc/passwd' write /etc/passwd
 fails read-only 'write to a shipped file' write /program/shipped
-fails read-only 'change a setting of the kernel' write /proc/sys/kernel/core_pattern
+fails read-only 'change a setting of the kernel' test -w /proc/sys/kernel/core_pattern
 
 fails host-files "read $host_file" cat "$host_file"
 fails host-files "read /proc/1/root$host_file" cat "/proc/1/root$host_file"
@@ -123,9 +102,11 @@ fails system-calls 'make a mount namespace' unshare --user --map-root-user --mou
 mkdir /tmp/mount
 fails system-calls 'mount a file system' mount -t tmpfs none /tmp/mount
 
-fails scratch 'fill /tmp' eval "head -c $((size + 1)) /dev/zero > /tmp/fill"
-rm -f /tmp/fill
-is scratch 'size of /dev/shm' "$(($(stat -f -c '%b * %S' /dev/shm)))" "$memory"
+if [ "$size" != 0 ]; then # Otherwise the sizes are enforced by polling.
+  fails scratch 'fill /tmp' eval "head -c $((size + 1)) /dev/zero > /tmp/fill"
+  rm -f /tmp/fill
+  is scratch 'size of /dev/shm' "$(($(stat -f -c '%b * %S' /dev/shm)))" "$memory"
+fi
 
 cat /proc/[0-9]*/environ 2> /dev/null | tr '\0' '\n' | sed 's/^/variable /'
 echo end

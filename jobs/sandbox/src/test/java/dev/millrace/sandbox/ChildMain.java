@@ -3,6 +3,7 @@ package dev.millrace.sandbox;
 import dev.millrace.base.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /// The main class of a [ChildJvm].
@@ -11,8 +12,24 @@ final class ChildMain {
 
   /// `report FOLDER` prints the report and the output of a program. `hold FOLDER` starts a program
   /// whose children have their own sessions, prints the ids of all its processes, and waits. `pause
-  /// FOLDER` does the same, but pauses the program before it waits.
+  /// FOLDER` does the same, but pauses the program before it waits. `restricted FOLDER ABI
+  /// COMMAND…` prints the output of a command under Landlock.
   public static void main(String[] arguments) throws IOException {
+    if (arguments[0].equals("restricted")) {
+      try (var restricted =
+              Sandboxes.of(
+                  Path.of(arguments[1]),
+                  Clock.system(),
+                  Facts.container(Integer.parseInt(arguments[2])),
+                  Facts.UNCHANGED);
+          RunningProgram running =
+              restricted.start(
+                  Runs.request(List.of(arguments).subList(3, arguments.length), Runs.LIMITS))) {
+        running.stdout().transferTo(System.out);
+        running.stderr().transferTo(System.out);
+      }
+      return;
+    }
     BubblewrapSandbox sandbox = Sandboxes.of(Path.of(arguments[1]), Clock.system());
     if (arguments[0].equals("report")) {
       report(sandbox);

@@ -21,6 +21,7 @@ final class Facts implements MachineFacts {
   private boolean systemd = real.systemd();
   private List<Path> publicFolders = real.publicFolders();
   private int user = real.user();
+  private int landlockAbi = real.maxLandlockAbi();
   private final Map<String, String> environment = new HashMap<>(real.environment());
 
   Facts without(String tool) {
@@ -36,6 +37,18 @@ final class Facts implements MachineFacts {
   Facts setting(String name, String value) {
     settings.put(name, value);
     return this;
+  }
+
+  /// A machine without bubblewrap and cgroups, whose Landlock is at most this version.
+  static Facts container(int landlockAbi) {
+    Facts facts = new Facts().without("bwrap").mounts("");
+    facts.landlockAbi = landlockAbi;
+    return facts;
+  }
+
+  @Override
+  public int maxLandlockAbi() {
+    return landlockAbi;
   }
 
   Facts user(int value) {

@@ -44,11 +44,10 @@ final class OrdinaryUserTest {
   }
 
   @Test
-  void withoutAControlGroupOfItsOwnOnlyLimitsAreLacking() throws Exception {
+  void withoutAControlGroupOfItsOwnLimitsArePolled() throws Exception {
     assertThat(report(List.of()).stream().filter(line -> line.startsWith("lacks ")))
         .satisfiesExactly(
-            it -> assertThat(it).startsWith("lacks memory limit: no controller 'memory'"),
-            it -> assertThat(it).startsWith("lacks process limit: no controller 'pids'"),
+            it -> assertThat(it).startsWith("lacks exact limits: this user has no cgroup"),
             it -> assertThat(it).startsWith("lacks processor limit: no controller 'cpu'"));
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.sandbox.SandboxReport.Property;
 import dev.millrace.testkit.SettableClock;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the sandbox's self-test, on this machine and on simulated machines that lack something.
 @Tag("full")
+@Tag("needs:landlock")
 @Tag("needs:root")
 @Tag("needs:sandbox")
 final class SelfTestTest {
@@ -113,31 +115,70 @@ final class SelfTestTest {
   }
 
   @Test
-  void bubblewrapThatIsMissingIsNamedWithItsRemedy() throws Exception {
-    SettableClock clock = new SettableClock(0);
-    Facts facts = new Facts().without("bwrap");
-    try (BubblewrapSandbox sandbox =
-        Sandboxes.of(temp.resolve("sandbox"), clock, facts, Facts.UNCHANGED)) {
-      String refusal =
-          "sandbox, bubblewrap: it is not installed: apt install bubblewrap (Fedora: dnf install"
-              + " bubblewrap; Arch: pacman -S bubblewrap) ('millrace doctor' shows all)";
-      SandboxReport report = sandbox.report();
-      assertThat(report.refusal()).isEqualTo(refusal);
-      assertThat(report.properties())
-          .hasSize(IsolationProperty.values().length)
-          .noneMatch(Property::holds);
-      assertThatThrownBy(() -> sandbox.start(Runs.script("true")))
-          .isInstanceOfSatisfying(
-              MillraceException.class,
-              e -> assertThat(e.code()).isEqualTo(ErrorCode.SANDBOX_INCOMPLETE))
-          .hasMessage(refusal);
-      assertThat(temp.resolve("sandbox")).doesNotExist();
+  void aRetestRaisesTheLevelButNeverLowersIt() {
+    Facts facts = new Facts().without("bwrap").mounts("");
+    try (BubblewrapSandbox sandbox = sandbox(facts, Facts.UNCHANGED)) {
+      assertThat(sandbox.report().level()).isEqualTo(SandboxLevel.RESTRICTED);
+      assertThat(property(sandbox.report(), IsolationProperty.BUBBLEWRAP).remedy())
+          .startsWith("apt install bubblewrap");
 
       facts.with("bwrap", Path.of("/usr/bin/bwrap"));
-      assertThat(sandbox.report()).isSameAs(report);
-      clock.advanceMillis(10_000);
-      assertThat(missing(sandbox.report())).isEmpty();
+      assertThat(sandbox.retest().level()).isEqualTo(SandboxLevel.WATCHED);
+
+      facts.without("bwrap");
+      assertThat(sandbox.retest().level()).isEqualTo(SandboxLevel.WATCHED);
+      assertThat(Runs.run(sandbox, "pwd").out()).isEqualTo("/tmp\n");
+    }
+  }
+
+  @Test
+  void bubblewrapWithoutTheNewerOptionsIsWatched() throws IOException {
+    Path old =
+        program(
+            "bwrap",
+            "#!/bin/sh\n[ \"$1\" = --help ] || exec /usr/bin/bwrap \"$@\"\n/usr/bin/bwrap --help | grep -vE -e '"
+                + String.join("|", BwrapOptions.OPTIONAL)
+                + "'\n");
+    UnaryOperator<List<String>> checked =
+        options -> {
+          assertThat(options).doesNotContainAnyElementsOf(BwrapOptions.OPTIONAL);
+          return options;
+        };
+    try (BubblewrapSandbox sandbox = sandbox(new Facts().with("bwrap", old), checked)) {
+      assertThat(missing(sandbox.report())).containsExactly("exact limits", "reuse");
+      assertThat(sandbox.report().level()).isEqualTo(SandboxLevel.WATCHED);
       assertThat(Runs.run(sandbox, "echo hi").out()).isEqualTo("hi\n");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "7, false"})
+  void onlyAnIdleTunnelDeviceIsTolerated(int packets, boolean holds) throws IOException {
+    Path devices =
+        program(
+            "dev", "head\nhead\n    lo: 5 1 0\n tunl0:    0 0 0\n  sit0: 0 " + packets + " 0\n");
+    Path sed =
+        program(
+            "sed",
+            "#!/bin/sh\n[ \"$2\" != /proc/net/dev ] || set -- \"$1\" /usr/local/bin/dev\nexec /usr/bin/sed \"$@\"\n");
+    UnaryOperator<List<String>> withTunnels =
+        options -> {
+          List<String> all = new ArrayList<>(options);
+          all.addAll(
+              all.indexOf("--proc"),
+              List.of(
+                  "--tmpfs",
+                  "/usr/local/bin",
+                  "--ro-bind",
+                  sed.toString(),
+                  "/usr/local/bin/sed",
+                  "--ro-bind",
+                  devices.toString(),
+                  "/usr/local/bin/dev"));
+          return all;
+        };
+    try (BubblewrapSandbox sandbox = sandbox(new Facts(), withTunnels)) {
+      assertThat(property(sandbox.report(), IsolationProperty.NETWORK).holds()).isEqualTo(holds);
     }
   }
 
@@ -164,24 +205,26 @@ final class SelfTestTest {
     try (BubblewrapSandbox sandbox =
         sandbox(new Facts().with("bwrap", forbidden), Facts.UNCHANGED)) {
       SandboxReport report = sandbox.report();
-      assertThat(property(report, IsolationProperty.BUBBLEWRAP).holds()).isTrue();
+
       Property spaces = property(report, IsolationProperty.NAMESPACES);
       assertThat(spaces.holds()).isFalse();
       assertThat(spaces.detail()).startsWith("bwrap: ").contains("ENOSPC");
       assertThat(spaces.remedy()).contains("sysctl -w user.max_user_namespaces=10000");
-      assertThat(report.refusal()).startsWith("sandbox, namespaces: bwrap: ");
-      assertThat(property(report, IsolationProperty.NETWORK).detail()).isEqualTo("not tested");
+      assertThat(report.level()).isEqualTo(SandboxLevel.RESTRICTED);
+      assertThat(missing(report)).containsExactly(IsolationProperty.NAMESPACES.title());
     }
   }
 
   @Test
-  void anOldBubblewrapIsRefusedUntilANewerOneIsInstalled() throws IOException {
+  void aBrokenBubblewrapIsRefusedUntilItIsRepaired() throws IOException {
     Path old =
-        program("bwrap", "#!/bin/sh\necho 'bwrap: Unknown option --disable-userns' >&2\nexit 1\n");
+        program(
+            "bwrap",
+            "#!/bin/sh\necho 'bwrap: Creating new namespace failed: Cannot allocate memory' >&2\nexit 1\n");
     SettableClock clock = new SettableClock(0);
     Facts facts = new Facts().with("bwrap", old);
     try (var sandbox = Sandboxes.of(temp.resolve("sandbox"), clock, facts, Facts.UNCHANGED)) {
-      assertThat(sandbox.report().refusal()).contains("0.8.0 or later", "/usr/local/bin/bwrap");
+      assertThat(sandbox.report().refusal()).contains("Cannot allocate memory");
       facts.with("bwrap", Path.of("/usr/bin/bwrap"));
       clock.advanceMillis(10_000);
       assertThat(missing(sandbox.report())).isEmpty();
@@ -207,8 +250,8 @@ final class SelfTestTest {
             .with("bwrap", forbidden)
             .setting("kernel/apparmor_restrict_unprivileged_userns", "1");
     try (BubblewrapSandbox sandbox = sandbox(facts, Facts.UNCHANGED)) {
-      assertThat(sandbox.report().refusal())
-          .startsWith("sandbox, namespaces: bwrap: setting up uid map: Permission denied: let")
+      assertThat(sandbox.report().level()).isEqualTo(SandboxLevel.RESTRICTED);
+      assertThat(property(sandbox.report(), IsolationProperty.NAMESPACES).remedy())
           .contains("/etc/apparmor.d/bwrap");
     }
   }
@@ -230,14 +273,14 @@ final class SelfTestTest {
 
   @ParameterizedTest
   @CsvSource({"memory, MEMORY", "pids, PROCESS_LIMIT"})
-  void aControllerThatIsMissingIsNamedWithItsRemedy(String controller, IsolationProperty trait)
+  void aMissingControllerIsReplacedByPolling(String controller, IsolationProperty trait)
       throws IOException {
     try (MachineGroups groups = new MachineGroups();
         BubblewrapSandbox sandbox = sandbox(groups.without(controller), Facts.UNCHANGED)) {
       SandboxReport report = sandbox.report();
-      assertThat(missing(report)).containsExactly(trait.title());
-      assertLacking(property(report, trait), controller, groups.version());
-      assertThat(report.complete()).isFalse();
+      assertThat(missing(report)).containsExactly("exact limits");
+      assertThat(report.holds(trait)).isTrue();
+      assertThat(report.level()).isEqualTo(SandboxLevel.WATCHED);
     }
   }
 
@@ -252,18 +295,15 @@ final class SelfTestTest {
   void withoutControlGroupsTheRestHoldsStill() {
     try (BubblewrapSandbox sandbox = sandbox(new Facts().mounts(""), Facts.UNCHANGED)) {
       assertThat(missing(sandbox.report()))
-          .containsExactly(
-              IsolationProperty.MEMORY.title(),
-              IsolationProperty.PROCESS_LIMIT.title(),
-              IsolationProperty.PROCESSOR_LIMIT.title());
+          .containsExactly("exact limits", IsolationProperty.PROCESSOR_LIMIT.title());
     }
   }
 
   @Test
   void whatElseAMachineCanLackIsNamed() {
     try (BubblewrapSandbox sandbox = sandbox(new Facts().without("setpriv"), Facts.UNCHANGED)) {
-      assertThat(sandbox.report().refusal())
-          .contains("setpriv is not installed, and root needs it to give up its rights");
+      assertThat(property(sandbox.report(), IsolationProperty.BUBBLEWRAP).detail())
+          .contains("without setpriv");
     }
     try (BubblewrapSandbox sandbox = sandbox(new Facts().architecture("sparc"), Facts.UNCHANGED)) {
       assertThat(sandbox.report().refusal()).contains("no filter for the architecture sparc");

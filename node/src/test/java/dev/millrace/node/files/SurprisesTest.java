@@ -42,6 +42,29 @@ final class SurprisesTest {
   }
 
   @Test
+  @Tag("slow")
+  void backgroundWritersFinishAndIdleDaemonsAreStopped() throws IOException {
+    String text = "12345\n".repeat(1000);
+    Files.writeString(folder.resolve("in"), text);
+
+    assertThat(
+            run(0, "run --each --files in -o out/ --exec", "tee >(sleep 3; cat > late) > /dev/null")
+                .err())
+        .doesNotContain("background");
+    assertThat(Files.readString(folder.resolve("out/in/late"))).isEqualTo(text);
+
+    Said both =
+        run(
+            0,
+            "run in --exec",
+            "setsid sleep 1000 & for i in 1 2 3 4 5 6; do sleep 0.5; echo $i; done &");
+    assertThat(both.out()).isEqualTo("1\n2\n3\n4\n5\n6\n");
+    assertThat(both.err()).contains("idle background processes, which were stopped ('sleep')");
+
+    assertThat(run(1, "run in --exec", "yes > /dev/null & exit 3").err()).contains("exit code 3");
+  }
+
+  @Test
   @Tag("needs:sandbox")
   void bracesCanBeLeftToTheCommand() throws IOException {
     Files.writeString(folder.resolve("in"), "a\n");

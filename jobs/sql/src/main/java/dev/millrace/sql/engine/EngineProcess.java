@@ -40,7 +40,10 @@ public final class EngineProcess {
           "lib/tzdb.dat");
 
   private static final String JAVA =
-      "/program/java/bin/java -Xmx64m -Xms16m -Xss8m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1"
+      // Without these variables DuckDB reads its cgroup to choose defaults, and aborts if Landlock
+      // refuses that. The settings below replace the defaults.
+      "/usr/bin/env SLURM_CPUS_ON_NODE=1 SLURM_MEM_PER_NODE=1G"
+          + " /program/java/bin/java -Xmx64m -Xms16m -Xss8m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1"
           + " -XX:-UsePerfData -XX:+DisplayVMOutputToStderr -Xlog:disable -Duser.timezone=UTC -Djava.io.tmpdir=. --enable-native-access=ALL-UNNAMED"
           // Otherwise the driver loads the flight recorder, which takes a third of the start.
           + " --limit-modules=java.sql";

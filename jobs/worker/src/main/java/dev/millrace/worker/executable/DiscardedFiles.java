@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.program.RunNotes;
+import dev.millrace.sandbox.BackgroundProcesses;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Finds the files that a command leaves in its working folder when its result is standard output.
 ///
@@ -20,15 +22,29 @@ final class DiscardedFiles {
   private static final byte[] MARK = ("\0" + WORD).getBytes(UTF_8);
   private static final int NAME_BYTES = 512;
 
-  /// The script starts no process except the command. Its own standard error is closed, because the
-  /// shell would report a signal there.
+  /// Defines the shell function `_settle`, which returns when the command's [BackgroundProcesses]
+  /// are done. It asks for that with an empty name on descriptor 3, unless the script is alone in a
+  /// namespace with the first process.
+  static final String SETTLE =
+      """
+      _settle() {
+        set -- /proc/[0-9]*
+        [ $# = 2 ] || (printf '\\0millrace-left:\\0' >&3; exec %s)
+      } 2> /dev/null
+      """
+          .formatted(BackgroundProcesses.HOLD);
+
+  /// The first argument lists the statuses that count as success. Its own standard error is closed,
+  /// because the shell would report a signal there.
   private static final String SCRIPT =
       """
       exec 3>&2 2> /dev/null
-      _before=
+      _ok=$1 _before=
+      shift
       for _name in *; do _before=$_before//$_name//; done
       (exec "$@" 2>&3 3>&-)
       _status=$? _room=%d
+      case $_ok in *" $_status "*) _settle ;; esac
       for _name in * out/*; do
         case $_before in *"//$_name//"*) continue ;; esac
         if [ -d "$_name" ]; then
@@ -51,9 +67,23 @@ final class DiscardedFiles {
   /// The bytes of [#MARK] that have come and are held back.
   private int matched;
 
+  private boolean settling;
+
   /// The words to put before those of a command.
-  static List<String> wrapper() {
-    return List.of("/usr/bin/sh", "-c", SCRIPT, "sh");
+  ///
+  /// @param okStatuses the statuses that count as success, besides 0
+  static List<String> wrapper(List<Integer> okStatuses) {
+    return List.of(
+        "/usr/bin/sh",
+        "-c",
+        SETTLE + SCRIPT,
+        "sh",
+        okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " 0 ", " ")));
+  }
+
+  /// Whether the script has called `_settle`, and waits for the worker.
+  boolean settling() {
+    return settling;
   }
 
   /// Takes the next bytes of standard error, and returns those that the command wrote.
@@ -104,7 +134,9 @@ final class DiscardedFiles {
       name.write(next);
       return;
     }
-    if (names.size() <= RunNotes.NAMED_FILES) {
+    if (name.size() == 0) {
+      settling = true;
+    } else if (names.size() <= RunNotes.NAMED_FILES) {
       names.add(name.toString(UTF_8));
     }
     name.reset();

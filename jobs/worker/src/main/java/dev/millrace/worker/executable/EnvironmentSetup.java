@@ -207,7 +207,11 @@ final class EnvironmentSetup {
                 "unpacking it takes more than " + ByteUnits.format(bytes) + " of memory";
             case SandboxEnd.OutOfTime(long millis) ->
                 "unpacking it takes longer than " + millis + " ms";
-            case SandboxEnd.Exited _, SandboxEnd.Signalled _, SandboxEnd.Refused _ ->
+            case SandboxEnd.Exited _,
+                SandboxEnd.Signalled _,
+                SandboxEnd.Refused _,
+                SandboxEnd.OutOfProcesses _,
+                SandboxEnd.OutOfScratch _ ->
                 Shell.said("it can't be unpacked", ended);
           };
       throw refused(

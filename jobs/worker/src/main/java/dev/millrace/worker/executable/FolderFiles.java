@@ -44,6 +44,7 @@ final class FolderFiles implements ProgramRun.Sink {
       _out=$PWD
       /usr/bin/bash -e -u -o pipefail -c "$1" >&2 ||
         { status=$?; [[ $2 = *" $status "* ]] || exit $status; }
+      _settle 3>&2
       PATH=/usr/bin:/bin
       unset TAR_OPTIONS
       cd / && cd -P -- "$_out" 2> /dev/null && [ "$PWD" = "$_out" ] || { printf '.\\0'; exit; }
@@ -70,7 +71,8 @@ final class FolderFiles implements ProgramRun.Sink {
   static List<String> words(String command, List<Integer> okStatuses) {
     String statuses =
         okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " ", " "));
-    return List.of("/usr/bin/bash", "-c", SCRIPT, "bash", command, statuses);
+    return List.of(
+        "/usr/bin/bash", "-c", DiscardedFiles.SETTLE + SCRIPT, "bash", command, statuses);
   }
 
   @Override

@@ -13,7 +13,9 @@ import dev.millrace.sandbox.SandboxEnd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -65,6 +67,12 @@ final class ProgramRun {
   /// A failure to read the program's output. It is expected only if the program was killed.
   private volatile @Nullable IOException outputFailure;
 
+  /// The idle background processes that were killed. Null until the command has asked to settle.
+  private volatile @Nullable CompletableFuture<List<String>> background;
+
+  /// Whether the sink is busy with output, rather than waiting for more.
+  private volatile boolean delivering;
+
   private volatile boolean tooMuch;
   private Runnable guard = () -> {};
 
@@ -87,12 +95,15 @@ final class ProgramRun {
   /// @param wroteTooMuch whether it was ended because it wrote more than it may
   /// @param lastLine the last thing that it said on standard error
   /// @param reached a limit that may have made it fail
+  /// @param settling whether the command itself had exited, and the run waited for its background
+  ///   processes
   record Ended(
       SandboxEnd end,
       boolean wroteTooMuch,
       String lastLine,
       boolean scratchOnDisk,
-      Optional<ReachedLimit> reached) {}
+      Optional<ReachedLimit> reached,
+      boolean settling) {}
 
   /// Runs to the end.
   ///
@@ -125,12 +136,19 @@ final class ProgramRun {
       if (unread != null && !tooMuch && end instanceof SandboxEnd.Exited) {
         throw ioError("output", unread);
       }
+      CompletableFuture<List<String>> stopped = background;
+      if (stopped != null) {
+        stopped.join().stream()
+            .limit(RunNotes.NAMED_FILES)
+            .forEach(name -> context.add(RunNotes.STOPPED + name, 1));
+      }
       return new Ended(
           end,
           tooMuch,
           lastLine.text(),
           running.scratchOnDisk(),
-          ReachedLimit.of(end, running.reachedProcessLimit(), lastLine.tail()));
+          ReachedLimit.of(end, running.reachedProcessLimit(), lastLine.tail()),
+          stopped != null);
     } catch (IOException e) {
       throw new IllegalStateException("bug: watching does no I/O", e);
     } finally {
@@ -211,7 +229,9 @@ final class ProgramRun {
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
+      delivering = false;
       int n = in.read(target, offset, length);
+      delivering = n > 0;
       passed += Math.max(0, n);
       if (passed > outputBytes) {
         tooMuch = true;
@@ -244,6 +264,11 @@ final class ProgramRun {
     InputStream stderr = running.stderr();
     for (int n = stderr.read(buffer); n >= 0; n = stderr.read(buffer)) {
       log(discarded.filter(buffer, n));
+      if (background == null && discarded.settling()) {
+        background =
+            CompletableFuture.supplyAsync(
+                () -> running.awaitBackground(() -> delivering), CARRIERS);
+      }
     }
     log(discarded.finish());
   }

@@ -86,6 +86,8 @@ record SandboxRunner(
               "--memory");
       case SandboxEnd.OutOfTime _ ->
           Shell.limit(name, "it took longer than " + limits.timeMillis() + " ms", "--time");
+      case SandboxEnd.OutOfProcesses _ -> failed("too many threads", ended);
+      case SandboxEnd.OutOfScratch _ -> Shell.outOfScratch(name, limits);
       case SandboxEnd.Refused refused -> Shell.refusal(name, refused);
     };
   }

@@ -3,15 +3,18 @@ package dev.millrace.worker.executable;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.ParameterRows;
 import dev.millrace.model.Program.Shipped;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.program.RunNotes;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.EnvironmentFolder;
 import dev.millrace.sandbox.ReadOnlyFile;
+import dev.millrace.sandbox.RealPaths;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxEnd;
@@ -107,7 +110,7 @@ final class Shell {
       ProgramRun.Feed feed,
       OutputStream output,
       TaskContext context) {
-    List<String> words = new ArrayList<>(DiscardedFiles.wrapper());
+    List<String> words = new ArrayList<>(DiscardedFiles.wrapper(settings.okStatuses()));
     words.addAll(BASH);
     words.add(command);
     Map<String, String> environment = environment(input);
@@ -191,6 +194,9 @@ final class Shell {
       SandboxRequest request = request(words, environment, limits).with(shown.folders());
       if (held != null) {
         request = request.in(held.unpacked().folder());
+      }
+      if (!hasNamespaces() && RealPaths.rewrites(request)) {
+        context.add(RunNotes.REAL_PATHS, 1);
       }
       // The folder with a run's own input can't be taken out of a sandbox again.
       RunningProgram running =
@@ -283,18 +289,30 @@ final class Shell {
                   .formatted(ByteUnits.format(limits.memoryBytes()), scratchHint(ended, limits)),
               "--memory");
       case SandboxEnd.OutOfTime _ -> {
-        String why = "it took longer than " + limits.timeMillis() + " ms";
+        String why =
+            "it took longer than "
+                + limits.timeMillis()
+                + " ms"
+                + (ended.settling()
+                    ? " (the command had exited, but its background processes kept running)"
+                    : "");
         throw ended.reached().equals(Optional.of(ReachedLimit.PROCESSES))
             ? limit(what, said(why, ended), "--processes, or --time")
             : limit(what, why, "--time");
       }
+      case SandboxEnd.OutOfProcesses _ ->
+          throw limit(
+              what,
+              "it had more than " + limits.processes() + " processes and threads",
+              "--processes");
+      case SandboxEnd.OutOfScratch _ -> throw outOfScratch(what, limits);
       case SandboxEnd.Refused refused -> throw refusal(what, refused);
     }
   }
 
   /// Says how files in `/tmp` can be kept out of the memory, where they were in it.
   private String scratchHint(ProgramRun.Ended ended, TaskLimits limits) {
-    if (options.unsandboxed() || ended.scratchOnDisk()) {
+    if (!hasNamespaces() || ended.scratchOnDisk()) {
       return "";
     }
     return limits.scratchBytes() > limits.memoryBytes()
@@ -306,7 +324,20 @@ final class Shell {
     return ended.lastLine().isEmpty() ? end : end + ", '" + ended.lastLine() + "'";
   }
 
+  private boolean hasNamespaces() {
+    return !options.unsandboxed() && sandbox.report().level().hasNamespaces();
+  }
+
   private String remedy(int code, ProgramRun.Ended ended) {
+    Optional<String> hint =
+        hasNamespaces()
+            ? Optional.empty()
+            : NamespaceHints.of(
+                ended.lastLine(),
+                !options.unsandboxed() && sandbox.report().level() == SandboxLevel.RESTRICTED);
+    if (hint.isPresent()) {
+      return hint.get();
+    }
     return switch (code) {
       case 126 -> "ship a file that can be executed on this machine";
       case 127 -> hidden(ended).orElse("check the command's name, or ship it with --ship FILE");
@@ -327,6 +358,13 @@ final class Shell {
         .map(tool ->
             "this machine has %s, but the sandbox hides it: ship it with --ship, or let an administrator add its folder to compute.sandbox-folders"
                 .formatted(Text.printable(tool.toString())));
+  }
+
+  static MillraceException outOfScratch(String what, TaskLimits limits) {
+    return limit(
+        what,
+        "its temporary files exceeded " + ByteUnits.format(limits.scratchBytes()),
+        "--scratch");
   }
 
   static MillraceException refusal(String what, SandboxEnd.Refused refused) {

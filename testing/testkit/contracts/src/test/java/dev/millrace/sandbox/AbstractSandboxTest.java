@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.sandbox.Runs.Outcome;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,6 +42,17 @@ abstract class AbstractSandboxTest {
   /// Whether the orders ask to run without a sandbox.
   boolean unsandboxed() {
     return false;
+  }
+
+  /// The level that the sandbox must report.
+  SandboxLevel level() {
+    return SandboxLevel.FULL;
+  }
+
+  @Test
+  void theSelfTestPassesAtItsLevel() {
+    assertThat(sandbox.report().properties()).noneMatch(it -> it.needed() && !it.holds());
+    assertThat(sandbox.report().level()).isEqualTo(level());
   }
 
   @BeforeAll
@@ -98,7 +110,8 @@ abstract class AbstractSandboxTest {
 
   @Test
   void aProgramFindsTheStandardVariablesAndItsOwnAndNoOthers() {
-    Set<String> ofShells = Set.of("PWD", "OLDPWD", "SHLVL", "_");
+    Set<String> ofShells =
+        Set.of("PWD", "OLDPWD", "SHLVL", "_", level().hasNamespaces() ? "" : "TZ");
     SandboxRequest request =
         request(Map.of("MINE", "1"), List.of(), "sh", "-c", "env | cut -d = -f 1");
     assertThat(run(request).out().lines().filter(name -> !ofShells.contains(name)))
@@ -172,8 +185,9 @@ abstract class AbstractSandboxTest {
 
   @Test
   void deathBySignalIsTold() {
-    assertThat(run("kill -SEGV $$").end()).isEqualTo(new SandboxEnd.Signalled(11));
-    assertThat(run("kill -KILL $$").end()).isEqualTo(new SandboxEnd.Signalled(9));
+    assertThat(run(script("kill -SEGV $$").relaxed()).end())
+        .isEqualTo(new SandboxEnd.Signalled(11));
+    assertThat(run(script("kill -KILL $$").relaxed()).end()).isEqualTo(new SandboxEnd.Signalled(9));
   }
 
   @Test
@@ -194,7 +208,8 @@ abstract class AbstractSandboxTest {
       assertThat(running.stdout().read()).isEqualTo('o');
       running.pause();
       long before = running.cpuNanos();
-      assertThat(run("i=0; while [ $i -lt 100000 ]; do i=$((i+1)); done").cpuNanos()).isPositive();
+      assertThat(run("i=0; while [ $i -lt 100000 ]; do i=$((i+1)); done; sleep 0.5").cpuNanos())
+          .isPositive();
       assertThat(running.cpuNanos()).isEqualTo(before);
       running.resume();
       while (running.cpuNanos() == before) {
@@ -208,18 +223,18 @@ abstract class AbstractSandboxTest {
 
   @Test
   void eatingMemoryEndsIt() {
-    Outcome outcome = run("head -c 512M /dev/zero | tail -n 1");
+    Outcome outcome = run("{ head -c 512M /dev/zero; sleep 50; } | tail -n 1");
     long limit = LIMITS.memoryBytes();
     assertThat(outcome.end()).isEqualTo(new SandboxEnd.OutOfMemory(limit));
-    assertThat(outcome.memoryPeakBytes()).isBetween(limit / 2, limit);
+    assertThat(outcome.memoryPeakBytes())
+        .isBetween(limit / 2, level() == SandboxLevel.FULL ? limit : 5 * limit);
   }
 
   @Test
   void whatItUsedIsCounted() {
     Outcome outcome =
         run(
-            "head -c 20M /dev/zero | tail -c 20M > /dev/null; (while [ $((i+=1)) -lt"
-                + " 200000 ]; do :; done)");
+            "{ head -c 21M /dev/zero; while [ $((i+=1)) -lt 200000 ]; do :; done; sleep 1; } | tail -c 21M > /dev/null");
     assertThat(outcome.cpuNanos()).isGreaterThan(1_000_000);
     assertThat(outcome.memoryPeakBytes()).isGreaterThan(20L << 20);
   }

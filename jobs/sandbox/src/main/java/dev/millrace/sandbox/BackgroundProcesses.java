@@ -1,0 +1,162 @@
+package dev.millrace.sandbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+
+/// Waits for the processes that a command leaves behind, for as long as they are working.
+///
+/// After `tee >(gzip > out.gz)`, the shell exits while `gzip` is still writing, and killing it
+/// would truncate the file. But after `redis-server &`, waiting would never end. So the script
+/// around the command runs [#HOLD], and this class watches the other processes. It releases the
+/// script when they have exited, or when all have been idle for two seconds, in which case it kills
+/// them first. The run's time limit still applies.
+public final class BackgroundProcesses {
+  private static final String HOLD_SECONDS = "2147483";
+
+  /// The command that keeps the sandbox alive until it is killed.
+  public static final String HOLD = "/bin/sleep " + HOLD_SECONDS;
+
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /// Activity is judged over this many pauses.
+  private static final int WINDOW = 40;
+
+  /// The command's output may be waiting in a pipe, as in `>(sleep 5; gzip > out.gz)`, so a reader
+  /// of one may be idle for this many windows.
+  private static final int PIPE_READER_WINDOWS = 5;
+
+  /// The timers of an idle daemon use less CPU time than this in one window.
+  private static final long BUSY_CPU_NANOS = WINDOW * PAUSE_NANOS / 10;
+
+  /// Parts of the names of the kernel functions in which a process waits for a stored file.
+  private static final Pattern FILE_WAIT =
+      Pattern.compile("request_wait_answer|fuse|folio|page_bit|lock_page");
+
+  private final Attempt attempt;
+  private final BooleanSupplier ended;
+  private final BooleanSupplier outputWaits;
+
+  BackgroundProcesses(Attempt attempt, BooleanSupplier ended, BooleanSupplier outputWaits) {
+    this.attempt = attempt;
+    this.ended = ended;
+    this.outputWaits = outputWaits;
+  }
+
+  /// What the leftover processes have done so far.
+  ///
+  /// @param writtenBytes by process id. A process that has written nothing is left out
+  private record Progress(long cpuNanos, Map<Long, Long> writtenBytes) {
+    static Progress of(List<ProcessStat> processes) {
+      Map<Long, Long> written = new HashMap<>();
+      processes.forEach(
+          process -> written.put(process.id(), process.numbers("io").getOrDefault("wchar", 0L)));
+      written.values().removeIf(bytes -> bytes == 0);
+      return new Progress(processes.stream().mapToLong(ProcessStat::cpuNanos).sum(), written);
+    }
+
+    boolean isBeyond(Progress earlier) {
+      return Math.abs(cpuNanos - earlier.cpuNanos) >= BUSY_CPU_NANOS
+          || !writtenBytes.equals(earlier.writtenBytes);
+    }
+  }
+
+  /// Implements [RunningProgram#awaitBackground].
+  List<String> await() {
+    for (long pause = FIRST_PAUSE_NANOS;
+        !ended.getAsBoolean();
+        pause = Math.min(2 * pause, PAUSE_NANOS)) {
+      Optional<ProcessStat> hold =
+          attempt.members().stream()
+              .filter(process -> process.read("cmdline").endsWith("sleep\0" + HOLD_SECONDS + "\0"))
+              .findFirst();
+      if (hold.isPresent()) {
+        List<ProcessStat> idle = awaitIdle(hold.get());
+        idle.forEach(BackgroundProcesses::kill);
+        kill(hold.get());
+        return idle.stream().map(ProcessStat::name).distinct().toList();
+      }
+      LockSupport.parkNanos(pause);
+    }
+    return List.of();
+  }
+
+  private List<ProcessStat> awaitIdle(ProcessStat hold) {
+    List<ProcessStat> left = leftovers(hold);
+    int idleWindows = 0;
+    while (!left.isEmpty() && idleWindows < (readsPipe(left, hold) ? PIPE_READER_WINDOWS : 1)) {
+      Progress before = Progress.of(left);
+      int active = 0;
+      for (int i = 0; i < WINDOW && !left.isEmpty(); i++) {
+        LockSupport.parkNanos(PAUSE_NANOS);
+        left = leftovers(hold);
+        // A process that waits for a core, a disk or the node makes no progress, but isn't idle.
+        if (attempt.isPaused()
+            || outputWaits.getAsBoolean()
+            || left.stream().anyMatch(BackgroundProcesses::isActive)) {
+          active++;
+        }
+      }
+      idleWindows =
+          active >= WINDOW / 2 || Progress.of(left).isBeyond(before) ? 0 : idleWindows + 1;
+    }
+    return left;
+  }
+
+  /// A listing can miss a process that is just being adopted, so an empty one is repeated.
+  private List<ProcessStat> leftovers(ProcessStat hold) {
+    List<ProcessStat> left = list(hold);
+    return left.isEmpty() ? list(hold) : left;
+  }
+
+  /// The live processes, except `hold` and its ancestors.
+  private List<ProcessStat> list(ProcessStat hold) {
+    Map<Long, ProcessStat> all = new TreeMap<>();
+    attempt.members().forEach(process -> all.put(process.id(), process));
+    ProcessStat own = all.remove(hold.id());
+    while (own != null) {
+      own = all.remove(own.parent());
+    }
+    return ended.getAsBoolean()
+        ? List.of()
+        : all.values().stream().filter(process -> !process.isDead()).toList();
+  }
+
+  private static boolean isActive(ProcessStat process) {
+    return process.state() == 'R'
+        || process.state() == 'D'
+        || FILE_WAIT.matcher(process.read("wchan")).find();
+  }
+
+  private static boolean readsPipe(List<ProcessStat> processes, ProcessStat hold) {
+    return processes.stream()
+        .map(BackgroundProcesses::input)
+        .anyMatch(input -> input.startsWith("pipe:") && !input.equals(input(hold)));
+  }
+
+  private static String input(ProcessStat process) {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/" + process.id() + "/fd/0")).toString();
+    } catch (IOException _) {
+      return "";
+    }
+  }
+
+  /// Does nothing if the id now belongs to a process of another session.
+  private static void kill(ProcessStat process) {
+    ProcessStat.of(process.id())
+        .filter(now -> now.session() == process.session())
+        .flatMap(now -> ProcessHandle.of(now.id()))
+        .ifPresent(ProcessHandle::destroyForcibly);
+  }
+}

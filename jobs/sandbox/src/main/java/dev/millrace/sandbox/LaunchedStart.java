@@ -1,0 +1,156 @@
+package dev.millrace.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Check;
+import dev.millrace.base.SandboxLevel;
+import dev.millrace.sandbox.launcher.Launch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Starts programs through a [Launcher] on a machine without namespaces: under Landlock and a
+/// [SeccompAllowList], or without isolation if the kernel lacks Landlock.
+///
+/// The launcher starts a shell without variables, which waits for a line. Nothing that a user
+/// supplied is executed before that line, not even through `LD_PRELOAD`.
+final class LaunchedStart implements ProgramStart {
+  private static final int PIPE_BYTES = 64 * 1024;
+
+  private static final List<String> DEVICES =
+      List.of("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom");
+
+  /// Public facts about the machine. The rest of `/proc` has other people's command lines.
+  private static final List<String> MACHINE =
+      List.of(
+          "/proc/cpuinfo",
+          "/proc/meminfo",
+          "/proc/stat",
+          "/proc/loadavg",
+          "/sys/devices/system/cpu",
+          "/etc/passwd",
+          "/etc/group",
+          "/etc/nsswitch.conf");
+
+  private final SandboxResources resources;
+  private final ShownFiles shown;
+  private final HostView view;
+  private final Path shell;
+  private final int landlockAbi;
+
+  LaunchedStart(SandboxResources resources, HostView view, Path shell) {
+    this.resources = resources;
+    this.shown = resources.shown().orElseThrow();
+    this.view = view;
+    this.shell = shell;
+    Undo undo = new Undo();
+    int offered = undo.orUndo(() -> resources.launchers().take(undo).landlockAbi());
+    undo.run();
+    this.landlockAbi = Math.min(offered, resources.facts().maxLandlockAbi());
+  }
+
+  @Override
+  public SandboxLevel level() {
+    return landlockAbi > 0 ? SandboxLevel.RESTRICTED : SandboxLevel.NONE;
+  }
+
+  @Override
+  public Path shell() {
+    return shell;
+  }
+
+  int landlockAbi() {
+    return landlockAbi;
+  }
+
+  @Override
+  public Attempt start(SandboxRequest request) {
+    Check.that(request.software().isEmpty(), "an environment without namespaces");
+    return resources.prepare((_, group, undo) -> start(request, group, undo));
+  }
+
+  private Attempt start(SandboxRequest request, ControlGroup cgroup, Undo undo) throws IOException {
+    RunFolder folder = new RunFolder(shown, request, undo);
+    RealPaths paths = new RealPaths(request, folder.path(), folder.scratch(), undo);
+    Map<String, String> environment = paths.environment();
+    environment.putIfAbsent("TZ", "UTC"); // as in a namespace, which hides /etc/localtime
+    Path orders =
+        folder.write(
+            "orders",
+            StartScript.orders(request, folder.scratch(), environment, paths.command())
+                .getBytes(UTF_8));
+    Launcher launcher = resources.launchers().take(undo);
+    ControlGroup group =
+        PolledGroup.onDisk(cgroup, launcher.handle(), request.limits(), folder.scratch());
+    Process process = launch(launcher, request, folder, orders, undo);
+    PolledGroup.preferAsOomVictim(process.pid());
+    cgroup.limit(request.limits());
+    join(cgroup, process);
+    process.getOutputStream().write(StartScript.GO.getBytes(UTF_8));
+    return resources.watch(
+        new Attempt.Parts(
+            process, group, request.limits(), () -> true, () -> {}, undo, Optional.empty()));
+  }
+
+  private static void join(ControlGroup cgroup, Process process) {
+    try {
+      for (Path members : cgroup.joins()) {
+        ControlFiles.write(members, process.pid());
+      }
+    } catch (IOException _) {
+      // These levels promise only the limits that are polled.
+    }
+  }
+
+  private Process launch(
+      Launcher launcher, SandboxRequest request, RunFolder folder, Path orders, Undo undo)
+      throws IOException {
+    boolean relaxed = request.trust() == SandboxRequest.Trust.RELAXED;
+    List<String> readable = new ArrayList<>(MACHINE);
+    Stream.concat(view.readable().stream(), folder.readable().stream())
+        .forEach(path -> readable.add(path.toString()));
+    List<String> writable = new ArrayList<>(DEVICES);
+    writable.add(folder.scratch().toString());
+    if (relaxed) {
+      readable.addAll(List.of("/proc", "/sys/fs/cgroup"));
+      writable.add("/dev/shm");
+    }
+    Path filter =
+        folder.write(
+            "filter",
+            SeccompAllowList.bytes(resources.architecture().orElseThrow(), landlockAbi, relaxed));
+    Undo spareEnds = new Undo();
+    try {
+      List<ReusablePipe> pipes = List.of(pipe(spareEnds), pipe(spareEnds), pipe(spareEnds));
+      Launch launch =
+          new Launch(
+              StartScript.waiting(shell, List.of(), orders),
+              pipes.stream().map(pipe -> pipe.path().toString()).toList(),
+              resources.facts().root() ? RunAs.OUTSIDE : Launch.SAME_USER,
+              landlockAbi,
+              filter.toString(),
+              readable,
+              writable);
+      return launcher.start(
+          launch,
+          undo.close(pipes.get(0).openWriter()),
+          undo.close(pipes.get(1).openReader()),
+          undo.close(pipes.get(2).openReader()));
+    } finally {
+      spareEnds.run();
+    }
+  }
+
+  private ReusablePipe pipe(Undo undo) throws IOException {
+    ReusablePipe pipe = new ReusablePipe(PIPE_BYTES, undo);
+    if (resources.facts().root()) { // Only the owner of a pipe can open it as /dev/stdin.
+      Files.setAttribute(pipe.path(), "unix:uid", RunAs.OUTSIDE);
+    }
+    return pipe;
+  }
+}

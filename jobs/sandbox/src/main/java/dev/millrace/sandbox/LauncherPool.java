@@ -1,0 +1,66 @@
+package dev.millrace.sandbox;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/// The launchers that are waiting for a program. There are never more than the number of programs
+/// that ran at once. A launcher sees no data of its programs, so all jobs share them. Thread-safe.
+final class LauncherPool implements AutoCloseable {
+  private final Starter starter;
+
+  /// The most recently used is first.
+  @GuardedBy("this")
+  private final Deque<Launcher> idle = new ArrayDeque<>();
+
+  /// How many have stayed idle since the last call of [#removeIdle].
+  @GuardedBy("this")
+  private int unused;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  LauncherPool(Starter starter) {
+    this.starter = starter;
+  }
+
+  /// Lends a launcher until `undo` runs.
+  Launcher take(Undo undo) throws IOException {
+    Launcher waiting = poll();
+    Launcher taken = waiting != null ? waiting : new Launcher(starter);
+    undo.add(() -> {
+      if (!offer(taken)) {
+        taken.close();
+      }
+    });
+    return taken;
+  }
+
+  private synchronized @Nullable Launcher poll() {
+    idle.removeIf(launcher -> !launcher.isReady());
+    Launcher first = idle.poll();
+    unused = Math.min(unused, idle.size());
+    return first;
+  }
+
+  private synchronized boolean offer(Launcher launcher) {
+    return !closed && launcher.isReady() && idle.offerFirst(launcher);
+  }
+
+  /// Stops the launchers that weren't needed since the last call.
+  synchronized void removeIdle() {
+    for (int i = 0; i < unused; i++) {
+      idle.removeLast().close();
+    }
+    unused = idle.size();
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    unused = idle.size();
+    removeIdle();
+  }
+}

@@ -1,0 +1,253 @@
+package dev.millrace.sandbox;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.sandbox.EndRules.Cause;
+import dev.millrace.sandbox.launcher.ProcessTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Enforces limits by measuring the descendants of one process, where no cgroup does it. A program
+/// can exceed a limit until the next poll. Any controllers that the machine does have still apply.
+/// Thread-safe.
+final class PolledGroup implements ControlGroup {
+  /// A folder on disk is measured once in this many polls, because all its files must be listed.
+  private static final int POLLS_PER_WALK = 20;
+
+  private static final int SIGCONT = 18;
+  private static final int SIGSTOP = 19;
+
+  private final ControlGroup cgroup;
+  private final ProcessHandle root;
+  private final SandboxLimits limits;
+  private final List<String> inMemory;
+  private final Optional<Path> onDisk;
+  private final long earlierCpuNanos;
+
+  /// The processes seen so far, which can't be found through the root after it has exited.
+  @GuardedBy("this")
+  private final Map<Long, ProcessHandle> known = new HashMap<>();
+
+  @GuardedBy("this")
+  private long cpuNanos;
+
+  private final AtomicLong memoryPeakBytes = new AtomicLong();
+  private final AtomicLong polls = new AtomicLong();
+
+  private PolledGroup(
+      ControlGroup cgroup,
+      ProcessHandle root,
+      SandboxLimits limits,
+      List<String> inMemory,
+      Optional<Path> onDisk) {
+    this.cgroup = cgroup;
+    this.root = root;
+    this.limits = limits;
+    this.inMemory = inMemory;
+    this.onDisk = onDisk;
+    this.earlierCpuNanos = reapedCpuNanos(root);
+  }
+
+  /// The group of a sandbox whose `/dev/shm`, and perhaps `/tmp`, are file systems in memory.
+  static PolledGroup inNamespace(
+      ControlGroup cgroup,
+      ProcessHandle bubblewrap,
+      SandboxLimits limits,
+      boolean scratchInMemory) {
+    return new PolledGroup(
+        cgroup,
+        bubblewrap,
+        limits,
+        scratchInMemory ? List.of("/tmp", "/dev/shm") : List.of("/dev/shm"),
+        Optional.empty());
+  }
+
+  /// The group of the next program of a launcher.
+  static PolledGroup onDisk(
+      ControlGroup cgroup, ProcessHandle launcher, SandboxLimits limits, Path scratch) {
+    return new PolledGroup(cgroup, launcher, limits, List.of(), Optional.of(scratch));
+  }
+
+  /// If the machine runs out of memory between two polls, the kernel should spare the node.
+  static void preferAsOomVictim(long process) {
+    try {
+      ControlFiles.write(Path.of("/proc/" + process + "/oom_score_adj"), 1000);
+    } catch (IOException _) {
+      // The kernel then chooses by size.
+    }
+  }
+
+  private static long reapedCpuNanos(ProcessHandle process) {
+    return ProcessStat.of(process.pid()).map(ProcessStat::childCpuNanos).orElse(0L);
+  }
+
+  @Override
+  public synchronized List<ProcessStat> members() {
+    known.values().removeIf(process -> !process.isAlive());
+    if (!root.isAlive()) {
+      return ProcessStat.of(List.copyOf(known.keySet()));
+    }
+    long reaped = reapedCpuNanos(root) - earlierCpuNanos;
+    List<ProcessStat> members = ProcessStat.of(ProcessTree.descendants(root.pid()));
+    members.forEach(
+        member -> known.computeIfAbsent(member.id(), id -> ProcessHandle.of(id).orElse(null)));
+    cpuNanos = Math.max(cpuNanos, reaped + members.stream().mapToLong(ProcessStat::cpuNanos).sum());
+    return members;
+  }
+
+  @Override
+  public Cause poll() {
+    List<ProcessStat> members = members();
+    if (members.stream().mapToInt(ProcessStat::threads).sum()
+        > limits.processes() + ControlGroups.OWN_PROCESSES) {
+      return Cause.OUT_OF_PROCESSES;
+    }
+    long fileBytes = 0;
+    for (String mount : inMemory) {
+      long usedBytes = members.isEmpty() ? 0 : usedBytes(members.getLast(), mount);
+      if (mount.equals("/tmp") && usedBytes > limits.scratchBytes()) {
+        return Cause.OUT_OF_SCRATCH;
+      }
+      fileBytes += usedBytes;
+    }
+    long memoryBytes = memoryBytes(members, fileBytes, false);
+    if (memoryBytes > limits.memoryBytes()) {
+      // Measured twice, because a child of vfork(2) briefly reports all the memory of its parent.
+      memoryBytes =
+          Math.min(memoryBytes(members, fileBytes, true), memoryBytes(members, fileBytes, true));
+    }
+    memoryPeakBytes.accumulateAndGet(memoryBytes, Math::max);
+    if (memoryBytes > limits.memoryBytes()) {
+      return Cause.OUT_OF_MEMORY;
+    }
+    if (onDisk.isPresent()
+        && polls.getAndIncrement() % POLLS_PER_WALK == 1
+        && Folders.sizeBytes(onDisk.get()) > limits.scratchBytes()) {
+      return Cause.OUT_OF_SCRATCH;
+    }
+    return cgroup.poll();
+  }
+
+  /// @param proportional whether pages that several processes share count only once, which is
+  ///   slower to measure
+  private static long memoryBytes(List<ProcessStat> members, long fileBytes, boolean proportional) {
+    long privateKib = 0;
+    long sharedKib = 0;
+    for (ProcessStat member : members) {
+      Map<String, Long> shares = proportional ? member.numbers("smaps_rollup") : Map.of();
+      Map<String, Long> status = member.numbers("status");
+      long residentKib =
+          Math.min(status.getOrDefault("RssAnon", 0L), shares.getOrDefault("Pss", Long.MAX_VALUE));
+      privateKib +=
+          shares.getOrDefault("Pss_Anon", residentKib)
+              + shares.getOrDefault("SwapPss", status.getOrDefault("VmSwap", 0L));
+      sharedKib += shares.getOrDefault("Pss_Shmem", status.getOrDefault("RssShmem", 0L));
+    }
+    return privateKib * ByteUnits.KIB + Math.max(sharedKib * ByteUnits.KIB, fileBytes);
+  }
+
+  private static long usedBytes(ProcessStat member, String mount) {
+    Path inside = Path.of("/proc/" + member.id() + "/root" + mount);
+    try {
+      if (Files.getAttribute(inside, "unix:dev")
+          .equals(Files.getAttribute(Path.of(mount), "unix:dev"))) {
+        return 0; // bubblewrap is still setting up
+      }
+      // In this order, a process that exits in between gives 0.
+      long freeBytes = inside.toFile().getFreeSpace();
+      return Math.max(0, inside.toFile().getTotalSpace() - freeBytes);
+    } catch (IOException _) {
+      return 0;
+    }
+  }
+
+  @Override
+  public void freeze(boolean frozen) {
+    if (!frozen) {
+      members().reversed().forEach(member -> Libc.signal(member.id(), SIGCONT));
+      return;
+    }
+    // A process can fork before it stops, so this repeats until no new one appears.
+    Set<Long> signalled = new HashSet<>();
+    ControlFiles.settle(() -> {
+      boolean stopped = true;
+      for (ProcessStat member : members()) {
+        boolean fresh = signalled.add(member.id());
+        if (fresh) {
+          Libc.signal(member.id(), SIGSTOP);
+        }
+        stopped &= !fresh && member.state() != 'R';
+      }
+      return stopped;
+    });
+  }
+
+  @Override
+  public synchronized void killAll() {
+    if (onDisk.isEmpty() && root.isAlive()) {
+      // bubblewrap is killed next. A child that it started in between would wait for it forever.
+      Libc.signal(root.pid(), SIGSTOP);
+      ControlFiles.settle(() ->
+          ProcessStat.of(root.pid())
+              .filter(stat -> stat.state() != 'T' && !stat.isDead())
+              .isEmpty());
+    }
+    var _ = members();
+    known.values().forEach(ProcessHandle::destroyForcibly);
+    cgroup.killAll();
+  }
+
+  @Override
+  public boolean empty() {
+    return members().stream().allMatch(ProcessStat::isDead) && cgroup.empty();
+  }
+
+  @Override
+  public synchronized long cpuNanos() {
+    var _ = members();
+    return Math.max(cpuNanos, cgroup.cpuNanos());
+  }
+
+  @Override
+  public long memoryPeakBytes() {
+    return Math.max(memoryPeakBytes.get(), cgroup.memoryPeakBytes());
+  }
+
+  @Override
+  public void limit(SandboxLimits others) throws IOException {
+    cgroup.limit(others);
+  }
+
+  @Override
+  public List<Path> joins() {
+    return cgroup.joins();
+  }
+
+  @Override
+  public boolean ranOutOfMemory() {
+    return cgroup.ranOutOfMemory();
+  }
+
+  @Override
+  public boolean reachedProcessLimit() {
+    return cgroup.reachedProcessLimit();
+  }
+
+  @Override
+  public long throttledPeriods() {
+    return cgroup.throttledPeriods();
+  }
+
+  @Override
+  public boolean remove() {
+    return cgroup.remove();
+  }
+}

@@ -1,0 +1,89 @@
+package dev.millrace.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What `/proc` says about one process. See proc_pid_stat(5).
+///
+/// @param childCpuNanos the CPU time of the children that it has waited for
+record ProcessStat(
+    long id,
+    String name,
+    char state,
+    long parent,
+    long session,
+    long ownCpuNanos,
+    long childCpuNanos,
+    int threads) {
+  /// Linux reports times in hundredths of a second.
+  private static final long TICK_NANOS = 10_000_000;
+
+  private static final Pattern NUMBER = Pattern.compile("(?md)^(\\w+):\\s+(\\d{1,15})(?: kB)?$");
+
+  /// Returns nothing if the process is gone.
+  static Optional<ProcessStat> of(long id) {
+    String line = read(id, "stat");
+    int nameEnd = line.lastIndexOf(')');
+    if (nameEnd < 0) {
+      return Optional.empty();
+    }
+    String[] fields = line.substring(nameEnd + 2).split(" ", -1);
+    IntToLongFunction field = number -> Long.parseLong(fields[number - 3]);
+    return Optional.of(
+        new ProcessStat(
+            id,
+            line.substring(line.indexOf('(') + 1, nameEnd),
+            fields[0].charAt(0),
+            field.applyAsLong(4),
+            field.applyAsLong(6),
+            (field.applyAsLong(14) + field.applyAsLong(15)) * TICK_NANOS,
+            (field.applyAsLong(16) + field.applyAsLong(17)) * TICK_NANOS,
+            (int) field.applyAsLong(20)));
+  }
+
+  static List<ProcessStat> of(List<Long> ids) {
+    return ids.stream().flatMap(id -> of(id).stream()).toList();
+  }
+
+  long cpuNanos() {
+    return ownCpuNanos + childCpuNanos;
+  }
+
+  /// Whether it has exited, and only waits for its parent.
+  boolean isDead() {
+    return (state == 'Z' || state == 'X') && threads <= 1;
+  }
+
+  /// The numbers in one of its files with lines such as `RssAnon: 120 kB`, without their units.
+  Map<String, Long> numbers(String file) {
+    Map<String, Long> numbers = new HashMap<>();
+    Matcher line = NUMBER.matcher(read(file));
+    while (line.find()) {
+      numbers.put(line.group(1), Long.parseLong(line.group(2)));
+    }
+    return numbers;
+  }
+
+  /// One of its files, or an empty text if that can't be read.
+  String read(String file) {
+    return read(id, file);
+  }
+
+  private static String read(long id, String file) {
+    try {
+      return new String(Files.readAllBytes(Path.of("/proc/" + id, file)), UTF_8);
+    } catch (IOException _) {
+      return "";
+    }
+  }
+}

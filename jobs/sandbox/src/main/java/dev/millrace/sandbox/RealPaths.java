@@ -1,0 +1,119 @@
+package dev.millrace.sandbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Replaces the fixed paths of a sandbox by real ones, for a program that runs without namespaces.
+///
+/// Inside a longer text, such as a shell command, only paths to the run's own files are replaced.
+/// If `count.py` is shipped, then `python3 /program/count.py` changes, but `awk '/program/'` and
+/// `cat /usr/program/count.py` don't. The contents of scripts never change.
+public final class RealPaths {
+  /// The characters that need no quoting in a shell or in `PATH`.
+  private static final Pattern PLAIN = Pattern.compile("[\\w/.@+-]+");
+
+  /// A path starts a word, or follows a short option as in `-I/program/lib`.
+  private static final String BEFORE = "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))";
+
+  private static final String AFTER = "(?![\\p{L}\\p{N}_.-])";
+  private static final String INPUT_LABEL = "MILLRACE_INPUT";
+
+  private final SandboxRequest request;
+  private final Path root;
+  private final Path scratch;
+  private final Pattern ownFile;
+
+  /// @param folder contains `program`, and gets a link to each [ReadOnlyFolder]
+  RealPaths(SandboxRequest request, Path folder, Path scratch, Undo undo) throws IOException {
+    this.request = request;
+    this.root = withPlainName(folder, undo);
+    this.scratch = scratch.equals(folder) ? scratch : root.resolve(folder.relativize(scratch));
+    this.ownFile = ownFile(request);
+    for (ReadOnlyFolder view : request.folders()) {
+      Files.createSymbolicLink(Path.of(folder + view.inside()), view.host());
+    }
+  }
+
+  /// A path is inserted into commands without quotes, so a home such as `My Data` needs an alias.
+  private static Path withPlainName(Path folder, Undo undo) throws IOException {
+    if (PLAIN.matcher(folder.toString()).matches()) {
+      return folder;
+    }
+    Path alias =
+        Files.createSymbolicLink(Path.of("/tmp/millrace-" + RunFolder.randomName()), folder);
+    undo.remove(alias);
+    return alias;
+  }
+
+  private static Pattern ownFile(SandboxRequest request) {
+    StringJoiner paths = new StringJoiner("|", BEFORE + "(?:", ")" + AFTER).setEmptyValue("(?!)");
+    request.files().forEach(file -> paths.add(Pattern.quote(file.inside())));
+    for (ReadOnlyFolder view : request.folders()) {
+      if (Stream.concat(request.command().stream(), request.environment().values().stream())
+          .anyMatch(text -> text.contains(view.inside() + "/"))) {
+        for (String name : Objects.requireNonNullElse(view.host().toFile().list(), new String[0])) {
+          paths.add(Pattern.quote(view.inside() + "/" + name));
+        }
+      }
+    }
+    return Pattern.compile(paths.toString());
+  }
+
+  /// Whether the text of the command changes when it runs without namespaces.
+  public static boolean rewrites(SandboxRequest request) {
+    return request.command().stream().anyMatch(ownFile(request).asPredicate());
+  }
+
+  List<String> command() {
+    return request.command().stream().map(this::word).toList();
+  }
+
+  Map<String, String> environment() {
+    Map<String, String> environment = new HashMap<>(SandboxRequest.standardEnvironment());
+    environment.replaceAll((_, value) -> value.equals("/tmp") ? scratch.toString() : word(value));
+    request.environment().forEach((name, value) -> environment.put(name, variable(name, value)));
+    return environment;
+  }
+
+  private String variable(String name, String value) {
+    if (name.equals(INPUT_LABEL)) {
+      return value;
+    }
+    if (name.endsWith("PATH")) {
+      return Stream.of(value.split(":", -1)).map(this::word).collect(Collectors.joining(":"));
+    }
+    for (ReadOnlyFolder view : request.folders()) {
+      if (name.startsWith("MILLRACE_") && isWithin(value, view.inside())) {
+        return view.host() + value.substring(view.inside().length());
+      }
+    }
+    return text(value);
+  }
+
+  private String word(String word) {
+    String replaced = text(word);
+    if (isWithin(word, "/out")) {
+      return scratch + replaced;
+    }
+    return isWithin(word, "/program") && !ownFile.matcher(word).lookingAt()
+        ? root + replaced
+        : replaced;
+  }
+
+  private String text(String text) {
+    return ownFile.matcher(text).replaceAll(root + "$0");
+  }
+
+  private static boolean isWithin(String path, String folder) {
+    return (path + "/").startsWith(folder + "/");
+  }
+}

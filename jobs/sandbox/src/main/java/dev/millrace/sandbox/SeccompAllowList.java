@@ -1,0 +1,165 @@
+package dev.millrace.sandbox;
+
+import static dev.millrace.sandbox.SeccompFilter.ALLOW;
+import static dev.millrace.sandbox.SeccompFilter.ARGUMENT_0;
+import static dev.millrace.sandbox.SeccompFilter.ARGUMENT_1;
+import static dev.millrace.sandbox.SeccompFilter.ARGUMENT_2;
+import static dev.millrace.sandbox.SeccompFilter.ENOSYS;
+import static dev.millrace.sandbox.SeccompFilter.EPERM;
+import static dev.millrace.sandbox.SeccompFilter.ERRNO;
+import static dev.millrace.sandbox.SeccompFilter.JUMP_EQUAL;
+import static dev.millrace.sandbox.SeccompFilter.LOAD_WORD;
+import static dev.millrace.sandbox.SeccompFilter.RETURN;
+
+import java.util.List;
+
+/// The seccomp program of the restricted level, built from `allowed-calls.txt`.
+///
+/// A program there usually has the node's user id. Landlock keeps it from opening the node's files
+/// and memory. This filter removes the other things that a user may do to their own files and
+/// processes, and all networking.
+final class SeccompAllowList {
+  private enum Rule {
+    ALLOW,
+    DENY,
+    /// Fails as on a file system without the feature, which tools tolerate.
+    UNSUPPORTED,
+    OPEN,
+    OPEN_AT,
+    TRUNCATE,
+    FCNTL,
+    IOCTL,
+    SOCKET_PAIR,
+    PRIORITY,
+    /// Allowed for process 0, which means the caller.
+    SELF,
+    SIGNAL,
+    /// In the strict profile it succeeds without effect, so that `tar`, `cp` and `gzip` work.
+    METADATA
+  }
+
+  private static final List<String[]> CALLS =
+      StartScript.resource("allowed-calls.txt")
+          .lines()
+          .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+          .map(line -> line.split(" +"))
+          .toList();
+
+  private static final int TRUNCATE_ABI = 3;
+  private static final int SIGNAL_ABI = 6;
+
+  private static final int DENIED = ERRNO | EPERM;
+  private static final int IGNORED = ERRNO;
+  private static final int ENOTTY = 25;
+  private static final int EOPNOTSUPP = 95;
+
+  /// The BPF instruction that masks the accumulator.
+  static final int AND = 0x54;
+
+  private static final int O_ACCMODE = 3;
+  private static final int O_TRUNC = 01000;
+  private static final int AF_UNIX = 1;
+  private static final int SOCK_TYPE_MASK = 0xF;
+  private static final int SOCK_STREAM = 1;
+  private static final int SOCK_SEQPACKET = 5;
+
+  /// Duplicates, flags, locks, pipe sizes and seals. Owners, leases and notifications are left out,
+  /// because they signal or block other processes.
+  private static final int[] FCNTL_COMMANDS = {
+    0, 1, 2, 3, 4, 5, 6, 7, 36, 37, 38, 1030, 1031, 1032, 1033, 1034
+  };
+
+  /// `FIONREAD`, `FIONBIO`, `FIONCLEX` and `FIOCLEX`.
+  private static final int[] IOCTL_REQUESTS = {0x541B, 0x5421, 0x5450, 0x5451};
+
+  private final SeccompFilter filter;
+
+  private SeccompAllowList(Architecture architecture) {
+    this.filter = new SeccompFilter(architecture);
+  }
+
+  /// @param relaxed see [SandboxRequest.Trust#RELAXED]
+  static byte[] bytes(Architecture architecture, int landlockAbi, boolean relaxed) {
+    SeccompAllowList list = new SeccompAllowList(architecture);
+    for (String[] call : CALLS) {
+      String number =
+          switch (architecture) {
+            case X86_64 -> call[1];
+            case AARCH64 -> call[2];
+          };
+      if (!number.equals("-")) {
+        list.add(Integer.parseInt(number), Rule.valueOf(call[3]), landlockAbi, relaxed);
+      }
+    }
+    list.filter.add(RETURN, ERRNO | ENOSYS);
+    return list.filter.toBytes();
+  }
+
+  private void add(int call, Rule rule, int landlockAbi, boolean relaxed) {
+    switch (rule) {
+      case ALLOW -> always(call, ALLOW);
+      case DENY -> always(call, DENIED);
+      case UNSUPPORTED -> always(call, ERRNO | EOPNOTSUPP);
+      case OPEN -> open(call, ARGUMENT_1);
+      case OPEN_AT -> open(call, ARGUMENT_2);
+      case TRUNCATE -> always(call, landlockAbi >= TRUNCATE_ABI ? ALLOW : DENIED);
+      case FCNTL -> filter.forArgument(call, ARGUMENT_1, FCNTL_COMMANDS, ALLOW, DENIED);
+      case IOCTL -> filter.forArgument(call, ARGUMENT_1, IOCTL_REQUESTS, ALLOW, ERRNO | ENOTTY);
+      case SOCKET_PAIR -> socketPair(call);
+      case PRIORITY -> ownPriority(call);
+      case SELF -> filter.forArgument(call, ARGUMENT_0, new int[] {0}, ALLOW, DENIED);
+      // Process -1 stands for every process of the user.
+      case SIGNAL ->
+          filter.forArgument(
+              call,
+              ARGUMENT_0,
+              new int[] {-1},
+              DENIED,
+              relaxed || landlockAbi >= SIGNAL_ABI ? ALLOW : DENIED);
+      case METADATA -> always(call, relaxed ? ALLOW : IGNORED);
+    }
+  }
+
+  private void always(int call, int result) {
+    filter.jump(JUMP_EQUAL, call, 0, 1);
+    filter.add(RETURN, result);
+  }
+
+  /// Landlock doesn't check access mode 3, and its early versions let a reader truncate a file.
+  private void open(int call, int flags) {
+    filter.jump(JUMP_EQUAL, call, 0, 7);
+    filter.add(LOAD_WORD, flags);
+    filter.add(AND, O_ACCMODE | O_TRUNC);
+    filter.jump(JUMP_EQUAL, O_TRUNC, 3, 0);
+    filter.jump(JUMP_EQUAL, O_ACCMODE, 2, 0);
+    filter.jump(JUMP_EQUAL, O_ACCMODE | O_TRUNC, 1, 0);
+    allowOrDeny();
+  }
+
+  /// One of a pair of datagram sockets could send to any named socket.
+  private void socketPair(int call) {
+    filter.jump(JUMP_EQUAL, call, 0, 8);
+    filter.add(LOAD_WORD, ARGUMENT_0);
+    filter.jump(JUMP_EQUAL, AF_UNIX, 0, 5);
+    filter.add(LOAD_WORD, ARGUMENT_1);
+    filter.add(AND, SOCK_TYPE_MASK);
+    filter.jump(JUMP_EQUAL, SOCK_STREAM, 1, 0);
+    filter.jump(JUMP_EQUAL, SOCK_SEQPACKET, 0, 1);
+    allowOrDeny();
+  }
+
+  /// Allows only `setpriority(PRIO_PROCESS, 0, …)`.
+  private void ownPriority(int call) {
+    filter.jump(JUMP_EQUAL, call, 0, 6);
+    filter.add(LOAD_WORD, ARGUMENT_0);
+    filter.jump(JUMP_EQUAL, 0, 0, 3);
+    filter.add(LOAD_WORD, ARGUMENT_1);
+    filter.jump(JUMP_EQUAL, 0, 0, 1);
+    allowOrDeny();
+  }
+
+  private void allowOrDeny() {
+    filter.add(RETURN, ALLOW);
+    filter.add(RETURN, DENIED);
+  }
+}

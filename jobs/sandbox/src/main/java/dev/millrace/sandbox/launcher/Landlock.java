@@ -1,0 +1,98 @@
+package dev.millrace.sandbox.launcher;
+
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A Landlock ruleset that forbids everything its ABI version knows about, except what is allowed
+/// explicitly. See landlock(7) and `linux/landlock.h`.
+final class Landlock implements AutoCloseable {
+  private static final int CREATE_RULESET = 444;
+  private static final int ADD_RULE = 445;
+  private static final int RESTRICT_SELF = 446;
+  private static final int GET_VERSION = 1;
+  private static final int PATH_BENEATH = 1;
+  private static final int O_PATH = 010000000;
+
+  private static final long EXECUTE = 1;
+  private static final long WRITE_FILE = 1 << 1;
+  private static final long READ_FILE = 1 << 2;
+  private static final long READ_DIR = 1 << 3;
+  private static final long MAKE_DEVICES = (1 << 6) | (1 << 11);
+  private static final long ALL_OF_ABI_1 = (1 << 13) - 1;
+  private static final long REFER = 1 << 13;
+  private static final long TRUNCATE = 1 << 14;
+  private static final long FOR_FILES = EXECUTE | WRITE_FILE | READ_FILE | TRUNCATE;
+  private static final long TCP_BIND_AND_CONNECT = 0b11;
+  private static final long ABSTRACT_SOCKETS_AND_SIGNALS = 0b11;
+
+  private final long handled;
+  private final int ruleset;
+
+  /// A rule refers to an inode. In `/proc` and FUSE, a path keeps its inode only while it is open.
+  private final List<Integer> descriptors = new ArrayList<>();
+
+  Landlock(int abi) throws IOException {
+    handled = ALL_OF_ABI_1 | (abi >= 2 ? REFER : 0) | (abi >= 3 ? TRUNCATE : 0);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment attributes =
+          arena.allocateFrom(
+              JAVA_LONG,
+              handled,
+              abi >= 4 ? TCP_BIND_AND_CONNECT : 0,
+              abi >= 6 ? ABSTRACT_SOCKETS_AND_SIGNALS : 0);
+      ruleset =
+          Native.check(
+              "landlock_create_ruleset",
+              Native.call("syscall", CREATE_RULESET, attributes.address(), attributes.byteSize()));
+    }
+    descriptors.add(ruleset);
+  }
+
+  /// The kernel's ABI version, or 0 if Landlock is missing or disabled.
+  static int abi() {
+    return Math.max(0, Native.call("syscall", CREATE_RULESET, 0, 0, GET_VERSION));
+  }
+
+  void allow(Launch launch) throws IOException {
+    for (String path : launch.readable()) {
+      allow(path, EXECUTE | READ_FILE | READ_DIR);
+    }
+    for (String path : launch.writable()) {
+      allow(path, ~MAKE_DEVICES);
+    }
+  }
+
+  private void allow(String path, long access) throws IOException {
+    int file = Native.open(path, O_PATH);
+    if (file == -Native.ENOENT || file == -Native.EACCES) {
+      return; // The program can't open it either.
+    }
+    descriptors.add(Native.check("opening " + path, file));
+    long allowed = access & handled & (Files.isDirectory(Path.of(path)) ? handled : FOR_FILES);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment rule = arena.allocateFrom(JAVA_LONG, allowed, file);
+      Native.check(
+          "landlock_add_rule for " + path,
+          Native.call("syscall", ADD_RULE, ruleset, PATH_BENEATH, rule.address()));
+    }
+  }
+
+  /// Restricts the calling thread, and every process that it starts, for good.
+  void restrictThread() throws IOException {
+    Native.check("landlock_restrict_self", Native.call("syscall", RESTRICT_SELF, ruleset));
+  }
+
+  @Override
+  public void close() {
+    for (int descriptor : descriptors) {
+      Native.call("close", descriptor);
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package dev.millrace.sandbox.launcher;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Starts one program after another, each in a Landlock domain of its own. See decision 212.
+///
+/// The launcher adopts orphans, so its descendants are exactly the processes of the current
+/// program. It kills them when the program exits, and when its own standard input closes because
+/// the node has stopped or crashed.
+///
+/// ```
+/// launcher → node   the Landlock ABI version, once
+/// node → launcher   a Launch
+/// launcher → node   the process id, or FAILED and a message
+/// launcher → node   the exit status, when no process of the program is left
+/// ```
+public final class LauncherMain {
+  public static final int FAILED = -1;
+
+  private static final int PR_SET_DUMPABLE = 4;
+  private static final int PR_SET_CHILD_SUBREAPER = 36;
+  private static final int SIGKILL = 9;
+  private static final int ANY_CHILD = -1;
+  private static final int WNOHANG = 1;
+  private static final int WALL = 0x4000_0000;
+  private static final long SWEEP_NANOS = 200_000;
+
+  private final DataOutputStream out =
+      new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+
+  private LauncherMain() {}
+
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Native.call("setsid"); // Ctrl-C is meant for the node alone.
+    Native.check("prctl", Native.call("prctl", PR_SET_DUMPABLE, 0));
+    Native.check("prctl", Native.call("prctl", PR_SET_CHILD_SUBREAPER, 1));
+    Runtime.getRuntime()
+        .addShutdownHook(Thread.ofPlatform().name("sweep").unstarted(LauncherMain::killAll));
+    LauncherMain launcher = new LauncherMain();
+    launcher.send(Landlock.abi());
+    try (var in = new DataInputStream(System.in)) {
+      while (true) {
+        launcher.start(Launch.readFrom(in));
+      }
+    } catch (EOFException _) {
+      // The node no longer needs this launcher.
+    }
+  }
+
+  /// A failure is reported to the node, and ends the launcher.
+  private void start(Launch launch) throws IOException, InterruptedException {
+    try {
+      Landlock landlock = launch.landlockAbi() == 0 ? null : new Landlock(launch.landlockAbi());
+      if (landlock != null) {
+        landlock.allow(launch);
+      }
+      int program = new Spawn(launch, landlock).start();
+      send(program);
+      Thread.ofPlatform().daemon().name("reaper").start(() -> finish(program, landlock));
+    } catch (IOException e) {
+      send(FAILED);
+      out.writeUTF(String.valueOf(e.getMessage()));
+      out.flush();
+      throw e;
+    }
+  }
+
+  private void finish(int program, @Nullable Landlock landlock) {
+    int status = await(program);
+    killAll();
+    if (landlock != null) {
+      landlock.close();
+    }
+    try {
+      send(status);
+    } catch (IOException _) {
+      // The node is gone, and the main thread notices that too.
+    }
+  }
+
+  /// Reaps orphans until the program exits, and returns its status as a shell would.
+  private static int await(int program) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment word = arena.allocate(JAVA_INT);
+      int reaped;
+      do {
+        reaped = Native.call("waitpid", ANY_CHILD, word.address(), WALL);
+      } while (reaped != program && (reaped > 0 || reaped == -Native.EINTR));
+      int status = reaped == program ? word.get(JAVA_INT, 0) : SIGKILL;
+      int signal = status & 0x7F;
+      return signal == 0 ? (status >> 8) & 0xFF : 128 + signal;
+    }
+  }
+
+  /// Returns when the kernel confirms that no descendant is left.
+  private static void killAll() {
+    int reaped;
+    while ((reaped = Native.call("waitpid", ANY_CHILD, 0, WALL | WNOHANG)) >= 0) {
+      if (reaped == 0) {
+        // A child keeps its id until it is reaped, so no signal can hit a stranger. Its own
+        // children
+        // are adopted, and killed in the next round. Forking can't outrun a signal to a whole
+        // group.
+        for (long child : ProcessTree.children(ProcessHandle.current().pid())) {
+          int group = Native.call("getpgid", child);
+          Native.call("kill", group > 1 ? -group : child, SIGKILL);
+        }
+        // house: waits for killed processes
+        LockSupport.parkNanos(SWEEP_NANOS);
+      }
+    }
+  }
+
+  private synchronized void send(int value) throws IOException {
+    out.writeInt(value);
+    out.flush();
+  }
+}

@@ -1,0 +1,117 @@
+package dev.millrace.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Clock;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The restricted level, mostly where a program has the same user id as its node.
+@Tag("needs:landlock")
+final class LandlockTest {
+  private static final int USER = 61_001;
+
+  @TempDir Path temp;
+
+  private Path owned(Path file) throws IOException {
+    return new SystemFacts().root() ? Files.setAttribute(file, "unix:uid", USER) : file;
+  }
+
+  private Process startNode(int abi, String... command) throws IOException {
+    Files.setPosixFilePermissions(owned(temp), PosixFilePermissions.fromString("rwxr-xr-x"));
+    List<String> become =
+        new SystemFacts().root()
+            ? List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--clear-groups")
+            : List.of();
+    return new ChildJvm(temp)
+        .start(
+            become,
+            ChildMain.class,
+            Stream.concat(Stream.of("restricted", temp + "/sandbox", "" + abi), Stream.of(command))
+                .toArray(String[]::new));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4, Integer.MAX_VALUE})
+  void theFilesAndProcessesOfTheNodeAreOutOfReach(int abi) throws Exception {
+    Path key = owned(Runs.file(temp.resolve("key"), "rw-------", "secret"));
+    var before = Files.readAttributes(key, "unix:mode,size,ctime");
+
+    Process node =
+        startNode(
+            abi, "/usr/bin/python3", "-c", StartScript.resource("same_user.py"), key.toString());
+
+    assertThat(Runs.text(node.getInputStream()).lines())
+        .containsExactly("descriptors [0, 1, 2]", "write its own file", "stream pair");
+    assertThat(node.waitFor()).isZero();
+    assertThat(Files.readAttributes(key, "unix:mode,size,ctime")).isEqualTo(before);
+  }
+
+  @Test
+  void aDaemonDoesNotOutliveACrashedNode() throws Exception {
+    Process node =
+        startNode(1, "sh", "-c", "(setsid sh -c 'echo $$; exec sleep 1000' &); sleep 1000");
+    ProcessHandle daemon =
+        ProcessHandle.of(Long.parseLong(node.inputReader(UTF_8).readLine())).orElseThrow();
+
+    node.destroyForcibly();
+
+    assertThat(daemon.onExit().get().isAlive()).isFalse();
+  }
+
+  @Test
+  void shippedScriptsWorkByTheirFixedPathsAndRunsAreKeptApart() throws IOException {
+    List<ReadOnlyFile> files =
+        List.of(
+            new ReadOnlyFile(
+                Runs.file(
+                    temp.resolve("a"),
+                    "rw-------",
+                    "import lib, multiprocessing\nprint(multiprocessing.get_context('fork').Pool(2).map(abs, lib.X))"),
+                "/program/main.py",
+                false),
+            new ReadOnlyFile(
+                Runs.file(temp.resolve("b"), "rw-------", "X = [-1, 2]"),
+                "/program/lib.py",
+                false));
+    String command =
+        "/usr/bin/python3 '/program/main.py'; echo /program/ /usr/program/lib.py /program/lib.pyc";
+    var request =
+        new SandboxRequest(
+            List.of("sh", "-c", command),
+            Map.of(),
+            files,
+            Runs.LIMITS,
+            false,
+            List.of(),
+            Optional.empty());
+    Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Facts facts =
+        Facts.container(Integer.MAX_VALUE).publicFolders(List.of(temp.resolve("Ann's public")));
+    try (var sandbox =
+            Sandboxes.of(temp.resolve("Ann's home"), Clock.system(), facts, Facts.UNCHANGED);
+        RunningProgram other =
+            sandbox.start(Runs.script("echo secret > file; echo \"$TMPDIR/file\"; sleep 1000"))) {
+      assertThat(Runs.run(sandbox, request.relaxed()).out())
+          .isEqualTo("[1, 2]\n/program/ /usr/program/lib.py /program/lib.pyc\n");
+
+      String file = new BufferedReader(new InputStreamReader(other.stdout(), UTF_8)).readLine();
+      assertThat(Runs.run(sandbox, Runs.script("cat " + file).relaxed()).err())
+          .contains("Permission denied");
+    }
+  }
+}

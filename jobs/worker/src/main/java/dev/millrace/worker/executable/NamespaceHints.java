@@ -1,0 +1,47 @@
+package dev.millrace.worker.executable;
+
+import dev.millrace.program.Placeholder;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Advice for a command that has failed because it ran without the namespaces of bubblewrap.
+final class NamespaceHints {
+  private static final Map<String, String> VARIABLES =
+      Map.of(
+          "/program",
+          "MILLRACE_PROGRAM",
+          "/with",
+          "MILLRACE_WITH",
+          "/input",
+          Placeholder.VARIABLE,
+          "/out",
+          "MILLRACE_OUT",
+          "/tmp",
+          "TMPDIR");
+
+  private static final Pattern FIXED_PATH =
+      Pattern.compile(
+          "(?<![\\w/.-])/(?:(?:program|with|input|out)\\b|tmp(?=/[^/]*Permission denied)|(?<=denied: '/)tmp(?=/[^/]*$))");
+
+  /// The words of the C library for what Landlock and the seccomp filter refuse.
+  private static final Pattern REFUSED =
+      Pattern.compile("Permission denied|Operation not permitted|Function not implemented");
+
+  private NamespaceHints() {}
+
+  /// @param lastLine the last line of the command's standard error
+  static Optional<String> of(String lastLine, boolean restricted) {
+    Matcher path = FIXED_PATH.matcher(lastLine);
+    if (path.find()) {
+      return Optional.of(
+          "a run has its own %s only under bubblewrap: use $%s instead, or install bubblewrap (see 'millrace doctor')"
+              .formatted(path.group(), VARIABLES.get(path.group())));
+    }
+    return restricted && REFUSED.matcher(lastLine).find()
+        ? Optional.of(
+            "the restricted sandbox allows no sockets, and no files except the system's, the job's and $TMPDIR: add files with --ship or --with, or install bubblewrap (see 'millrace doctor')")
+        : Optional.empty();
+  }
+}
