@@ -36,7 +36,7 @@
       <div class="empty"><h3>${find.isEmpty() ? "The backup has nothing here" : (view.first() ? "No" : "No further") + " name matches “" + find + "”"}</h3></div>
     @else
       <form class="stack" method="post" data-toasts>
-        <p class="selection-hint">${inBucket ? "Select files or folders to put them back." : find.isEmpty() ? "Open a bucket to put files back." : "Open a match to put it back."}</p>
+        <p class="selection-hint">${inBucket ? "Select files or folders to restore them." : find.isEmpty() ? "Open a bucket to put files back." : "Open a match to put it back."}</p>
         <div class="selection" role="group" aria-label="Actions for the selection">
           <p role="status"><b></b> <span></span></p>
           <button class="button" formaction="${place.url("/restore-dialog")}">@template.frame.icon("again")Restore</button>

@@ -3,7 +3,7 @@
 !{var formats = request.formats();}
 !{var folder = formats.name(view.place().folder());}
 @template.frame.dialog(title = "Restore " + (view.names().isEmpty() ? "this folder" : formats.count(view.names().size(), "item")), action = view.place().url("/restore"), submit = "Restore", content = @`
-  <p>Missing files are restored to ${view.picker().isPresent() ? "the folder that you open below" : folder}. If a file differs or has moved, you are asked first.</p>
+  <p>Missing files are restored to ${view.picker().isPresent() ? "the folder that you open below" : folder}. If a file differs${view.picker().isPresent() ? "" : " or has moved"}, you are asked first.</p>
   @for(var name : view.names())
     <input type="hidden" name="file" value="${dev.millrace.console.frame.Url.encode(name)}">
   @endfor

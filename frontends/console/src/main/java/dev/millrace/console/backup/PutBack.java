@@ -127,7 +127,7 @@ public final class PutBack {
     if (plan.isPresent()
         && (checking
             ? preview.covers(changes)
-            : plan.get().warnings().isEmpty() && report.orElseThrow().failures().isEmpty())) {
+            : harmless(files, plan.get()) && report.orElseThrow().failures().isEmpty())) {
       var _ =
           start(
               task.request().target(),
@@ -150,6 +150,13 @@ public final class PutBack {
             report,
             fields,
             checking && plan.isPresent()));
+  }
+
+  /// Everything that goes to another folder is a copy, so a file that has moved needs no question.
+  private static boolean harmless(GetFiles files, ChangePlan plan) {
+    return plan.warnings().stream()
+        .allMatch(
+            it -> it.consequence() == Consequence.MOVED_COPIED && !files.from().equals(files.to()));
   }
 
   private BackupTask task(String id) {
