@@ -156,6 +156,29 @@ final class SqlRulesTest {
     }
   }
 
+  @Test
+  @Tag("full")
+  void aSummaryReadsTheCheckpointOfACleanedLog() throws IOException {
+    try (var shell = new EachShell(folder)) {
+      shell.run(0, "sql -o ~in/k=1/a.parquet", "select 900 n");
+      shell.run(0, "sql -o ~in/k=1/b.parquet", "select 1 n");
+      shell.run(
+          0,
+          "sql -o " + LOG.formatted(10).replace("json", "checkpoint.parquet"),
+          "select {path: 'k=1/b.parquet'} as add");
+      commit(shell, 10);
+      int factor = 0;
+      for (String input : List.of("~in/k=1/", "~in/*/*.parquet", "~in/")) {
+        shell.run(
+            0,
+            "rules add total " + input + " -o ~out/ sql --summary --format csv",
+            "select sum(n) * %s n from '{}'".formatted(++factor));
+        assertTotal(shell, factor);
+        shell.run(0, "rules rm total");
+      }
+    }
+  }
+
   /// @param actions such as `add a`
   private static void commit(EachShell shell, int version, String... actions) throws IOException {
     shell.write(

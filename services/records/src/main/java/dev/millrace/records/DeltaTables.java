@@ -109,6 +109,15 @@ public record DeltaTables(Versions versions, Files files, BucketName bucket) {
     return states;
   }
 
+  /// The commits and checkpoints in a table's log, for a query to read.
+  public List<ObjectRef> log(String root) {
+    return versions
+        .current(new KeyScope(bucket, root + DeltaNames.LOG))
+        .filter(file -> file.key().value().matches("(?s).*\\.(?:json|parquet)"))
+        .map(file -> file.in(bucket))
+        .toList();
+  }
+
   private static long version(Listed commit) {
     return Long.parseLong(KeyPaths.stem(KeyPaths.name(commit.key().value())));
   }
