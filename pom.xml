@@ -8,6 +8,14 @@
   <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Millrace</name>
+  <description>Stores files on a few machines and runs programs where the data is.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+      <distribution>repo</distribution>
+    </license>
+  </licenses>
 
   <!-- From the ground up; ARCHITECTURE.md says what each module may use. -->
   <modules>
@@ -20,6 +28,7 @@
     <module>core/erasure</module>
     <module>core/tables</module>
     <module>core/net</module>
+    <module>testing/testkit/base</module>
     <module>store/catalog-state</module>
     <module>testing/testkit</module>
     <module>core/client</module>
@@ -60,8 +69,10 @@
   </modules>
 
   <properties>
-    <!-- ./check has its own runner. These tags are left out where Maven itself runs the tests. -->
-    <excludedGroups>data,full,release</excludedGroups>
+    <!-- The modules that other programs depend on set this to false, and get sources and Javadoc jars. -->
+    <millrace.internal>true</millrace.internal>
+    <millrace.tier.options/>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
@@ -153,6 +164,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-testkit-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-erasure</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-tables</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-volumes</artifactId><version>${project.version}</version></dependency>
@@ -222,19 +234,6 @@
     <pluginManagement>
       <plugins>
         <plugin>
-          <groupId>io.github.ascopes</groupId>
-          <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
-          <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
-          </configuration>
-          <executions>
-            <execution>
-              <goals><goal>generate</goal></goals>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.3.1</version>
@@ -264,7 +263,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>"@${maven.multiModuleProjectDirectory}/testing/jvm-options"</argLine>
+            <argLine>"@${maven.multiModuleProjectDirectory}/testing/jvm-options" ${millrace.tier.options}</argLine>
+            <environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -284,10 +285,104 @@
   </build>
 
   <profiles>
-    <!-- The check of the formatting: on by default, off with -Dfast for the launcher and for a plain ./check. -->
+    <!-- Maven runs the quick tier, unless -Dtest names the classes to run. See also QuickTierFilter. -->
+    <profile>
+      <id>quick-tier</id>
+      <activation><property><name>!test</name></property></activation>
+      <properties>
+        <excludedGroups>slow,data,full,release</excludedGroups>
+        <millrace.tier.options>-Dmillrace.tier=quick -Dmillrace.crash.kills=1</millrace.tier.options>
+      </properties>
+    </profile>
+    <!-- When Maven runs on an older JDK, it compiles and tests with the JDK that the launcher would use. -->
+    <profile>
+      <id>find-jdk</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>find-jdk</id>
+                <phase>validate</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <exec executable="sh" dir="${maven.multiModuleProjectDirectory}"
+                          outputproperty="jdk.folder" errorproperty="jdk.error" resultproperty="jdk.status">
+                      <arg value="-c"/>
+                      <arg value=". deploy/find-jdk.sh; find_jdk || exit; echo &quot;$jdk&quot;"/>
+                    </exec>
+                    <fail message="${jdk.error}">
+                      <condition><isfailure code="${jdk.status}"/></condition>
+                    </fail>
+                    <property name="maven.compiler.executable" value="${jdk.folder}/bin/javac"/>
+                    <property name="jvm" value="${jdk.folder}/bin/java"/>
+                    <property name="javadocExecutable" value="${jdk.folder}/bin/javadoc"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <compilerArgs>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>api-jars</id>
+      <activation><property><name>!fast</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <configuration>
+              <skipSource>${millrace.internal}</skipSource>
+            </configuration>
+            <executions>
+              <execution>
+                <goals><goal>jar-no-fork</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <skip>${millrace.internal}</skip>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals><goal>jar</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Checks the formatting. The formatter runs in Maven's own JVM, which must be able to parse Java 25.
+         The launcher and a plain ./check turn it off with -Dfast. -->
     <profile>
       <id>format</id>
-      <activation><property><name>!fast</name></property></activation>
+      <activation><jdk>[25,)</jdk><property><name>!fast</name></property></activation>
       <build>
         <plugins>
           <plugin>

@@ -10,6 +10,9 @@
   </parent>
   <artifactId>millrace-plugin</artifactId>
   <name>Millrace plugin: what the author of an instruction needs</name>
+  <properties>
+    <millrace.internal>false</millrace.internal>
+  </properties>
 
   <!-- The jar that authors compile against has the same name in every version. -->
   <build>

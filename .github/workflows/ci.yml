@@ -13,7 +13,35 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  # The quick tier, as a new contributor runs it: without root, and with Maven on an older JDK.
+  maven:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: |
+            25
+            17
+          cache: maven
+      - run: mkdir -p ~/.jdks && ln -s "$JAVA_HOME_25_X64" ~/.jdks/25
+      - run: mvn --batch-mode --no-transfer-progress verify
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: test-reports-maven
+          path: '**/target/surefire-reports'
+
+  # The linters with the slow tier, and the twelve slices of the full tier.
   check:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [slow, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests need root, mounts, namespaces and the packages of Debian 12.
@@ -40,11 +68,11 @@ jobs:
       - name: Run the checks
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          .ci/run
+          ./check --install --strict ${{ matrix.part == 'slow' && '--lint --slow --no-quick' || format('--slice {0}', matrix.part) }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.part }}
           path: |
             target/check
             testing/system-tests/target/cluster-logs

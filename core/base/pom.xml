@@ -11,4 +11,7 @@
   </parent>
   <artifactId>millrace-base</artifactId>
   <name>Millrace base: clocks, ids, units, digests, error codes, limits</name>
+  <properties>
+    <millrace.internal>false</millrace.internal>
+  </properties>
 </project>

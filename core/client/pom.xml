@@ -11,6 +11,9 @@
   </parent>
   <artifactId>millrace-client</artifactId>
   <name>Millrace client: what a front door calls</name>
+  <properties>
+    <millrace.internal>false</millrace.internal>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>

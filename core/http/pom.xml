@@ -11,6 +11,9 @@
   </parent>
   <artifactId>millrace-http</artifactId>
   <name>Millrace http: the Jetty seam</name>
+  <properties>
+    <millrace.internal>false</millrace.internal>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>

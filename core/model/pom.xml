@@ -11,6 +11,9 @@
   </parent>
   <artifactId>millrace-model</artifactId>
   <name>Millrace model: the nouns and their pure rules</name>
+  <properties>
+    <millrace.internal>false</millrace.internal>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>

@@ -16,5 +16,10 @@
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-testkit-base</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

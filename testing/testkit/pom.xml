@@ -10,11 +10,11 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>millrace-testkit</artifactId>
-  <name>Millrace testkit: fakes, contracts, seeded generators</name>
+  <name>Millrace testkit: fakes, contracts</name>
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-net</artifactId>
+      <artifactId>millrace-testkit-base</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>

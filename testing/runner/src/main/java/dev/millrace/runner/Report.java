@@ -42,6 +42,7 @@ final class Report {
 
   private static String remedy(String tag) {
     return switch (tag) {
+      case "quick" -> "of the quick tier: ./check";
       case "data" -> "on public data sets: ./check --data FOLDER";
       case Selection.OTHER_SLICE -> "of the other slices: ./check --full";
       default -> "of the %s tier: ./check --%s".formatted(tag, tag);

@@ -43,7 +43,7 @@ record Selection(String only, List<String> without, List<String> names, int slic
       if (!named.test(test) || !isInTier(test)) {
         continue;
       }
-      Optional<String> tag = without.stream().filter(test.tags()::contains).findFirst();
+      Optional<String> tag = without.stream().filter(test::has).findFirst();
       if (tag.isPresent()) {
         leftOut.merge(tag.get(), 1, Integer::sum);
       } else if (slice != 0 && isFull(test) && slices.getOrDefault(test.className(), 0) != slice) {

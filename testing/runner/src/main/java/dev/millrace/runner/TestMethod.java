@@ -67,6 +67,13 @@ record TestMethod(String module, String className, String name, String id, Set<S
     }
   }
 
+  /// Whether the test has a tag. `quick` is implied when it has no other tier and no needs.
+  boolean has(String tag) {
+    return tag.equals("quick")
+        ? tags.stream().noneMatch(own -> own.matches("slow|full|release|data|needs:.*"))
+        : tags.contains(tag);
+  }
+
   String simpleClassName() {
     return className.substring(className.lastIndexOf('.') + 1);
   }

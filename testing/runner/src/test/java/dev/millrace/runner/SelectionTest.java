@@ -29,6 +29,15 @@ final class SelectionTest {
   }
 
   @Test
+  void theQuickTierCanBeLeftToMaven() {
+    var tests =
+        List.of(test("A", "1", "cluster"), test("A", "2", "slow"), test("A", "3", "needs:root"));
+
+    assertThat(ids(new Selection("", List.of("quick"), List.of(), 0).apply(tests, DURATIONS)))
+        .containsExactly("A2", "A3");
+  }
+
+  @Test
   void whatIsLeftOutIsCountedUnderItsFirstReason() {
     var quick = new Selection("", List.of("full", "needs:root", "slow"), List.of(), 0);
     var outcome =

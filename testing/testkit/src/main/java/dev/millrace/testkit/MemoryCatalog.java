@@ -11,6 +11,7 @@ import dev.millrace.catalog.state.CatalogTables;
 import dev.millrace.catalog.state.CatalogView;
 import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.catalog.state.Keys;
+import dev.millrace.catalog.state.MemoryTables;
 import dev.millrace.catalog.state.Queries;
 import dev.millrace.catalog.state.Table;
 import dev.millrace.model.Bucket;

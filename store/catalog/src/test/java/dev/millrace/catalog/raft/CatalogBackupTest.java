@@ -12,7 +12,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
-import dev.millrace.catalog.RandomHistory;
+import dev.millrace.catalog.state.RandomHistory;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.catalog.RandomHistory;
 import dev.millrace.catalog.rocks.RocksTables;
+import dev.millrace.catalog.state.RandomHistory;
 import dev.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;

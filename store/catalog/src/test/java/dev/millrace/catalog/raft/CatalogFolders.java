@@ -5,7 +5,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
-import dev.millrace.catalog.TableDump;
+import dev.millrace.catalog.state.TableDump;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import java.io.IOException;

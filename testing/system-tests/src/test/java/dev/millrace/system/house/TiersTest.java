@@ -37,6 +37,19 @@ final class TiersTest {
   }
 
   @Test
+  void everyModuleWithNeedsHasTheExtensionThatEvaluatesThem() {
+    assertThat(
+            REPOSITORY.written().stream()
+                .filter(file -> tags(file).anyMatch(tag -> tag.startsWith("needs:")))
+                .map(file ->
+                    REPOSITORY
+                        .root()
+                        .resolve(REPOSITORY.name(file).replaceFirst("/src/.*", "/pom.xml")))
+                .distinct())
+        .allMatch(pom -> Repository.text(pom).contains("millrace-testkit"));
+  }
+
+  @Test
   void aStrictCheckFailsForAMissingProgram() throws Exception {
     copyScript("needs");
 

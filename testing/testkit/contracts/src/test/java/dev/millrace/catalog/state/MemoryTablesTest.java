@@ -1,6 +1,5 @@
 package dev.millrace.catalog.state;
 
-import dev.millrace.testkit.MemoryTables;
 import java.nio.file.Path;
 
 final class MemoryTablesTest extends AbstractTablesTest {

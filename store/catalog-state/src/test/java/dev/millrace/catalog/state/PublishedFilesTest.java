@@ -28,7 +28,6 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
-import dev.millrace.testkit.MemoryTables;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
 import java.util.List;

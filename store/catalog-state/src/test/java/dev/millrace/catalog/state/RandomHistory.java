@@ -1,4 +1,4 @@
-package dev.millrace.catalog;
+package dev.millrace.catalog.state;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;

@@ -1,9 +1,6 @@
-package dev.millrace.testkit;
+package dev.millrace.catalog.state;
 
-import dev.millrace.catalog.state.CatalogTables;
 import dev.millrace.catalog.state.CatalogTables.Applied;
-import dev.millrace.catalog.state.Overlay;
-import dev.millrace.catalog.state.Table;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,8 +1,6 @@
-package dev.millrace.catalog;
+package dev.millrace.catalog.state;
 
 import dev.millrace.base.Text;
-import dev.millrace.catalog.state.CatalogView;
-import dev.millrace.catalog.state.Table;
 import java.util.ArrayList;
 import java.util.List;
 

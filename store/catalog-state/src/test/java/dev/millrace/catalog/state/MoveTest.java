@@ -34,7 +34,6 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
-import dev.millrace.testkit.MemoryTables;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.TestValues;
 import dev.millrace.wire.FeatureFormat;

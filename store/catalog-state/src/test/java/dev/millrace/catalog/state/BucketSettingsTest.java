@@ -32,7 +32,6 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Precondition;
-import dev.millrace.testkit.MemoryTables;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
 import dev.millrace.wire.FeatureFormat;
