@@ -1,10 +1,44 @@
 package dev.millrace.http.client;
 
+import dev.millrace.base.MillraceException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// A request without its body.
+/// A request without its body. The constructor fails with INVALID_ARGUMENT for text that would
+/// change the structure of the request, such as a line break in a header value.
 public record Call(String method, String target, Map<String, String> headers) {
+  public Call {
+    requireWord("method", method, " \t");
+    requireWord("target", target, " \t");
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      requireWord("header name", header.getKey(), " \t:");
+      if (hasControlOr("", header.getValue())) {
+        // The value may be a secret, so the message leaves it out.
+        throw MillraceException.invalid(
+            "HTTP header %s: its value contains a line break or another control character: remove it"
+                .formatted(header.getKey()));
+      }
+    }
+  }
+
+  private static void requireWord(String what, String text, String separators) {
+    if (text.isEmpty() || hasControlOr(separators, text)) {
+      throw MillraceException.invalid(
+          "HTTP %s: it is empty, or contains a separator or a control character: remove or encode that character"
+              .formatted(what));
+    }
+  }
+
+  private static boolean hasControlOr(String separators, String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if ((c < ' ' && c != '\t') || separators.indexOf(c) >= 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public static Call of(String method, Target target) {
     return new Call(method, target.toString(), Map.of());
   }

@@ -123,14 +123,15 @@ public final class HttpConnection implements AutoCloseable {
     }
     int code;
     try {
-      code = Integer.parseInt(status, 9, 12, 10);
+      code = (int) unsigned(status.substring(9, 12), 10);
     } catch (NumberFormatException e) {
       throw new IOException("it does not speak HTTP/1.1", e);
     }
     Map<String, String> headers = new HashMap<>();
+    int fields = 0;
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       int colon = line.indexOf(':');
-      if (colon <= 0 || headers.size() >= HEADER_FIELDS) {
+      if (colon <= 0 || ++fields > HEADER_FIELDS || line.indexOf('\r') >= 0) {
         throw new IOException("its header fields are malformed");
       }
       headers.put(
@@ -165,7 +166,7 @@ public final class HttpConnection implements AutoCloseable {
     try {
       long length = Integer.toUnsignedLong(Integer.parseUnsignedInt(line.substring(4)));
       return new HttpReply(
-          Integer.parseInt(line, 0, 3, 10), Map.of(), ReplyBody.ofLength(this, length));
+          (int) unsigned(line.substring(0, 3), 10), Map.of(), ReplyBody.ofLength(this, length));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
       throw new IOException("its answer to a call is malformed", e);
     }
@@ -180,13 +181,21 @@ public final class HttpConnection implements AutoCloseable {
     }
     String length = headers.get("content-length");
     try {
-      if (length != null && Long.parseLong(length) >= 0) {
-        return ReplyBody.ofLength(this, Long.parseLong(length));
+      if (length != null) {
+        return ReplyBody.ofLength(this, unsigned(length, 10));
       }
     } catch (NumberFormatException e) {
       throw new IOException("its Content-Length is malformed", e);
     }
     throw new IOException("its answer has no length");
+  }
+
+  /// Parses a number as HTTP writes it. [Long#parseLong] alone would accept a sign.
+  static long unsigned(String digits, int radix) {
+    if (digits.startsWith("-") || digits.startsWith("+")) {
+      throw new NumberFormatException("unexpected sign");
+    }
+    return Long.parseLong(digits, radix);
   }
 
   int read(byte[] target, int offset, int length) throws IOException {

@@ -78,8 +78,9 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       connection.noteMovement();
       int semicolon = size.indexOf(';');
       try {
-        remaining = Long.parseLong(size, 0, semicolon < 0 ? size.length() : semicolon, HEX);
-      } catch (NumberFormatException | IndexOutOfBoundsException e) {
+        remaining =
+            HttpConnection.unsigned(semicolon < 0 ? size : size.substring(0, semicolon), HEX);
+      } catch (NumberFormatException e) {
         throw new TruncatedReply("chunk size expected", e);
       }
       if (remaining == 0) {

@@ -8,11 +8,25 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a connection reports about an answer that is under way.
+/// Tests which requests the client refuses, and what it reports about a response in progress.
 final class HttpConnectionTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"a\rb", "a\nb", "a\r\nInjected: 1", "a\0"})
+  void noPartOfARequestMayContainALineBreak(String text) {
+    Call call = new Call("GET", "/", Map.of("Fine", "a b\tc: é"));
+
+    assertThatThrownBy(() -> call.with("Name", text)).hasMessageContaining("header Name");
+    assertThatThrownBy(() -> call.with(text, "value")).hasMessageContaining("header name");
+    assertThatThrownBy(() -> call.under(text)).hasMessageContaining("target");
+    assertThatThrownBy(() -> new Call(text, "/", Map.of())).hasMessageContaining("method");
+  }
+
   @Test
   void aShortChunkCountsAsATransferAndABreakHasAReason() throws IOException {
     InetAddress host = InetAddress.getLoopbackAddress();
