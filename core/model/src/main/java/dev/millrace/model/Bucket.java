@@ -4,6 +4,7 @@ package dev.millrace.model;
 ///
 /// @param id its number, which is never reused
 /// @param fullWrites whether a write is refused when it can't have all the copies of the policy
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Bucket(
     long id,
     BucketName name,
@@ -19,5 +20,18 @@ public record Bucket(
 
   public Bucket with(BucketSettings next) {
     return new Bucket(id, name, policy, createdMillis, fullWrites, next);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Bucket(
+      long id, BucketName name, StoragePolicy policy, long createdMillis, boolean fullWrites) {
+    this(id, name, policy, createdMillis, fullWrites, BucketSettings.VERSIONED);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Bucket(long id, BucketName name, StoragePolicy policy, long createdMillis) {
+    this(id, name, policy, createdMillis, false);
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 /// @param slots that the job can count on; 0 when it has ended
 /// @param waiting one sentence that says why the job waits
 /// @param restriction one sentence that names the workers that can run it, unless all can
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobSpread(
     List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {
   /// Begins the reason of a job that waits for memory or cores.
@@ -16,6 +17,12 @@ public record JobSpread(
 
   public JobSpread {
     nodes = List.copyOf(nodes);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public JobSpread(List<NodeWork> nodes, int slots, Optional<String> waiting) {
+    this(nodes, slots, waiting, Optional.empty());
   }
 
   public JobSpread withRestriction(Optional<String> sentence) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 /// @param sizeBytes 0 for a delete marker
 /// @param etag empty for a delete marker
 /// @param file its attributes as a file; none for a delete marker
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Listed(
     ObjectKey key,
     VersionId version,
@@ -35,5 +36,44 @@ public record Listed(
   /// another date.
   public long storedMillis() {
     return origin().map(ImportOrigin::importedMillis).orElse(createdMillis());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Listed(
+      ObjectKey key,
+      VersionId version,
+      boolean current,
+      boolean deleteMarker,
+      long sizeBytes,
+      String etag,
+      long createdMillis,
+      FileAttributes file,
+      boolean nullVersion) {
+    this(
+        key,
+        version,
+        current,
+        deleteMarker,
+        sizeBytes,
+        etag,
+        createdMillis,
+        file,
+        nullVersion,
+        Optional.empty());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Listed(
+      ObjectKey key,
+      VersionId version,
+      boolean current,
+      boolean deleteMarker,
+      long sizeBytes,
+      String etag,
+      long createdMillis,
+      FileAttributes file) {
+    this(key, version, current, deleteMarker, sizeBytes, etag, createdMillis, file, false);
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 /// @param producer the job that made it, if one did
 /// @param file what it was as a file
 /// @param shortfall present when it was stored with fewer copies than its policy asked for
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ObjectInfo(
     BucketName bucket,
     ObjectKey key,
@@ -30,6 +31,69 @@ public record ObjectInfo(
 
   public ObjectInfo {
     metadata = Map.copyOf(metadata);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public ObjectInfo(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      long sizeBytes,
+      String etag,
+      Map<String, String> metadata,
+      Optional<JobId> producer,
+      FileAttributes file,
+      Optional<Shortfall> shortfall,
+      ObjectDetails details,
+      boolean nullVersion) {
+    this(
+        bucket,
+        key,
+        id,
+        sequence,
+        createdMillis,
+        sizeBytes,
+        etag,
+        metadata,
+        producer,
+        file,
+        shortfall,
+        details,
+        nullVersion,
+        Optional.empty());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public ObjectInfo(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      long sizeBytes,
+      String etag,
+      Map<String, String> metadata,
+      Optional<JobId> producer,
+      FileAttributes file,
+      Optional<Shortfall> shortfall) {
+    this(
+        bucket,
+        key,
+        id,
+        sequence,
+        createdMillis,
+        sizeBytes,
+        etag,
+        metadata,
+        producer,
+        file,
+        shortfall,
+        ObjectDetails.NONE,
+        false);
   }
 
   public static ObjectInfo of(StoredVersion version) {

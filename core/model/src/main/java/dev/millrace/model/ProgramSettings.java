@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 ///   keys
 /// @param keySeparator the ASCII character that ends a line's key, or empty for the default, a tab.
 ///   The two characters `\t` are accepted for a tab
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ProgramSettings(
     boolean each,
     Map<String, String> environment,
@@ -114,6 +115,37 @@ public record ProgramSettings(
         rows,
         byKey,
         "");
+  }
+
+  /// @deprecated Use [#NONE] and the `with` methods.
+  @Deprecated(since = "0.6.0")
+  public ProgramSettings(
+      boolean each,
+      Map<String, String> environment,
+      List<Integer> okStatuses,
+      boolean unpack,
+      boolean keepHeader,
+      boolean asFile,
+      List<WithFiles> with,
+      String headerPrefix,
+      boolean keepBraces,
+      CompanionRule companions,
+      Optional<ObjectRef> environmentArchive,
+      boolean rows) {
+    this(
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions,
+        environmentArchive,
+        rows,
+        false);
   }
 
   private static void checkVariable(String name, String value) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param notLimited the resources that the job's machine can't limit for programs, such as
 ///   `processors`
 /// @param notes what the runs of a command found, for people; empty until it is published
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Provenance(
     Sha256 program,
     Optional<Sha256> result,
@@ -29,6 +30,31 @@ public record Provenance(
     nodes = List.copyOf(nodes);
     notLimited = List.copyOf(notLimited);
     notes = List.copyOf(notes);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Provenance(
+      Sha256 program,
+      Optional<Sha256> result,
+      Optional<JobId> reusedFrom,
+      Optional<JobId> tookFrom,
+      List<NodeId> nodes,
+      List<String> notLimited,
+      VolunteerWork volunteers) {
+    this(program, result, reusedFrom, tookFrom, nodes, notLimited, volunteers, List.of());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Provenance(
+      Sha256 program,
+      Optional<Sha256> result,
+      Optional<JobId> reusedFrom,
+      Optional<JobId> tookFrom,
+      List<NodeId> nodes,
+      List<String> notLimited) {
+    this(program, result, reusedFrom, tookFrom, nodes, notLimited, VolunteerWork.NONE);
   }
 
   /// The provenance of a job that is going to run.

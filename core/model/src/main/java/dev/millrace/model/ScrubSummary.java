@@ -9,6 +9,7 @@ import java.util.List;
 /// @param repaired how many of them were replaced by a copy from another node
 /// @param damagedCount all damaged chunks, listed or not
 /// @param repairedCount how many of all were replaced
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ScrubSummary(
     long chunks,
     long bytes,
@@ -18,6 +19,12 @@ public record ScrubSummary(
     long repairedCount) {
   public ScrubSummary {
     damaged = List.copyOf(damaged);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public ScrubSummary(long chunks, long bytes, List<String> damaged, long repaired) {
+    this(chunks, bytes, damaged, repaired, damaged.size(), repaired);
   }
 
   public static ScrubSummary total(List<ScrubSummary> parts) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param metadata user metadata, names in lower case; at most 2 KiB in all
 /// @param producer the job that made it, if any
 /// @param file its attributes as a file
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Stored(
     long sizeBytes,
     String etag,
@@ -47,6 +48,31 @@ public record Stored(
           "metadata: %s bytes are more than the %s allowed: shorten it"
               .formatted(metadataBytes, Limits.METADATA_BYTES));
     }
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Stored(
+      long sizeBytes,
+      String etag,
+      Content content,
+      WrappedKey key,
+      Map<String, String> metadata,
+      Optional<JobId> producer,
+      FileAttributes file) {
+    this(sizeBytes, etag, content, key, metadata, producer, file, ObjectDetails.NONE);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Stored(
+      long sizeBytes,
+      String etag,
+      Content content,
+      WrappedKey key,
+      Map<String, String> metadata,
+      Optional<JobId> producer) {
+    this(sizeBytes, etag, content, key, metadata, producer, FileAttributes.NONE);
   }
 
   /// Describes bytes that have no user metadata, no file attributes and no details of S3.

@@ -4,6 +4,7 @@ import java.util.Optional;
 
 /// A version with bytes.
 
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record StoredVersion(
     BucketName bucket,
     ObjectKey key,
@@ -38,5 +39,30 @@ public record StoredVersion(
 
   public String etag() {
     return stored.etag();
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public StoredVersion(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      Stored stored,
+      boolean nullVersion) {
+    this(bucket, key, id, sequence, createdMillis, stored, nullVersion, Optional.empty());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public StoredVersion(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      Stored stored) {
+    this(bucket, key, id, sequence, createdMillis, stored, false);
   }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param state a value for the step that combines the results, for example the state of a digest
 /// @param slot of its worker in which it computed last, from 1; 0 when that is not known
 /// @param evidence only for a piece of a job with volunteers
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record TaskResult(
     TaskId id,
     long inputOffset,
@@ -33,6 +34,45 @@ public record TaskResult(
 
   public TaskResult {
     counters = Map.copyOf(counters);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public TaskResult(
+      TaskId id,
+      long inputOffset,
+      long inputBytes,
+      Manifest output,
+      Map<String, Long> counters,
+      Bytes state,
+      NodeId node,
+      long elapsedMillis,
+      int slot) {
+    this(
+        id,
+        inputOffset,
+        inputBytes,
+        output,
+        counters,
+        state,
+        node,
+        elapsedMillis,
+        slot,
+        Optional.empty());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public TaskResult(
+      TaskId id,
+      long inputOffset,
+      long inputBytes,
+      Manifest output,
+      Map<String, Long> counters,
+      Bytes state,
+      NodeId node,
+      long elapsedMillis) {
+    this(id, inputOffset, inputBytes, output, counters, state, node, elapsedMillis, 0);
   }
 
   /// The approximate size of the result on the heap. It takes less in a message.

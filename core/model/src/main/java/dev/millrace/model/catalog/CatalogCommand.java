@@ -44,6 +44,7 @@ import java.util.Set;
 /// adds the time. It is executed completely or not at all. See decision 3.
 ///
 /// @param <R> the type of its result
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public sealed interface CatalogCommand<R>
     permits ObjectCommand,
         CatalogCommand.CreateBucket,
@@ -199,6 +200,17 @@ public sealed interface CatalogCommand<R>
               : from.content();
       return from.with(content).with(file.orElse(from.file())).with(from.details().ofCopy());
     }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public CopyVersion(
+        ObjectRef source,
+        BucketName bucket,
+        ObjectKey key,
+        VersionId id,
+        Optional<FileAttributes> file) {
+      this(source, bucket, key, id, file, Optional.empty());
+    }
   }
 
   /// Adds an open volume to the map.
@@ -294,7 +306,21 @@ public sealed interface CatalogCommand<R>
       WrappedKey sessionKey,
       Optional<Provenance> provenance,
       Optional<TakeOver> takeOver)
-      implements CatalogCommand<Job> {}
+      implements CatalogCommand<Job> {
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public AcceptJob(
+        JobId id, JobSpec spec, WrappedKey sessionKey, Optional<Provenance> provenance) {
+      this(id, spec, sessionKey, provenance, Optional.empty());
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public AcceptJob(JobId id, JobSpec spec, WrappedKey sessionKey) {
+      this(id, spec, sessionKey, Optional.empty());
+    }
+  }
 
   /// Results of an earlier job, whose tasks need not run again.
   ///
@@ -323,7 +349,15 @@ public sealed interface CatalogCommand<R>
       BucketName bucket,
       ObjectKey key,
       Optional<JobOwner> owner)
-      implements CatalogCommand<Optional<Job>> {}
+      implements CatalogCommand<Optional<Job>> {
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public ReuseResult(
+        Sha256 result, JobId id, VersionId versionId, BucketName bucket, ObjectKey key) {
+      this(result, id, versionId, bucket, key, Optional.empty());
+    }
+  }
 
   /// Records finished tasks, so that another balancer can continue, and counts their chunks. A task
   /// that is already recorded is not replaced, and the chunks of its second result become garbage.
@@ -337,6 +371,18 @@ public sealed interface CatalogCommand<R>
       implements CatalogCommand<Done> {
     public RecordTasks {
       results = List.copyOf(results);
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public RecordTasks(JobId id, List<TaskResult> results, JobHistory history) {
+      this(id, results, history, false);
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public RecordTasks(JobId id, List<TaskResult> results) {
+      this(id, results, JobHistory.NONE);
     }
   }
 
@@ -368,6 +414,35 @@ public sealed interface CatalogCommand<R>
       notes = List.copyOf(notes);
       nodes = List.copyOf(nodes);
     }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public PublishJob(
+        JobId id,
+        VersionId versionId,
+        Stored stored,
+        List<NodeId> nodes,
+        Optional<AnswerParts> parts) {
+      this(id, versionId, stored, nodes, parts, JobHistory.NONE);
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public PublishJob(
+        JobId id,
+        VersionId versionId,
+        Stored stored,
+        List<NodeId> nodes,
+        Optional<AnswerParts> parts,
+        JobHistory history) {
+      this(id, versionId, stored, nodes, parts, history, VolunteerWork.NONE, List.of());
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public PublishJob(JobId id, VersionId versionId, Stored stored) {
+      this(id, versionId, stored, List.of(), Optional.empty());
+    }
   }
 
   /// Publishes the files of a job's answer as versions of several keys and ends the job as
@@ -394,6 +469,25 @@ public sealed interface CatalogCommand<R>
       nodes = List.copyOf(nodes);
       notes = List.copyOf(notes);
       removals = OutputRemoval.ofCommand(removals);
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes) {
+      this(id, files, nodes, JobHistory.NONE);
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public PublishFiles(
+        JobId id, List<PublishedFile> files, List<NodeId> nodes, JobHistory history) {
+      this(id, files, nodes, history, VolunteerWork.NONE, List.of(), List.of());
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public PublishFiles(JobId id, List<PublishedFile> files) {
+      this(id, files, List.of());
     }
   }
 
@@ -441,6 +535,19 @@ public sealed interface CatalogCommand<R>
     public EndJob {
       failures = List.copyOf(failures);
       Check.that(failures.size() <= Job.FAILURES, "%d failures", failures.size());
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public EndJob(
+        JobId id, JobState state, String failure, List<TaskFailure> failures, boolean keepTasks) {
+      this(id, state, failure, failures, keepTasks, JobHistory.NONE);
+    }
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public EndJob(JobId id, JobState state, String failure) {
+      this(id, state, failure, List.of(), false);
     }
   }
 

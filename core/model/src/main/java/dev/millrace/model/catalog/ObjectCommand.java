@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 /// The commands for what S3 adds to buckets and versions. `ObjectRules` decides them. In each of
 /// them, [VersionId#NULL] names the null version of a key.
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// Creates a bucket with settings. It fails as [CatalogCommand.CreateBucket] does.
   record MakeBucket(BucketName name, StoragePolicy policy, BucketSettings settings)
@@ -43,7 +44,20 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
       ObjectCondition condition,
       Optional<ObjectRef> source,
       boolean restores)
-      implements ObjectCommand<StoredVersion> {}
+      implements ObjectCommand<StoredVersion> {
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public Put(
+        BucketName bucket,
+        ObjectKey key,
+        VersionId id,
+        Stored stored,
+        ObjectCondition condition,
+        Optional<ObjectRef> source) {
+      this(bucket, key, id, stored, condition, source, false);
+    }
+  }
 
   /// Removes the version that `ref` names. Without a version it deletes the key as the versioning
   /// of its bucket says. Fails with NO_SUCH_BUCKET, PRECONDITION_FAILED or OBJECT_LOCKED.

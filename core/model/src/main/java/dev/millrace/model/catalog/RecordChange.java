@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 /// @param expectedRevision absent for no condition; 0 when the record must not exist
 /// @param value absent to delete the record, which need not exist
 /// @param format the feature format that its writer must see in force; 0 for any. It is not sent
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record RecordChange(
     String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value, int format) {
   /// Room for a bucket's name, an object's key and more.
@@ -42,6 +43,13 @@ public record RecordChange(
     if (valueBytes > VALUE_BYTES) {
       throw tooLarge("record of kind " + kind, valueBytes + " bytes", VALUE_BYTES);
     }
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public RecordChange(
+      String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value) {
+    this(kind, key, expectedRevision, value, 0);
   }
 
   /// Writes a record, whether it exists or not.

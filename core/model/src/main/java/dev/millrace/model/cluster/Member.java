@@ -12,6 +12,7 @@ import java.util.Set;
 /// @param labels `zone`, `rack` and `machine` make its failure domain; others are for people
 /// @param generation one more at each start of the node
 /// @param tlsKey the public key of all its certificates, in DER; empty where it is not known
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Member(
     NodeId id,
     Bytes curveKey,
@@ -25,6 +26,20 @@ public record Member(
   public Member {
     roles = Set.copyOf(roles);
     labels = Map.copyOf(labels);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public Member(
+      NodeId id,
+      Bytes curveKey,
+      Set<Role> roles,
+      Map<String, String> labels,
+      Addresses addresses,
+      int generation,
+      Standing standing,
+      Liveness liveness) {
+    this(id, curveKey, roles, labels, addresses, generation, standing, liveness, Bytes.EMPTY);
   }
 
   public boolean has(Role role) {

@@ -9,6 +9,7 @@ import java.util.List;
 /// @param version of Millrace; empty when not known
 /// @param format the highest feature format that it knows; 0 when not known
 /// @param usage its last report, a few seconds old at most while it is open
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record NodeStatus(
     Member member,
     long pid,
@@ -25,7 +26,14 @@ public record NodeStatus(
   /// @param busy requests and tasks that were under way at the node
   /// @param badLine whether it is heard, and no other node gets data through to it
   public record Contact(
-      Duration age, boolean byPulse, Duration roundTrip, int busy, boolean badLine) {}
+      Duration age, boolean byPulse, Duration roundTrip, int busy, boolean badLine) {
+
+    /// @deprecated Use the canonical constructor.
+    @Deprecated(since = "0.6.0")
+    public Contact(Duration age, boolean byPulse, Duration roundTrip, int busy) {
+      this(age, byPulse, roundTrip, busy, false);
+    }
+  }
 
   /// The foreign workers that the cluster can reach through this node.
   public List<ClientUsage.Foreign> foreignWorkers() {

@@ -7,6 +7,7 @@ import java.util.List;
 ///
 /// @param slots tasks that it runs at the same time
 /// @param damagedChunks found by reading or scrubbing, and not repaired yet
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record NodeUsage(
     List<DiskInfo> disks,
     int slots,
@@ -20,6 +21,18 @@ public record NodeUsage(
 
   public NodeUsage {
     disks = List.copyOf(disks);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public NodeUsage(
+      List<DiskInfo> disks,
+      int slots,
+      long volumes,
+      long chunks,
+      long storedBytes,
+      long damagedChunks) {
+    this(disks, slots, volumes, chunks, storedBytes, damagedChunks, ClientUsage.NONE);
   }
 
   public NodeUsage with(ClientUsage other) {

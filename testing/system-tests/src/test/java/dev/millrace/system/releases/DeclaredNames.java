@@ -6,7 +6,6 @@ import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,9 +37,7 @@ final class DeclaredNames {
     addPairs(offer, "settings", SETTING, pages.resolve("configuration.md"));
     Path base = root.resolve(Files.exists(root.resolve("core")) ? "core/base" : "base");
     addPairs(offer, "error codes", ERROR_CODE, base.resolve(ERROR_CODES));
-    for (String module : List.of("plugin", "client")) {
-      PublicClasses.addTo(offer, cli.launcher(), "dev/millrace/" + module);
-    }
+    PublicClasses.addTo(offer, cli.launcher());
     FileFields.addTo(offer, cli.launcher());
     Path python = root.resolve("clients/python/src/millrace");
     if (Files.exists(python)) {

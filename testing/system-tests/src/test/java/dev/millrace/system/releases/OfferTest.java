@@ -53,6 +53,17 @@ final class OfferTest {
     assertThat(released.missingFrom(found)).isEmpty();
   }
 
+  /// This part of the check needs no running node.
+  @Test
+  void theJavaApiKeepsEveryReachableMember() throws IOException {
+    Offer found = new Offer();
+    PublicClasses.addTo(found, Cli.LAUNCHER);
+    Offer released = Offer.parse(Files.readString(RESOURCES.resolve("offer.txt")));
+
+    assertThat(released.subjects()).contains("class dev.millrace.model.Manifest$Slice");
+    assertThat(released.missingFrom(found)).filteredOn(it -> it.startsWith("class ")).isEmpty();
+  }
+
   /// A new command enters the list at a release. From then on its output must be pinned too.
   @Test
   void everyReleasedCommandIsCalledOrHasAReasonNotToBe() throws IOException {
