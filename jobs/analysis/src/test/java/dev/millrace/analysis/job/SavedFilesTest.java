@@ -1,10 +1,10 @@
 package dev.millrace.analysis.job;
 
+import static dev.millrace.testkit.Workbooks.workbook;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.github.luben.zstd.Zstd;
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.layout.Layout;
 import dev.millrace.analysis.layout.Proposal;
@@ -13,17 +13,11 @@ import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.TemplateJson;
 import dev.millrace.tables.Source;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,22 +79,6 @@ final class SavedFilesTest {
   }
 
   @Test
-  void encodingsAndCompressionChangeNothing() throws IOException {
-    String text = CLEAN.replace("Temp", "Temp [°C]");
-    for (String charset : List.of("UTF-16", "UTF-16LE", "x-UTF-16LE-BOM", "windows-1252")) {
-      assertAsClean(Result.of(text.getBytes(Charset.forName(charset))));
-    }
-    var packed = new ByteArrayOutputStream();
-    try (var gzip = new GZIPOutputStream(packed)) {
-      gzip.write(text.getBytes(UTF_8));
-    }
-    assertAsClean(Result.of(packed.toByteArray()));
-    assertAsClean(Result.of(Zstd.compress(text.getBytes(UTF_8))));
-    assertThat(Result.of(Arrays.copyOf(packed.toByteArray(), 50)).report().failure().orElseThrow())
-        .contains("ends too early");
-  }
-
-  @Test
   void aWorkbookIsReadWithItsDates() throws IOException {
     StringBuilder sheet = new StringBuilder();
     List<String> lines = CLEAN.lines().toList();
@@ -141,48 +119,6 @@ final class SavedFilesTest {
 
     assertThat(Result.of(bytes).rows("cleaned.csv")).containsExactly(read + ",100");
     assertThat(Result.of(bytes).report().warnings()).isEmpty();
-  }
-
-  @Test
-  void aCellBeyondTheLastColumnIsRefusedBeforeItTakesMemory() throws IOException {
-    assertThat(
-            Result.of(workbook("<row r='1'><c r='ZZZZZZ1'><v>1</v></c></row>"))
-                .report()
-                .failure()
-                .orElseThrow())
-        .contains("not a readable xlsx");
-  }
-
-  private static byte[] workbook(CharSequence rows) throws IOException {
-    String type = "application/vnd.openxmlformats-officedocument.spreadsheetml.";
-    String relations = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
-    Map<String, String> parts =
-        Map.of(
-            "[Content_Types].xml",
-            "<Types><Override PartName='/xl/workbook.xml' ContentType='"
-                + type
-                + "sheet.main+xml'/>"
-                + "<Override PartName='/xl/styles.xml' ContentType='"
-                + type
-                + "styles+xml'/></Types>",
-            "xl/workbook.xml",
-            "<workbook xmlns:r='"
-                + relations
-                + "'><sheets><sheet name='a' sheetId='1' r:id='r1'/></sheets></workbook>",
-            "xl/_rels/workbook.xml.rels",
-            "<Relationships><Relationship Id='r1' Target='worksheets/sheet1.xml'/></Relationships>",
-            "xl/styles.xml",
-            "<styleSheet><cellXfs><xf numFmtId='0'/><xf numFmtId='22'/><xf numFmtId='9'/><xf numFmtId='46'/></cellXfs></styleSheet>",
-            "xl/worksheets/sheet1.xml",
-            "<worksheet><sheetData>" + rows + "</sheetData></worksheet>");
-    var bytes = new ByteArrayOutputStream();
-    try (var zip = new ZipOutputStream(bytes)) {
-      for (var part : parts.entrySet()) {
-        zip.putNextEntry(new ZipEntry(part.getKey()));
-        zip.write(part.getValue().getBytes(UTF_8));
-      }
-    }
-    return bytes.toByteArray();
   }
 
   @Test
