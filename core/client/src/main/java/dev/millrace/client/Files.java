@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/// Buckets and the objects in them.
+/// Stores and reads files. As in S3, a file (or object) is identified by a bucket and a key, and can have several versions. Upload with [#put], download with [#get], and browse with [#list]. An [ObjectRef] refers either to one version or to whichever is current.
 public interface Files {
   /// Creates a bucket. Fails with BUCKET_EXISTS, or with INVALID_BUCKET_NAME for the name of a
   /// system bucket.
@@ -165,6 +165,7 @@ public interface Files {
           otherS3);
     }
 
+    /// Returns a request that stores a file unconditionally, without metadata.
     public static PutRequest of(BucketName bucket, ObjectKey key) {
       return new PutRequest(
           bucket,
@@ -229,6 +230,7 @@ public interface Files {
     }
   }
 
+  /// Returns one page of a bucket's contents, ordered by key.
   ListPage list(ListRequest request);
 
   /// All versions of exactly one key, newest first. Fails with NO_SUCH_KEY when there is none. The

@@ -8,13 +8,24 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.model.KeyScope;
 import java.util.function.Consumer;
 
-/// Everything a person or a program can ask of Millrace: the same whether the node runs in this
-/// process or is reached over its API. Thread-safe. All failures are `MillraceException`.
+/// The entry point of the Java client. Connect with [dev.millrace.client.remote.RemoteMillrace]:
+///
+/// ```java
+/// BearerToken token = BearerToken.read(Path.of("token"));
+/// try (Millrace millrace = new RemoteMillrace(URI.create("http://localhost:9001"), token)) {
+///   List<Bucket> buckets = millrace.files().buckets();
+/// }
+/// ```
+///
+/// Instances are thread-safe, and calls block until they complete. Every failure is a [MillraceException]. Where a method "fails with" a name such as NO_SUCH_KEY, that is the exception's [ErrorCode].
 public interface Millrace extends AutoCloseable {
+  /// Returns the API for buckets, uploads, downloads and file versions.
   Files files();
 
+  /// Returns the API for submitting jobs and reading their results.
   Jobs jobs();
 
+  /// Returns the API for administering nodes and disks.
   Admin admin();
 
   /// Calls an operation of [dev.millrace.client.operation.Operations].
@@ -80,6 +91,7 @@ public interface Millrace extends AutoCloseable {
         ErrorCode.UNSUPPORTED, "plan: only a cluster makes plans: do without one");
   }
 
+  /// Releases the connections. Jobs that were submitted to a remote node keep running.
   @Override
   void close();
 }

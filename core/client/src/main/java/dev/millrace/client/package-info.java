@@ -1,5 +1,4 @@
-/// The one Java client: what a person or a program can ask of Millrace, and how files are written
-/// and read.
+/// The Java client, which stores files and runs jobs on a Millrace node. Start with [dev.millrace.client.Millrace].
 @NullMarked
 package dev.millrace.client;
 

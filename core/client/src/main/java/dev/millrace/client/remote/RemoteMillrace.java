@@ -17,21 +17,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Millrace on a running node, reached over its API: the same results and the same failures, code
-/// and message, as in the node itself. A node that cannot be reached is UNAVAILABLE. Connects at
-/// the first call.
+/// A client that talks to a running node over its HTTP API. See [Millrace] for an example.
+///
+/// It connects on the first call, and then reuses its connections. A call fails with UNAVAILABLE if the node can't be reached.
 public final class RemoteMillrace implements Millrace {
   private final Dispatch api;
   private final Files files;
   private final RemoteJobs jobs;
   private final RemoteAdmin admin;
 
+  /// Creates a client for one node, without connecting yet.
+  ///
   /// @param node `http://host:port`, or `https://…` with a certificate that the JDK trusts
+  /// @param token an API token, such as one from `millrace users token NAME`
   public RemoteMillrace(URI node, BearerToken token) {
     this(node, Optional.empty(), token);
   }
 
-  /// @param socket where the node listens on this machine, if it does: tried first
+  /// Creates a client that tries a local node's Unix domain socket before its URL.
   public RemoteMillrace(URI node, Optional<Path> socket, BearerToken token) {
     this(new Api(new Gateway(node, socket, token, false)));
   }

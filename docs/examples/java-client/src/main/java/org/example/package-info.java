@@ -1,0 +1,2 @@
+/// An example of the Java client.
+package org.example;
