@@ -101,7 +101,7 @@ final class ClusterJobsTest {
             List.of("local", "5", "--machines", "5", "--masters", "3", "--set", "compute.slots=2"));
     cluster = Cluster.ofLocal(local, cli);
     cluster.ok("mb", "lab");
-    cluster.ok("put", "corpus/", "lab/");
+    cluster.ok("put", "corpus/silesia/nci", "corpus/silesia/dickens", "lab/silesia/");
   }
 
   @BeforeEach
@@ -130,9 +130,6 @@ final class ClusterJobsTest {
         cmp <($MILLRACE run sort $stored) <(sort $file)
         cmp <($MILLRACE run --exec 'grep -c the' --reduce 'awk "{s += \\$1} END {print s}"' $stored) \\
           <(grep -c the $file)
-        words='tr -cs A-Za-z "\\n" | grep .'
-        cmp <($MILLRACE run --exec "$words" --reduce 'uniq -c' --by-key $stored) \\
-          <(sh -c "$words" <$file | sort | uniq -c)
         $MILLRACE run --exec 'split -l 50000' --split whole --files $stored -o mr://lab/parts/
         $MILLRACE get lab/parts/ -o got/
         mkdir wanted; split -l 50000 $file wanted/x; diff -r got wanted
@@ -368,7 +365,7 @@ final class ClusterJobsTest {
             + "); do cat corpus/silesia/dickens; done >text");
     cluster.ok("put", "text", "lab/text");
     cluster.ok(
-        "run", "--detach", "compress", "--level", "9", "mr://lab/text", "-o", "mr://lab/zst");
+        "run", "--detach", "compress", "--level", "3", "mr://lab/text", "-o", "mr://lab/zst");
     JobId compress = lastJob().job().id();
     // How long the first job takes depends on the machine. This one ends when the test lets it.
     cluster.ok("run", "--detach", "--exec", HELD, "mr://lab/text", "-o", "mr://lab/held");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// between them.
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 @Tag("slow")
+@Tag("optimized")
 final class JobCrashTest {
   private static final List<JobMoment> MOMENTS = List.of(JobMoment.values());
   private static final int KILLS = Integer.getInteger("millrace.crash.jobs", MOMENTS.size());

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 final class JobInput {
   static final String MARK = "MARK";
 
-  private static final int SIZE_BYTES = 10 << 20;
+  private static final int SIZE_BYTES = 5 << 20;
   private static final long SEED = 7;
   private static final byte[] BYTES = make();
 

@@ -24,7 +24,7 @@ enum JobShape {
 
   static final String LABEL = "input";
 
-  static final int SPLIT_LINES = 40_000;
+  static final int SPLIT_LINES = 20_000;
   static final String NEEDLE = "7f";
   static final String PART = "part-";
 

@@ -33,8 +33,8 @@ final class CorpusTest {
     assertThat(digests).hasSizeGreaterThan(20);
     Cli cli = Cli.of(temp.resolve("home"), temp);
     try (UpNode node = UpNode.start(cli)) {
-      done(cli.run("mb", "lab"));
-      done(cli.run("put", files + "/", "lab/"));
+      done(cli.call("mb", "lab"));
+      done(cli.call("put", files + "/", "lab/"));
 
       // each command gets all files, like the standard tools
       String all = String.join("\n", digests.keySet());
@@ -55,14 +55,14 @@ final class CorpusTest {
       for (Corpus.Known known : Corpus.KNOWN) {
         String file = known.file();
         String stored = "mr://lab/" + file;
-        done(cli.run("run", "compress", stored, "-o", "answer.zst"));
+        done(cli.call("run", "compress", stored, "-o", "answer.zst"));
         done(cli.shell("zstd -q -d -c answer.zst | cmp - files/" + file));
-        done(cli.run("run", "compress", "--format", "gzip", stored, "-o", "answer.gz"));
+        done(cli.call("run", "compress", "--format", "gzip", stored, "-o", "answer.gz"));
         done(cli.shell("gzip -d -c answer.gz | cmp - files/" + file));
       }
 
       Path back = temp.resolve("back");
-      done(cli.run("get", "lab/", "-o", back.toString()));
+      done(cli.call("get", "lab/", "-o", back.toString()));
       assertThat(Digests.ofTree(back)).isEqualTo(digests);
       assertThat(node.stop()).isZero();
     }
@@ -77,7 +77,7 @@ final class CorpusTest {
     for (Corpus.Known known : Corpus.KNOWN) {
       command.add(files.resolve(known.file()).toString());
     }
-    Cli.Result count = cli.run(command.toArray(String[]::new));
+    Cli.Result count = cli.call(command.toArray(String[]::new));
     done(count);
     List<String> rows = count.out().lines().toList();
     for (int i = 0; i < Corpus.KNOWN.size(); i++) {

@@ -77,13 +77,13 @@ final class PluginTest {
     Corpus.unpack(files, "logs");
     String log = files.resolve("logs/elastic/apache_access.log").toString();
 
-    Cli.Result tally = cli.run("run", "tally", "-f", "9", "-d", " ", log);
+    Cli.Result tally = cli.call("run", "tally", "-f", "9", "-d", " ", log);
     done(tally);
     assertThat(tally.out()).isEqualTo(STATUSES);
     assertThat(Files.readString(EXAMPLE.resolve("README.md"))).contains(STATUSES);
 
-    done(cli.run("mb", "lab"));
-    done(cli.run("put", log, "lab/log"));
+    done(cli.call("mb", "lab"));
+    done(cli.call("put", log, "lab/log"));
     try (UpNode node = UpNode.start(cli)) {
       done(
           cli.shell(
@@ -93,13 +93,13 @@ final class PluginTest {
                   + "' '"
                   + log
                   + "' | cut -d ' ' -f 1 | LC_ALL=C sort | uniq -c | LC_ALL=C sort -rn)"));
-      assertThat(cli.run("run").out()).contains("\n  sort ").contains("\n  tally ");
-      assertThat(cli.run("run", "tally", "--help").out())
+      assertThat(cli.call("run").out()).contains("\n  sort ").contains("\n  tally ");
+      assertThat(cli.call("run", "tally", "--help").out())
           .startsWith("Usage: millrace run tally -f N [-d CHAR] INPUT… [-o OUT]\n")
           .contains("\n  -f, --field=N         Which field of each line, from 1\n")
           .contains("\n  millrace run tally -f 9 -d ' ' apache_access.log\n");
       done(cli.shell("seq 10001 > numbers"));
-      Cli.Result tooMany = cli.run("run", "tally", "-f", "1", "numbers");
+      Cli.Result tooMany = cli.call("run", "tally", "-f", "1", "numbers");
       assertThat(tooMany.status()).isEqualTo(1);
       assertThat(tooMany.errorLine()).contains("more than 10000 different values").hasLineCount(1);
       assertThat(node.stop()).isZero();
@@ -143,13 +143,13 @@ final class PluginTest {
                 .replace("options.number(\"field\")", "Integer.parseInt(\"oops\")"))
         .write(plugins.resolve("tally-1.0.jar"));
     try (UpNode node = UpNode.start(cli)) {
-      Cli.Result broken = cli.run("run", "tally", "-f", "1", file.toString());
+      Cli.Result broken = cli.call("run", "tally", "-f", "1", file.toString());
       assertThat(broken.status()).isEqualTo(1);
       assertThat(broken.errorLine())
           .contains(
               "plug-in tally-1.0.jar", "NumberFormatException", "report it to the plug-in's maker")
           .hasLineCount(1);
-      assertThat(cli.run("run", "count", "-w", file.toString()).out())
+      assertThat(cli.call("run", "count", "-w", file.toString()).out())
           .isEqualTo("2 " + file + "\n");
       assertThat(node.stop()).isZero();
     }

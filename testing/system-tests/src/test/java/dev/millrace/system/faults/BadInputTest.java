@@ -82,7 +82,7 @@ final class BadInputTest {
   @Test
   void aReaderThatGoesAwayEndsTheCommandQuietly() throws Exception {
     Path file = file("f", 30_000_000);
-    assertThat(cli.run("put", file.toString(), "lab/f").status()).isZero();
+    assertThat(cli.call("put", file.toString(), "lab/f").status()).isZero();
     for (String command : new String[] {"get lab/f", "run compress mr://lab/f"}) {
       Cli.Result head = cli.shell("$MILLRACE " + command + " | head -c 1 > /dev/null");
       assertThat(head.status()).as(command).isEqualTo(READER_GONE);
@@ -102,8 +102,8 @@ final class BadInputTest {
             {"run", "compress", file.toString(), "-o", place.toString()},
             {"get", "lab/f", "-o", place.toString()}
           }) {
-        assertThat(cli.run("put", file.toString(), "lab/f").status()).isZero();
-        Cli.Result refused = cli.run(command);
+        assertThat(cli.call("put", file.toString(), "lab/f").status()).isZero();
+        Cli.Result refused = cli.call(command);
         assertThat(refused.status()).isEqualTo(FAILED);
         assertThat(refused.errorLine())
             .startsWith("millrace: " + place)
@@ -111,7 +111,7 @@ final class BadInputTest {
             .doesNotContain("\n");
       }
       disk.remount("rw");
-      assertThat(cli.run("get", "lab/f", "-o", place.toString()).status()).isZero();
+      assertThat(cli.call("get", "lab/f", "-o", place.toString()).status()).isZero();
     }
   }
 
@@ -216,7 +216,7 @@ final class BadInputTest {
           .contains(command.getValue())
           .doesNotContain("\n");
     }
-    Cli.Result unknown = cli.run("pt", file.toString());
+    Cli.Result unknown = cli.call("pt", file.toString());
     assertThat(unknown.status()).isEqualTo(2);
     assertThat(unknown.errorLine()).contains("put").doesNotContain("\n");
     assertThat(cli.call("ls", "--recursive", "lab").out()).isBlank();
@@ -253,9 +253,9 @@ final class BadInputTest {
   @Test
   void anEmptyFileIsAFile() throws Exception {
     Path file = file("empty", 0);
-    assertThat(cli.run("put", file.toString(), "lab/empty").status()).isZero();
-    assertThat(cli.run("get", "lab/empty").out()).isEmpty();
-    assertThat(cli.run("run", "count", "mr://lab/empty").out()).contains("0");
+    assertThat(cli.call("put", file.toString(), "lab/empty").status()).isZero();
+    assertThat(cli.call("get", "lab/empty").out()).isEmpty();
+    assertThat(cli.call("run", "count", "mr://lab/empty").out()).contains("0");
     assertThat(cli.shell("$MILLRACE run compress mr://lab/empty | zstd -t").status()).isZero();
   }
 

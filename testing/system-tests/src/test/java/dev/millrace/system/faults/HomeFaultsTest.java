@@ -32,57 +32,57 @@ final class HomeFaultsTest {
   @Test
   void aHomeOfALaterVersionIsLeftAlone() throws Exception {
     Cli cli = Cli.of(temp.resolve("home"), temp);
-    assertThat(cli.run("mb", "lab").status()).isZero();
+    assertThat(cli.call("mb", "lab").status()).isZero();
     Path identity = cli.home().resolve("home");
     String text = Files.readString(identity);
     Files.writeString(identity, text.replaceFirst("home \\d+", "home 99"));
-    assertThat(cli.run("ls").errorLine())
+    assertThat(cli.call("ls").errorLine())
         .contains("newer than this Millrace, which does not know its format 99");
     Files.writeString(identity, text);
-    assertThat(cli.run("ls").out()).contains("lab");
+    assertThat(cli.call("ls").out()).contains("lab");
   }
 
   @Test
   void aMissingAndAWrongMasterKeyAreToldApart() throws Exception {
     Cli cli = Cli.of(temp.resolve("home"), temp);
     Path file = Files.writeString(temp.resolve("f"), "text");
-    assertThat(cli.run("mb", "lab").status()).isZero();
-    assertThat(cli.run("put", file.toString(), "lab/f").status()).isZero();
+    assertThat(cli.call("mb", "lab").status()).isZero();
+    assertThat(cli.call("put", file.toString(), "lab/f").status()).isZero();
     Path keys = cli.home().resolve("keys").resolve("master");
     Path aside = temp.resolve("aside");
     Files.move(keys, aside);
-    Cli.Result missing = cli.run("ls");
+    Cli.Result missing = cli.call("ls");
     assertThat(missing.status()).isEqualTo(1);
     assertThat(missing.errorLine()).contains("master").contains(keys.toString());
     assertThat(keys).doesNotExist();
 
     Cli other = Cli.of(temp.resolve("other"), temp);
-    assertThat(other.run("ls").status()).isZero();
+    assertThat(other.call("ls").status()).isZero();
     Files.copy(other.home().resolve("keys").resolve("master"), keys);
-    Cli.Result wrong = cli.run("get", "lab/f");
+    Cli.Result wrong = cli.call("get", "lab/f");
     assertThat(wrong.status()).isEqualTo(1);
     assertThat(wrong.errorLine()).contains("master key");
     Files.delete(keys);
     Files.move(aside, keys);
-    assertThat(cli.run("get", "lab/f").out()).isEqualTo("text");
+    assertThat(cli.call("get", "lab/f").out()).isEqualTo("text");
   }
 
   @Test
   void aKeyFileThatOthersCanReadIsRefused() throws Exception {
     Cli cli = Cli.of(temp.resolve("home"), temp);
-    assertThat(cli.run("ls").status()).isZero();
+    assertThat(cli.call("ls").status()).isZero();
     Path keys = cli.home().resolve("keys").resolve("master");
     Files.setPosixFilePermissions(
         keys, java.nio.file.attribute.PosixFilePermissions.fromString("rw-r--r--"));
-    assertThat(cli.run("ls").errorLine()).contains(keys.toString()).contains("chmod");
+    assertThat(cli.call("ls").errorLine()).contains(keys.toString()).contains("chmod");
   }
 
   @Test
   void aConfigurationThatIsWrongRefusesToStart() throws Exception {
     Cli cli = Cli.of(temp.resolve("home"), temp);
-    assertThat(cli.run("ls").status()).isZero();
+    assertThat(cli.call("ls").status()).isZero();
     Files.writeString(cli.home().resolve("millrace.toml"), "[storage]\nvolume = 1\n");
-    assertThat(cli.run("ls").errorLine()).contains("unknown key 'storage.volume'");
+    assertThat(cli.call("ls").errorLine()).contains("unknown key 'storage.volume'");
   }
 
   @Test
