@@ -29,7 +29,9 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/// Stores and reads files. As in S3, a file (or object) is identified by a bucket and a key, and can have several versions. Upload with [#put], download with [#get], and browse with [#list]. An [ObjectRef] refers either to one version or to whichever is current.
+/// Stores and reads files. As in S3, a file (or object) is identified by a bucket and a key, and
+/// can have several versions. Upload with [#put], download with [#get], and browse with [#list]. An
+/// [ObjectRef] refers either to one version or to whichever is current.
 public interface Files {
   /// Creates a bucket. Fails with BUCKET_EXISTS, or with INVALID_BUCKET_NAME for the name of a
   /// system bucket.

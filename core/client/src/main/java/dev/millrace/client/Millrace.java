@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 /// }
 /// ```
 ///
-/// Instances are thread-safe, and calls block until they complete. Every failure is a [MillraceException]. Where a method "fails with" a name such as NO_SUCH_KEY, that is the exception's [ErrorCode].
+/// Instances are thread-safe, and calls block until they complete. Every failure is a
+/// [MillraceException]. Where a method "fails with" a name such as NO_SUCH_KEY, that is the
+/// exception's [ErrorCode].
 public interface Millrace extends AutoCloseable {
   /// Returns the API for buckets, uploads, downloads and file versions.
   Files files();

@@ -21,6 +21,7 @@ import java.util.Optional;
 /// @param spread absent on one machine, except while the job waits for memory or cores
 /// @param notes what people should know about the runs of a command, from the end of its job on.
 ///   The answer to a request says which outputs were up to date
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobProgress(
     JobInfo job,
     long revision,
@@ -39,6 +40,70 @@ public record JobProgress(
   public JobProgress {
     job = WithFiles.areMany(job.spec().program()) ? withoutVersions(job) : job;
     notes = List.copyOf(notes);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public JobProgress(
+      JobInfo job,
+      long revision,
+      int stage,
+      long inputBytesDone,
+      long inputBytesTotal,
+      int piecesDone,
+      int piecesFailed,
+      int piecesTotal,
+      long bytesPerSecond,
+      Optional<Remaining> remaining,
+      Optional<String> stall,
+      long outputBytes,
+      Optional<JobSpread> spread) {
+    this(
+        job,
+        revision,
+        stage,
+        inputBytesDone,
+        inputBytesTotal,
+        piecesDone,
+        piecesFailed,
+        piecesTotal,
+        bytesPerSecond,
+        remaining,
+        stall,
+        outputBytes,
+        spread,
+        List.of());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public JobProgress(
+      JobInfo job,
+      long revision,
+      int stage,
+      long inputBytesDone,
+      long inputBytesTotal,
+      int piecesDone,
+      int piecesFailed,
+      int piecesTotal,
+      long bytesPerSecond,
+      Optional<Remaining> remaining,
+      Optional<String> stall,
+      long outputBytes) {
+    this(
+        job,
+        revision,
+        stage,
+        inputBytesDone,
+        inputBytesTotal,
+        piecesDone,
+        piecesFailed,
+        piecesTotal,
+        bytesPerSecond,
+        remaining,
+        stall,
+        outputBytes,
+        Optional.empty());
   }
 
   private static JobInfo withoutVersions(JobInfo job) {

@@ -19,7 +19,8 @@ import java.util.function.Supplier;
 
 /// A client that talks to a running node over its HTTP API. See [Millrace] for an example.
 ///
-/// It connects on the first call, and then reuses its connections. A call fails with UNAVAILABLE if the node can't be reached.
+/// It connects on the first call, and then reuses its connections. A call fails with UNAVAILABLE if
+/// the node can't be reached.
 public final class RemoteMillrace implements Millrace {
   private final Dispatch api;
   private final Files files;

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Builds the manual's Java example outside the reactor, and runs it against a node.
 final class JavaClientTest {
-  /// Installs the client into a temporary Maven repository, which borrows all other libraries from the user's own.
+  /// Installs the client into a temporary Maven repository, which borrows all other libraries from
+  /// the user's own.
   private static final String BUILD =
       """
       set -e
@@ -50,7 +51,8 @@ final class JavaClientTest {
     assertThat(build.status()).as(build.out() + build.err()).isZero();
 
     try (UpNode _ = UpNode.start(cli)) {
-      assertThat(cli.shell(RUN + RUN)).isEqualTo(new Cli.Result(0, "2 notes.txt\n4 notes.txt\n", ""));
+      assertThat(cli.shell(RUN + RUN))
+          .isEqualTo(new Cli.Result(0, "2 notes.txt\n4 notes.txt\n", ""));
       assertThat(cli.call("get", "examples/notes.txt.count").out()).isEqualTo("4 notes.txt\n");
     }
   }
@@ -61,8 +63,13 @@ final class JavaClientTest {
     Path example = Checkout.resolve("docs/examples/java-client");
     String version = between(Files.readString(Checkout.resolve("pom.xml")), "<version>", "<");
 
-    assertThat(example.resolve("src/main/java/org/example/WordCount.java")).content().containsIgnoringWhitespaces(between(page, "```java", "```"));
-    assertThat(example.resolve("pom.xml")).content().contains(version).containsIgnoringWhitespaces(between(page, "```xml", "```"));
+    assertThat(example.resolve("src/main/java/org/example/WordCount.java"))
+        .content()
+        .containsIgnoringWhitespaces(between(page, "```java", "```"));
+    assertThat(example.resolve("pom.xml"))
+        .content()
+        .contains(version)
+        .containsIgnoringWhitespaces(between(page, "```xml", "```"));
   }
 
   private static String between(String text, String start, String end) {
