@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs programs over stored files, and reports on these jobs.
+/// Runs programs over stored files. Pass a [JobRequest] to [#submit], which returns without waiting
+/// for the job. Then call [#output] to wait for its result (called its answer below), or follow it
+/// with [#progress] or [#await].
 public interface Jobs {
   /// Accepts a job and begins it. When its answer is known already, it has succeeded on return
   /// ([JobRequest.Reuse]). Fails with NO_SUCH_PROGRAM (names the nearest), INVALID_ARGUMENT,

@@ -11,6 +11,7 @@ import java.util.Optional;
 /// @param outputKey for an answer that consists of files: the prefix of their keys, without the `/`
 ///   after it
 /// @param owner absent for a job of the home's token, which only administrators see
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobSpec(
     Program program,
     List<ObjectRef> inputs,
@@ -22,6 +23,29 @@ public record JobSpec(
   public JobSpec {
     inputs = List.copyOf(inputs);
     labels = List.copyOf(labels);
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public JobSpec(
+      Program program,
+      List<ObjectRef> inputs,
+      List<String> labels,
+      BucketName outputBucket,
+      ObjectKey outputKey,
+      JobOptions options) {
+    this(program, inputs, labels, outputBucket, outputKey, options, Optional.empty());
+  }
+
+  /// @deprecated Use the canonical constructor.
+  @Deprecated(since = "0.6.0")
+  public JobSpec(
+      Program program,
+      List<ObjectRef> inputs,
+      List<String> labels,
+      BucketName outputBucket,
+      ObjectKey outputKey) {
+    this(program, inputs, labels, outputBucket, outputKey, JobOptions.USUAL);
   }
 
   /// Returns a copy without its inputs.

@@ -12,6 +12,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -54,7 +55,9 @@ final class WordCount {
               Optional.of(bucket),
               Optional.of(new ObjectKey(key.value() + ".count")));
       JobId job = millrace.jobs().submit(request).job().id();
-      millrace.jobs().output(job, System.out); // waits for the job
+      var result = new ByteArrayOutputStream();
+      millrace.jobs().output(job, result); // waits for the job
+      IO.print(result);
     }
   }
 }
