@@ -64,6 +64,7 @@ class CallJob:
         self._http = store.http
         self.runs = runs
         self.id = job_id
+        self.sandbox_notes: list[str] = []
         self._posted = False
         self._attempts: dict[int, Any] = {}
         self._frames: Generator[tuple[int, Any], None, None] | None = None
@@ -90,7 +91,10 @@ class CallJob:
                 for job in tagged(self._http, tag, since):
                     return str(job["id"])
             self._posted = True
-            return str(self._http.call("POST", "/jobs", json=request)["job"]["id"])
+            accepted = self._http.call("POST", "/jobs", json=request)
+            if accepted["job"]["options"].get("sandboxLevel") == "none":
+                self.sandbox_notes = accepted["notes"]
+            return str(accepted["job"]["id"])
 
         with tolerating(*GONE):
             self.id = patiently(lambda: attempt(False), self.is_wanted)

@@ -195,7 +195,7 @@ class Scheduler:
                 undone[0].most = 1
             self._requeue(group, job, undone)
         for call, outcome in zip(run, report["outcomes"], strict=False):
-            call.complete(outcome, report["notes"], job.id)
+            call.complete(outcome, job.sandbox_notes + report["notes"], job.id)
 
     @staticmethod
     def _divide(calls: list[Call]) -> None:

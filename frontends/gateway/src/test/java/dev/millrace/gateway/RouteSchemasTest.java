@@ -24,6 +24,7 @@ import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
@@ -247,7 +248,7 @@ final class RouteSchemasTest {
             List.of(),
             values.bucketName(),
             values.key(),
-            request.options(),
+            request.options().withSandbox(Optional.of(JobSandbox.STRICTEST)),
             request.owner());
     var provenance =
         new Provenance(

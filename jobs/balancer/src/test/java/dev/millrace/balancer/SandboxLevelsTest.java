@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -211,5 +212,25 @@ final class SandboxLevelsTest {
     repeatAsOldRelease(run(program, true).job().id());
     assertThat(computes(program, true)).isEqualTo(doubtful);
     assertThat(computes(program, true)).isFalse();
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(booleans = {false, true})
+  void aResultIsNotReusedIfABackgroundProcessWasStopped(boolean each) {
+    jobs = workers.alone(FULL);
+    Program program = each ? each("sleep 600 >&- 2>&- & cat") : command("sleep 600 >&- 2>&- & cat");
+    assertThat(computes(program, true)).isTrue();
+    assertThat(computes(program, true)).isTrue();
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(booleans = {false, true})
+  void theOutputOfAFailedJobIsUpToDateUnlessAProcessWasStopped(boolean stopped) {
+    jobs = workers.alone(FULL);
+    Program program = each("grep a || exit 3; " + (stopped ? "sleep 600 >&- 2>&- &" : "true"));
+    assertThat(run(program, true, fixture.put("other", "x\n")).job().failure()).isPresent();
+    assertThat(computes(program, true)).isEqualTo(stopped);
   }
 }

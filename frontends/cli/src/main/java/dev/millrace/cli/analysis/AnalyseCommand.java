@@ -42,10 +42,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Analyses recordings of patient monitors, each as a job of its own.
 public final class AnalyseCommand implements Command {
@@ -57,6 +59,7 @@ public final class AnalyseCommand implements Command {
   private final Deque<Started> running = new ArrayDeque<>();
   private final Totals.Sum sum = new Totals.Sum();
   private final CohortOutput cohort = new CohortOutput();
+  private final Set<String> printedNotes = new HashSet<>();
   private int reused;
   private Optional<VolunteerWork> volunteered = Optional.empty();
 
@@ -191,6 +194,7 @@ public final class AnalyseCommand implements Command {
       progress = jobs.await(oldest.job(), progress.revision(), POLL);
     }
     running.removeFirst();
+    progress.notes().stream().filter(printedNotes::add).forEach(session::remark);
     if (progress.job().state() != JobState.SUCCEEDED) {
       fail(oldest.name(), JobText.failure(progress.job()), session);
       return;

@@ -31,12 +31,15 @@ public final class RetryCommand implements Command {
   public void run(Arguments arguments, Session session) {
     JobId id = JobText.parse(arguments.word(0));
     Jobs jobs = session.jobs();
-    JobId begun = (arguments.flag("--failed") ? jobs.retryFailed(id) : again(jobs, id)).job().id();
+    JobProgress started = arguments.flag("--failed") ? jobs.retryFailed(id) : again(jobs, id);
+    RunNotices.notes(started, List.of(), session);
+    JobId begun = started.job().id();
     try (Terminal.Registration _ = JobWatch.cancelOnInterrupt(begun, session);
         JobWatch _ = new JobWatch(begun, session.progress("run", false), session)) {
       RunOutput.Published.await(jobs, begun);
     }
     JobProgress ended = jobs.progress(begun);
+    RunNotices.notes(ended, started.notes(), session);
     if (session.json()) {
       session.printJson(JsonViews.job(ended));
     } else {

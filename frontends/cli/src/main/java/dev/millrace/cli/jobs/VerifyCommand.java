@@ -179,6 +179,7 @@ public final class VerifyCommand implements Command {
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.NO_SUCH_JOB ? answer.forgotten(e) : e;
     }
+    RunNotices.notes(started, List.of(), session);
     JobId id = started.job().id();
     JobProgress progress = started;
     try (Terminal.Registration _ = JobWatch.cancelOnInterrupt(id, session);

@@ -11,6 +11,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.program.RunNotes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ public record ReuseCheck(Catalog catalog) {
   public static Optional<String> markOf(Stream<TaskResult> tasks) {
     return tasks
         .flatMap(task -> task.counters().keySet().stream())
-        .filter(counter -> counter.startsWith("stopped "))
+        .filter(counter -> counter.startsWith(RunNotes.STOPPED))
         .findAny()
         .map(_ -> NOT_REUSABLE);
   }
