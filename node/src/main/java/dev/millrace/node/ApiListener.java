@@ -24,6 +24,7 @@ import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.http.tls.ServerKey;
 import dev.millrace.model.Endpoint;
 import dev.millrace.net.Registration;
+import dev.millrace.sandbox.Sandbox;
 import dev.millrace.service.Service;
 import dev.millrace.volunteers.VolunteerEndpoint;
 import java.net.InetAddress;
@@ -76,6 +77,7 @@ final class ApiListener implements AutoCloseable {
       Place place,
       Supplier<BearerToken> token,
       Service access,
+      Sandbox sandbox,
       VolunteerEndpoint volunteers,
       Supplier<Optional<String>> notReady) {
     Site site = place.web().site();
@@ -110,7 +112,8 @@ final class ApiListener implements AutoCloseable {
             Optional.of(certificates));
     access.volunteers().showCertificate(certificates::fingerprint);
     List<Route> further =
-        new ArrayList<>(place.web().console() ? Console.routes(access, Clock.system()) : List.of());
+        new ArrayList<>(
+            place.web().console() ? Console.routes(access, sandbox, Clock.system()) : List.of());
     further.add(volunteers.route());
     var api = new CompletableFuture<ApiServer>();
     this.s3 =

@@ -232,6 +232,7 @@ final class ClusterNode implements AutoCloseable {
                     Optional.of(network::serverKey)),
                 keys::token,
                 service,
+                compute.guardedSandbox(),
                 volunteers,
                 notReady(new AvailabilityCheck(service.as(Caller.HOME), context.clock()))));
     volunteers.advertise(context.home().node());

@@ -143,7 +143,7 @@ final class Compute implements AutoCloseable {
 
   /// What `doctor` shows.
   SandboxReport checkup() {
-    SandboxReport report = guarded.report();
+    SandboxReport report = guarded.checked(sandbox.retest());
     return new SandboxReport(
         report.level(),
         Stream.concat(report.properties().stream(), Stream.of(views.test())).toList());

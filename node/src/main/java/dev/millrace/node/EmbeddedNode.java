@@ -37,6 +37,7 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.rights.guard.HomeCommand;
+import dev.millrace.sandbox.Sandbox;
 import dev.millrace.service.Service;
 import dev.millrace.service.events.EventSender;
 import dev.millrace.service.files.FileUses;
@@ -300,6 +301,10 @@ public final class EmbeddedNode implements Millrace {
 
   /// Closes the parts in order: first those that work, then the data that they use, and the home
   /// last.
+  public Sandbox sandbox() {
+    return compute.guardedSandbox();
+  }
+
   @Override
   public void close() {
     closer.close();

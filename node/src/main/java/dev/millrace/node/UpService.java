@@ -43,7 +43,13 @@ final class UpService {
         var _ = node.service().runRules();
         ApiListener api =
             new ApiListener(
-                node.home(), place, node::token, node.service(), volunteers, Optional::empty)) {
+                node.home(),
+                place,
+                node::token,
+                node.service(),
+                node.sandbox(),
+                volunteers,
+                Optional::empty)) {
       node.listensAt(api.address(), api.publicUrl());
       announce(terminal, node.home(), Optional.of(api));
       asked.await();

@@ -44,6 +44,7 @@ class LoginTest {
             place,
             () -> token,
             node.service(),
+            node.sandbox(),
             node.openVolunteerEndpoint(),
             Optional::empty);
     assertThat(api.describeHttps()).endsWith(fingerprint());

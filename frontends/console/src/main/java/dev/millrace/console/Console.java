@@ -37,6 +37,7 @@ import dev.millrace.console.share.LinkPages;
 import dev.millrace.console.share.SharePages;
 import dev.millrace.console.sql.SqlPages;
 import dev.millrace.http.Route;
+import dev.millrace.sandbox.Sandbox;
 import java.util.List;
 
 /// The list of all pages. See decision 45.
@@ -45,7 +46,7 @@ public final class Console {
 
   /// The routes for a gateway. All are open, because the console checks the session itself.
   /// Templates and assets are loaded at their first use.
-  public static List<Route> routes(Access access, Clock clock) {
+  public static List<Route> routes(Access access, Sandbox sandbox, Clock clock) {
     Routes routes = new Routes(access, clock);
     LiveData live = new LiveData(clock);
     EventStream.addTo(routes, live);
@@ -56,7 +57,7 @@ public final class Console {
     FilePages.addTo(routes);
     FileChanges.addTo(routes);
     Downloads.addTo(routes);
-    ImagePages.addTo(routes, clock);
+    ImagePages.addTo(routes, sandbox, clock);
     Picker.addTo(routes);
     FolderSize.addTo(routes);
     ListPages.addTo(routes);

@@ -1,5 +1,6 @@
 package dev.millrace.sandbox;
 
+import dev.millrace.base.JavaFiles;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.sandbox.launcher.Launch;
@@ -10,7 +11,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +35,7 @@ final class Launcher implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(JVM_OPTIONS.split(" ")));
-    Path classes =
-        Path.of(
-            URI.create(
-                LauncherMain.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+    Path classes = JavaFiles.location(LauncherMain.class);
     command.addAll(List.of("-cp", classes.toString(), LauncherMain.class.getName()));
     jvm = starter.start(command, Map.of("LC_ALL", "C.UTF-8"), Path.of("/"));
     requests = new DataOutputStream(jvm.getOutputStream());

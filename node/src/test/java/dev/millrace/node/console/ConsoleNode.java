@@ -46,7 +46,7 @@ public final class ConsoleNode implements AutoCloseable {
     node = closer.add(EmbeddedNode.open(home, clock));
     BearerToken token = BearerToken.readOrCreate(home.resolve("token"));
     var config = TestServers.config(token);
-    routes = Console.routes(node.service(), clockOfPages);
+    routes = Console.routes(node.service(), node.sandbox(), clockOfPages);
     port = closer.add(ApiServer.start(config, node.service(), routes, Optional::empty)).port();
     client = closer.add(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
   }

@@ -59,6 +59,7 @@ import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.access.PartCalls;
+import dev.millrace.worker.executable.PlainSandbox;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -181,7 +182,10 @@ final class PopularFilesTest {
         closer
             .add(
                 ApiServer.start(
-                    config, service, Console.routes(service, Clock.system()), Optional::empty))
+                    config,
+                    service,
+                    Console.routes(service, closer.add(new PlainSandbox()), Clock.system()),
+                    Optional::empty))
             .port();
     owner = service.as(Caller.HOME);
     cluster.files.createBucket(LAB, Optional.of(new StoragePolicy.Replicated(1)));

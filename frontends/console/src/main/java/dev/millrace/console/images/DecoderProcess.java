@@ -5,16 +5,14 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.ByteRange;
+import dev.millrace.sandbox.RunningProgram;
+import dev.millrace.sandbox.Sandbox;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,15 +21,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Converts one image at a time in a [DecoderMain]. A decoder can't be interrupted, and allocates
-/// what a file claims, so only a process bounds its time and memory. The process starts when it is
-/// needed, and ends when it is idle. Thread-safe.
+/// what a file claims, so only a process bounds its time and memory. It parses strangers' uploads,
+/// so it runs in the sandbox. The process starts when it is needed, and ends when it is idle.
+/// Thread-safe.
 final class DecoderProcess {
   private static final Duration IDLE = Duration.ofSeconds(30);
-  private static final String OPTIONS =
-      "-Xms16m -Xmx448m -Xmn16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable"
-          + " -XX:+ExitOnOutOfMemoryError -XX:+DisplayVMOutputToStderr -XX:-CreateCoredumpOnCrash"
-          + " -XX:+SuppressFatalErrorMessage -Djava.awt.headless=true";
 
+  private final Sandbox sandbox;
   private final Supplier<Duration> timeLimit;
   private final ReentrantLock lock = new ReentrantLock(true);
 
@@ -48,39 +44,41 @@ final class DecoderProcess {
   private record Reply(byte kind, Optional<Picture> picture) {}
 
   /// A process that is killed unless it is claimed in time.
-  private record Watched(Process process, CompletableFuture<Boolean> claimed) {
-    static Watched of(Process process, Duration time) {
+  private record Watched(RunningProgram process, CompletableFuture<Boolean> claimed) {
+    static Watched of(RunningProgram process, Duration time) {
       var claimed = new CompletableFuture<Boolean>();
       var _ =
           claimed
               .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
               .thenAccept(inTime -> {
                 if (!inTime) {
-                  process.toHandle().destroyForcibly();
+                  Thread.ofVirtual().name("image-decoder-close").start(process::close);
                 }
               });
       return new Watched(process, claimed);
     }
 
     boolean claim() {
-      return claimed.complete(true) && process.isAlive();
+      boolean alive = process.restartTime();
+      return claimed.complete(alive) && alive;
     }
   }
 
   /// @param timeLimit for one image, and for the wait before it
-  DecoderProcess(Supplier<Duration> timeLimit) {
+  DecoderProcess(Sandbox sandbox, Supplier<Duration> timeLimit) {
+    this.sandbox = sandbox;
     this.timeLimit = timeLimit;
   }
 
   /// Converts one page of an image.
   ///
   /// @param image writes exactly the given range of the file
-  /// @throws MillraceException BAD_INPUT, INVALID_ARGUMENT, TOO_LARGE, BUSY
+  /// @throws MillraceException BAD_INPUT, INVALID_ARGUMENT, TOO_LARGE, BUSY, SANDBOX_INCOMPLETE
   @SuppressWarnings("GuardedBy") // the checker does not follow tryLock
   Picture convert(Request request, BiConsumer<ByteRange, OutputStream> image) {
     acquire();
     try {
-      Process process = idle != null && idle.claim() ? idle.process() : start();
+      RunningProgram process = idle != null && idle.claim() ? idle.process() : start();
       Watched busy = Watched.of(process, timeLimit.get());
       Reply reply = exchange(busy, request, image);
       idle = busy.claim() ? Watched.of(process, IDLE) : null;
@@ -93,13 +91,13 @@ final class DecoderProcess {
   private static Reply exchange(
       Watched busy, Request request, BiConsumer<ByteRange, OutputStream> image) {
     try {
-      var out = new DataOutputStream(busy.process().getOutputStream());
+      var out = new DataOutputStream(busy.process().stdin());
       out.writeInt(request.sidePixels());
       out.writeInt(request.page());
       out.writeInt(request.laterPages());
       out.writeLong(request.fileBytes());
       out.flush();
-      var in = new DataInputStream(busy.process().getInputStream());
+      var in = new DataInputStream(busy.process().stdout());
       byte kind = in.readByte();
       for (; kind == DecoderMain.READ; kind = in.readByte()) {
         long offset = in.readLong();
@@ -146,16 +144,9 @@ final class DecoderProcess {
     }
   }
 
-  private static Process start() {
-    List<String> command = new ArrayList<>(List.of(OPTIONS.split(" ")));
-    command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), DecoderMain.class.getName()));
-    var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-    // The locale decides how the names in the class path are read.
-    builder.environment().keySet().retainAll(Set.of("LANG", "LC_ALL", "LC_CTYPE"));
+  private RunningProgram start() {
     try {
-      return builder.start();
+      return sandbox.start(DecoderCommand.request());
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "image decoder: " + e.getMessage() + ": check the node's limits", e);

@@ -15,6 +15,7 @@ import dev.millrace.http.Response;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.sandbox.Sandbox;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Map;
@@ -53,12 +54,12 @@ public final class ImagePages {
   /// Holds a preview between the request for its caption and the request for its JPEG.
   private final ThumbnailCache previews = new ThumbnailCache(4, 2 << 20);
 
-  private ImagePages(Clock clock) {
-    decoder = new DecoderProcess(() -> clock.stretch(TIME_LIMIT));
+  private ImagePages(Sandbox sandbox, Clock clock) {
+    decoder = new DecoderProcess(sandbox, () -> clock.stretch(TIME_LIMIT));
   }
 
-  public static void addTo(Routes routes, Clock clock) {
-    var pages = new ImagePages(clock);
+  public static void addTo(Routes routes, Sandbox sandbox, Clock clock) {
+    var pages = new ImagePages(sandbox, clock);
     routes.get(
         "/files/{bucket}/thumbnail",
         request -> pages.send(request, pages.thumbnails, THUMBNAIL_PIXELS));

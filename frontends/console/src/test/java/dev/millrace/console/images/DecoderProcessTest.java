@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.Clock;
 import dev.millrace.model.ByteRange;
+import dev.millrace.sandbox.BubblewrapSandbox;
+import dev.millrace.sandbox.DiskScratch;
+import dev.millrace.sandbox.SharedFolders;
 import dev.millrace.testkit.Seeds;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
@@ -13,6 +17,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -20,19 +26,37 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 final class DecoderProcessTest {
-  private static final DecoderProcess DECODER = new DecoderProcess(() -> Duration.ofMinutes(5));
+  @AutoClose private static BubblewrapSandbox sandbox;
+  private static DecoderProcess decoder;
 
-  @AfterAll
-  static void endDecoders() {
-    decoders().forEach(ProcessHandle::destroyForcibly);
+  @BeforeAll
+  static void open(@TempDir Path folder) {
+    sandbox =
+        new BubblewrapSandbox(
+            folder.resolve("sandbox"), Clock.system(), SharedFolders.NONE, DiskScratch.NONE);
+    decoder = new DecoderProcess(sandbox, () -> Duration.ofMinutes(5));
+  }
+
+  @Test
+  @Tag("needs:landlock")
+  void theDecoderRunsUnderTheSeccompFilter() throws IOException {
+    convert(encode(new BufferedImage(4, 4, BufferedImage.TYPE_INT_RGB), "png"));
+
+    assertThat(decoders())
+        .isNotEmpty()
+        .allSatisfy(it ->
+            assertThat(Files.readAllLines(Path.of("/proc/" + it.pid() + "/status")))
+                .contains("Seccomp:\t2", "NoNewPrivs:\t1"));
   }
 
   @Test
@@ -201,7 +225,7 @@ final class DecoderProcessTest {
 
   @Test
   void aDecoderThatDoesNotAnswerIsEnded() {
-    var impatient = new DecoderProcess(() -> Duration.ofMillis(50));
+    var impatient = new DecoderProcess(sandbox, () -> Duration.ofMillis(50));
     assertThatThrownBy(
             () -> impatient.convert(new DecoderProcess.Request(100, 0, 0, 1), (_, _) -> {}))
         .hasMessageContaining("too large");
@@ -209,7 +233,8 @@ final class DecoderProcessTest {
 
   private static Stream<ProcessHandle> decoders() {
     return ProcessHandle.current()
-        .children()
+        .descendants()
+        .filter(it -> it.info().command().orElse("").endsWith("/java"))
         .filter(it -> it.info().commandLine().orElse("").contains("-Xmx448m"));
   }
 
@@ -222,7 +247,7 @@ final class DecoderProcessTest {
   }
 
   private static Picture page(byte[] file, int page) {
-    return DECODER.convert(
+    return decoder.convert(
         new DecoderProcess.Request(100, page, 50, file.length),
         (range, sink) -> {
           if (range instanceof ByteRange.Between(long first, long last)) {

@@ -1,17 +1,16 @@
 package dev.millrace.sql.engine;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.JavaFiles;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.Subprocess;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.duckdb.DuckDBConnection;
 
@@ -19,25 +18,6 @@ import org.duckdb.DuckDBConnection;
 public final class EngineProcess {
   /// The memory of the JVM and of DuckDB's code, which DuckDB does not count.
   private static final long OVERHEAD_BYTES = 96 * ByteUnits.MIB;
-
-  /// What the engine needs of Java. They are named one by one, because distributions replace some
-  /// by links to folders that the sandbox hides.
-  private static final List<String> JAVA_FILES =
-      List.of(
-          "bin/java",
-          "conf/security/java.security",
-          "lib/jvm.cfg",
-          "lib/libjava.so",
-          "lib/libjimage.so",
-          "lib/libjli.so",
-          "lib/libnet.so",
-          "lib/libnio.so",
-          "lib/libverify.so",
-          "lib/libzip.so",
-          "lib/modules",
-          "lib/server/classes.jsa",
-          "lib/server/libjvm.so",
-          "lib/tzdb.dat");
 
   private static final String JAVA =
       // Without these variables DuckDB reads its cgroup to choose defaults, and aborts if Landlock
@@ -71,15 +51,9 @@ public final class EngineProcess {
   }
 
   private static Map<String, Path> files() throws IOException {
-    Map<String, Path> files = new TreeMap<>();
-    Path java = Path.of(System.getProperty("java.home"));
-    for (String name : JAVA_FILES) {
-      if (Files.exists(java.resolve(name))) {
-        files.put("java/" + name, java.resolve(name).toRealPath());
-      }
-    }
-    files.put("lib/engine.jar", location(EngineMain.class));
-    Path driver = location(DuckDBConnection.class);
+    Map<String, Path> files = JavaFiles.runtime(List.of());
+    files.put("lib/engine.jar", JavaFiles.location(EngineMain.class));
+    Path driver = JavaFiles.location(DuckDBConnection.class);
     Path unpacked = driver.resolveSibling("../native/duckdb").normalize();
     if (Files.isDirectory(unpacked)) {
       try (Stream<Path> parts = Files.list(unpacked)) {
@@ -90,10 +64,5 @@ public final class EngineProcess {
       files.put("lib/driver.jar", driver);
     }
     return files;
-  }
-
-  private static Path location(Class<?> type) throws IOException {
-    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()))
-        .toRealPath();
   }
 }

@@ -44,7 +44,7 @@ final class Modules {
           Map.entry("s3client", Set.of("client")),
           Map.entry("s3", Set.of("s3client")),
           Map.entry("imports", Set.of("s3client")),
-          Map.entry("console", Set.of("client", "http", "analysis", "sql")),
+          Map.entry("console", Set.of("client", "http", "analysis", "sql", "sandbox")),
           Map.entry("mount", Set.of("client")),
           Map.entry("cli", Set.of("client", "analysis", "sql", "mount", "imports")),
           Map.entry("home", Set.of("gateway", "cluster", "signin")),

@@ -24,14 +24,12 @@ final class TutorialsTest {
   @TempDir Path folder;
 
   @Test
-  @Tag("needs:zstd")
-  void theFirstCommandOfTheReadmeCompressesTheSample() throws Exception {
+  void theFirstCommandOfTheReadmePrintsWhatTheReadmeShows() throws Exception {
     List<String> commands = PageCommands.blocks("README.md", "sh").getFirst().lines().toList();
-    assertThat(commands).hasSize(2).last().asString().startsWith("./check ");
+    assertThat(commands).hasSize(2).last().asString().isEqualTo("./check");
     try (PageCommands reader = new PageCommands(folder)) {
-      reader.run(commands.getFirst(), Map.of());
-      assertThat(reader.run("zstd -dc server.log.zst", Map.of()))
-          .isEqualTo(Files.readString(folder.resolve(LOG)));
+      assertThat(reader.run(commands.getFirst(), Map.of()).strip())
+          .isEqualTo(PageCommands.blocks("README.md", "text").getFirst().strip());
     }
   }
 

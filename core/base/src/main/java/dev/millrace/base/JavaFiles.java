@@ -1,0 +1,66 @@
+package dev.millrace.base;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// The files that a sandboxed JVM needs from this process's Java installation and class path.
+public final class JavaFiles {
+  /// They are named one by one, because distributions replace some by links to folders that the
+  /// sandbox hides.
+  private static final List<String> RUNTIME =
+      List.of(
+          "bin/java",
+          "conf/security/java.security",
+          "lib/jvm.cfg",
+          "lib/libjava.so",
+          "lib/libjimage.so",
+          "lib/libjli.so",
+          "lib/libnet.so",
+          "lib/libnio.so",
+          "lib/libverify.so",
+          "lib/libzip.so",
+          "lib/modules",
+          "lib/server/classes.jsa",
+          "lib/server/libjvm.so",
+          "lib/tzdb.dat");
+
+  /// A JDK from conda finds these in the folder above its home.
+  private static final String CONDA_LIBRARIES = "lib{z,jpeg,lcms2,stdc++,gcc_s}.so.?";
+
+  private JavaFiles() {}
+
+  /// The real files of a minimal runtime by their relative paths, such as `java/bin/java`.
+  ///
+  /// @param more further files, relative to the Java home. Those that don't exist are left out
+  public static SortedMap<String, Path> runtime(List<String> more) throws IOException {
+    SortedMap<String, Path> files = new TreeMap<>();
+    Path home = Path.of(System.getProperty("java.home"));
+    for (String name : Stream.concat(RUNTIME.stream(), more.stream()).toList()) {
+      if (Files.exists(home.resolve(name))) {
+        files.put("java/" + name, home.resolve(name).toRealPath());
+      }
+    }
+    if (Files.isDirectory(home.resolve("../../conda-meta"))) {
+      try (DirectoryStream<Path> libraries =
+          Files.newDirectoryStream(home.resolve(".."), CONDA_LIBRARIES)) {
+        for (Path library : libraries) {
+          files.put(String.valueOf(library.getFileName()), library.toRealPath());
+        }
+      }
+    }
+    return files;
+  }
+
+  /// The jar or folder from which a class was loaded.
+  public static Path location(Class<?> type) throws IOException {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()))
+        .toRealPath();
+  }
+}
