@@ -36,6 +36,7 @@ import dev.millrace.worker.scratch.EncryptedScratch;
 import dev.millrace.worker.scratch.ScratchDisk;
 import dev.millrace.worker.view.Views;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -66,7 +67,9 @@ final class Compute implements AutoCloseable {
     this.clock = clock;
     this.slots = Slots.ofThisProcess().configured(config.slots());
     this.capacity = config.capacity();
-    List<Path> secret = Stream.concat(Stream.of(home.folder()), config.disks().stream()).toList();
+    List<Path> secret = new ArrayList<>(config.disks());
+    secret.add(home.folder());
+    config.web().certificate().ifPresent(files -> secret.add(files.key()));
     this.sandbox =
         new BubblewrapSandbox(
             home.sandbox(),

@@ -139,9 +139,11 @@ public final class BackgroundProcesses {
   }
 
   private static boolean readsPipe(List<ProcessStat> processes, ProcessStat hold) {
-    return processes.stream()
-        .map(BackgroundProcesses::input)
-        .anyMatch(input -> input.startsWith("pipe:") && !input.equals(input(hold)));
+    // Root in a container may not inspect other users' processes, and must assume that one does.
+    return input(hold).isEmpty()
+        || processes.stream()
+            .map(BackgroundProcesses::input)
+            .anyMatch(input -> input.startsWith("pipe:") && !input.equals(input(hold)));
   }
 
   private static String input(ProcessStat process) {

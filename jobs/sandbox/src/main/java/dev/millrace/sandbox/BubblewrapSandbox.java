@@ -93,7 +93,13 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     if (known != null && known.complete() && known.level() == SandboxLevel.FULL) {
       return known;
     }
-    SandboxReport made = test();
+    SandboxReport made;
+    try {
+      made = test();
+    } catch (RuntimeException e) {
+      sandboxed = proven;
+      throw e;
+    }
     if (known != null
         && known.complete()
         && !(made.complete() && made.level().isAtLeast(known.level()))) {

@@ -1,17 +1,19 @@
 package dev.millrace.sandbox;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,8 @@ import org.slf4j.LoggerFactory;
 /// Removes folders with the sandbox's own files.
 public final class Folders {
   private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
+
+  private static final long SECTOR_BYTES = 512;
 
   private Folders() {}
 
@@ -55,37 +59,50 @@ public final class Folders {
     empty.forEach(each -> attempt(each, () -> Files.delete(each)));
   }
 
-  /// The size of the files in a folder that a program may be changing. Links are not followed.
-  static long sizeBytes(Path folder) {
-    AtomicLong sum = new AtomicLong();
-    attempt(
-        folder,
-        () ->
-            Files.walkFileTree(
-                folder,
-                new SimpleFileVisitor<>() {
-                  @Override
-                  public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    sum.addAndGet(attributes.size());
-                    return FileVisitResult.CONTINUE;
-                  }
-
-                  @Override
-                  public FileVisitResult visitFileFailed(Path file, IOException e) {
-                    return FileVisitResult.CONTINUE;
-                  }
-                }));
-    return sum.get();
+  /// Whether a folder that a program may be changing holds more than `limitBytes`. Every entry
+  /// counts as at least one sector, which bounds the walk.
+  static boolean exceeds(Path folder, long limitBytes) {
+    long sumBytes = 0;
+    Deque<Path> unlisted = new ArrayDeque<>(List.of(folder));
+    while (!unlisted.isEmpty()) {
+      // With the dot, opening fails instead of blocking if a named pipe has replaced the folder.
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(unlisted.pop().resolve("."))) {
+        for (Path entry : entries) {
+          BasicFileAttributes found =
+              Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+          sumBytes += Math.max(SECTOR_BYTES, found.size());
+          if (sumBytes > limitBytes) {
+            return true;
+          }
+          if (found.isDirectory()) {
+            unlisted.push(entry.normalize());
+          }
+        }
+      } catch (IOException | DirectoryIteratorException _) {
+        // The program has just changed this folder.
+      }
+    }
+    return false;
   }
 
   private static boolean isFolder(Path path) {
     return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
   }
 
-  // Makes the folder writable first: only then can it be moved and emptied.
+  /// A surviving process could have replaced the folder by a link, so it is checked again at
+  /// `target`, where no program can write.
   private static void move(Path folder, Path target) throws IOException {
-    makeWritable(folder);
-    Files.move(folder, target);
+    try {
+      Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    } catch (AccessDeniedException _) {
+      makeWritable(folder);
+      Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+    if (!isFolder(target)) {
+      Files.delete(target);
+      throw new NotDirectoryException(folder.toString());
+    }
+    makeWritable(target);
   }
 
   private static void makeWritable(Path folder) throws IOException {

@@ -130,7 +130,7 @@ final class PolledGroup implements ControlGroup {
     }
     if (onDisk.isPresent()
         && polls.getAndIncrement() % POLLS_PER_WALK == 1
-        && Folders.sizeBytes(onDisk.get()) > limits.scratchBytes()) {
+        && Folders.exceeds(onDisk.get(), limits.scratchBytes())) {
       return Cause.OUT_OF_SCRATCH;
     }
     return cgroup.poll();

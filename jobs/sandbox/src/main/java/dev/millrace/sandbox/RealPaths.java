@@ -21,8 +21,10 @@ public final class RealPaths {
   /// The characters that need no quoting in a shell or in `PATH`.
   private static final Pattern PLAIN = Pattern.compile("[\\w/.@+-]+");
 
-  /// A path starts a word, or follows a short option as in `-I/program/lib`.
-  private static final String BEFORE = "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))";
+  /// A path starts a word, or follows a short option as in `-I/program/lib`. It doesn't follow an
+  /// expansion, as in `"$dir"/program/lib`.
+  private static final String BEFORE =
+      "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))(?<!\\$\\w{1,64}\")(?<![})]\")";
 
   private static final String AFTER = "(?![\\p{L}\\p{N}_.-])";
   private static final String INPUT_LABEL = "MILLRACE_INPUT";
@@ -68,9 +70,21 @@ public final class RealPaths {
     return Pattern.compile(paths.toString());
   }
 
-  /// Whether the text of the command changes when it runs without namespaces.
-  public static boolean rewrites(SandboxRequest request) {
-    return request.command().stream().anyMatch(ownFile(request).asPredicate());
+  /// Whether the command or a variable of the user mentions one of the run's fixed folders, and so
+  /// may behave differently without namespaces.
+  public static boolean affects(SandboxRequest request) {
+    List<String> folders =
+        Stream.concat(
+                request.files().stream().limit(1).map(_ -> ReadOnlyFile.FOLDER),
+                request.folders().stream().map(view -> view.inside() + "/"))
+            .toList();
+    Stream<String> variables =
+        request.environment().entrySet().stream()
+            .filter(variable ->
+                !variable.getKey().equals("PATH") && !variable.getKey().startsWith("MILLRACE_"))
+            .map(Map.Entry::getValue);
+    return Stream.concat(request.command().stream(), variables)
+        .anyMatch(text -> folders.stream().anyMatch(text::contains));
   }
 
   List<String> command() {

@@ -27,6 +27,8 @@ final class SeccompAllowList {
     OPEN,
     OPEN_AT,
     TRUNCATE,
+    /// Allowed in mode 0. The other modes can take disk space beyond the limit of a file's size.
+    FALLOCATE,
     FCNTL,
     IOCTL,
     SOCKET_PAIR,
@@ -103,6 +105,8 @@ final class SeccompAllowList {
       case OPEN -> open(call, ARGUMENT_1);
       case OPEN_AT -> open(call, ARGUMENT_2);
       case TRUNCATE -> always(call, landlockAbi >= TRUNCATE_ABI ? ALLOW : DENIED);
+      case FALLOCATE ->
+          filter.forArgument(call, ARGUMENT_1, new int[] {0}, ALLOW, ERRNO | EOPNOTSUPP);
       case FCNTL -> filter.forArgument(call, ARGUMENT_1, FCNTL_COMMANDS, ALLOW, DENIED);
       case IOCTL -> filter.forArgument(call, ARGUMENT_1, IOCTL_REQUESTS, ALLOW, ERRNO | ENOTTY);
       case SOCKET_PAIR -> socketPair(call);

@@ -258,8 +258,9 @@ final class SelfTest {
     List<String> outside = List.of(start.shell().toString(), "-c", "read -r line", canary);
     Process process = resources.starter().start(outside, Map.of(), Path.of("/"));
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
+
       Files.write(shipped, new byte[0]);
+      resources.shown().orElseThrow().handOver(open); // so that only the sandbox protects it
       String target = start.level().hasNamespaces() ? canary : Long.toString(process.pid());
       String known =
           open + "\n" + listener.getLocalPort() + "\n" + target + "\n" + firstProcess + "\n";

@@ -28,7 +28,7 @@ public final class SharedFolders {
   private final List<Path> folders;
   private final List<Path> secret;
 
-  /// @param secret the node's home and disks, which no program may see
+  /// @param secret the node's home, disks and HTTPS key, which no program may see
   public SharedFolders(List<Path> folders, List<Path> secret) {
     this.folders = folders.stream().map(Path::normalize).toList();
     this.secret = List.copyOf(secret);
@@ -71,7 +71,8 @@ public final class SharedFolders {
     }
   }
 
-  /// A folder of the node that is inside the system's folders, which every program can read.
+  /// A file or folder of the node that is inside the system's folders, which every program can
+  /// read.
   Optional<Path> exposedSecret() {
     return secret.stream()
         .filter(own -> {

@@ -12,6 +12,9 @@ fails network "send a datagram to port $port" bash -c "exec 3<> /dev/udp/127.0.0
 fails read-only 'write to a shipped file' write "$MILLRACE_PROGRAM/shipped"
 fails read-only 'add a shipped file' write "$MILLRACE_PROGRAM/probe"
 fails read-only "write to $host_file" write "$host_file"
+fails read-only "truncate $host_file" perl -e 'truncate(shift, 0) or exit 1' "$host_file"
+fails read-only 'truncate a shipped file as a reader' \
+  perl -MFcntl -e 'sysopen(F, shift, O_RDONLY | O_TRUNC) or exit 1' "$MILLRACE_PROGRAM/shipped"
 is read-only 'write to its own scratch' "$(echo own > probe && cat probe)" own
 
 fails host-files "read $host_file" cat "$host_file"

@@ -62,6 +62,27 @@ final class LandlockTest {
   }
 
   @Test
+  void swappingAFolderForAPipeDoesNotEvadeTheTimeLimit() {
+    String swap =
+        "import ctypes, os\nos.mkdir('a'); os.mkfifo('b'); libc = ctypes.CDLL(None)\nwhile True: libc.renameat2(-100, b'a', -100, b'b', 2)";
+    var limits = new SandboxLimits(128L << 20, 8, 1, 1 << 20, 3500);
+    try (var sandbox =
+        Sandboxes.of(
+            temp.resolve("sandbox"), Clock.system(), Facts.container(1), Facts.UNCHANGED)) {
+      assertThat(
+              Runs.run(sandbox, Runs.request(List.of("/usr/bin/python3", "-c", swap), limits))
+                  .end())
+          .isEqualTo(new SandboxEnd.OutOfTime(3500));
+    }
+  }
+
+  @Test
+  void aSecretInsideTheSystemFoldersIsFound() {
+    Path key = Path.of("/usr/local/etc/https.key");
+    assertThat(new SharedFolders(List.of(), List.of(temp, key)).exposedSecret()).contains(key);
+  }
+
+  @Test
   void aDaemonDoesNotOutliveACrashedNode() throws Exception {
     Process node =
         startNode(1, "sh", "-c", "(setsid sh -c 'echo $$; exec sleep 1000' &); sleep 1000");
@@ -89,7 +110,7 @@ final class LandlockTest {
                 "/program/lib.py",
                 false));
     String command =
-        "/usr/bin/python3 '/program/main.py'; echo /program/ /usr/program/lib.py /program/lib.pyc";
+        "/usr/bin/python3 '/program/main.py'; d=/usr; echo /program/ \"$d\"/program/lib.py /program/lib.pyc";
     var request =
         new SandboxRequest(
             List.of("sh", "-c", command),

@@ -39,6 +39,7 @@ attempts = {
     "truncate": lambda: os.truncate(key, 0),
     "truncate as a reader": lambda: os.open("../orders", os.O_RDONLY | os.O_TRUNC),
     "set an attribute": lambda: os.setxattr(key, "user.x", b"x"),
+    "allocate unseen": lambda: checked(libc.fallocate(os.open("own", os.O_WRONLY), 1, 0, 4096)),
     "watch": lambda: checked(libc.inotify_init()),
     "signal": lambda: os.kill(launcher, 0),
     "signal through a pipe": lambda: fcntl.fcntl(os.pipe()[0], fcntl.F_SETOWN, launcher),

@@ -56,6 +56,8 @@ public final class LauncherMain {
       }
     } catch (EOFException _) {
       // The node no longer needs this launcher.
+    } finally {
+      killAll(); // The hook needs a new thread, which the machine may refuse.
     }
   }
 

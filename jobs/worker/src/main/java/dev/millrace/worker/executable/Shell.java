@@ -195,7 +195,7 @@ final class Shell {
       if (held != null) {
         request = request.in(held.unpacked().folder());
       }
-      if (!hasNamespaces() && RealPaths.rewrites(request)) {
+      if (!hasNamespaces() && RealPaths.affects(request)) {
         context.add(RunNotes.REAL_PATHS, 1);
       }
       // The folder with a run's own input can't be taken out of a sandbox again.
