@@ -69,7 +69,7 @@ public final class SnapshotPages {
         request
             .query()
             .optional("pick")
-            .map(_ -> Picker.ofFolder(request, Optional.of(original).filter(_ -> exists)));
+            .map(_ -> Picker.ofFolder(request, exists ? Optional.of(original) : Optional.empty()));
     request.dialog("backup/restore", new Selection(place, names(request), exists, picker));
   }
 

@@ -204,7 +204,7 @@ public final class MoveForm {
 
   /// A move without a dialog needs no cutoff, because it replaces nothing.
   private Optional<Long> cutoff() {
-    return preview.cutoff().filter(_ -> preview.answered());
+    return preview.answered() ? preview.cutoff() : Optional.empty();
   }
 
   private Progress start(List<Renamed> part) {
