@@ -265,7 +265,7 @@ final class ConsoleAnalysesTest {
     dora.post("/analyses/dora/start", "file", "a.csv");
     finished(dora, "dora");
     String delete = dora.get("/files/dora").one("button:contains(Delete)").attr("formaction");
-    assertThat(dora.post(delete, "file", "other.csv").text()).contains("Deleted 1 file");
+    assertThat(dora.post(delete, "file", "other.csv").text()).contains("Deleted other.csv");
 
     Answer warning = dora.post(delete, "file", "a.csv");
     assertThat(warning.text()).contains("An analysis depends on", "dora/analyses/a.csv stays");

@@ -103,8 +103,10 @@ public final class FileChanges {
     }
     selection.keepFolder(files);
     Folder folder = selection.folder();
+    boolean single = count == 1 && selection.size() == 1 && selection.folders().isEmpty();
+    String what = single ? request.formats().name(selection.firstName()) : total(request, count);
     String text =
-        "Deleted %s from %s".formatted(total(request, count), request.formats().name(folder.name()))
+        "Deleted %s from %s".formatted(what, request.formats().name(folder.name()))
             + linkNote(request, 0, links);
     if (period.isEmpty()) {
       preview.done(text, folder.url());

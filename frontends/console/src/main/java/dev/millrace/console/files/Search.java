@@ -62,7 +62,7 @@ public record Search(
     return new Search(words, folder.path(), folder.path(), kind, from, to, sort, deleted);
   }
 
-  /// The same search in the trash, or among the current files if this one is in the trash.
+  /// Returns the same search in the trash, or among the current files if this one is in the trash.
   public Search opposite() {
     return new Search(words, in, near, kind, from, to, sort, !deleted);
   }

@@ -69,14 +69,14 @@ function nameOf(row) {
 /**
  * Checks that the selection is what the person is looking at when they press Delete. If it is off screen, or another
  * file is being previewed, this shows the selection instead and returns false.
- * @param {Element} focused
+ * @param {Element | null} focused where the key was pressed, or null for a click on the button
  */
 export function confirmVisible(focused) {
   const ticked = boxes().filter((box) => box.checked).map((box) => box.closest("tr") ?? box);
   const barBottom = find(document, ".selection", HTMLElement).getBoundingClientRect().bottom;
   const visible = ticked.map((row) => row.getBoundingClientRect()).some((it) => it.bottom > barBottom && it.top < innerHeight);
-  const atOther = focused.matches("tr:not(:has(:checked)) a.file")
-    || (document.querySelector("#listing tr[aria-current]:not(:has(:checked))") && !ticked.some((row) => row.contains(focused)));
+  const previewsOther = document.querySelector("#listing tr[aria-current]:not(:has(:checked))");
+  const atOther = focused && !ticked.some((row) => row.contains(focused)) && (previewsOther || focused.matches("a.file"));
   if (visible && !atOther) {
     return true;
   }
@@ -87,6 +87,14 @@ export function confirmVisible(focused) {
   showProblem(null, [`You have selected ${names}. Press Delete again to delete ${more > 0 ? "them" : "it"}.`]);
   return false;
 }
+
+// The bar stays on the screen when the selected rows have scrolled away.
+document.addEventListener("click", (event) => {
+  if (event.target instanceof Element && event.target.closest(".selection [data-key=Delete]") && !confirmVisible(null)) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, true);
 
 /**
  * Whether a filter shows something other than what the list was made with.

@@ -40,7 +40,7 @@ final class History {
         version.bucket(),
         version.key(),
         entry -> {
-          Optional<Position> above = last.get().filter(_ -> !entry.listed().current());
+          Optional<Position> above = entry.listed().current() ? Optional.empty() : last.get();
           last.set(
               Optional.of(
                   new Position(

@@ -284,7 +284,7 @@ public final class RetentionForecast {
     long end = Math.min(byLifecycle, byKeepRule);
     return end == NEVER
         ? new Lifetime(Optional.empty(), Optional.empty())
-        : new Lifetime(Optional.of(end), first.filter(_ -> byLifecycle == end));
+        : new Lifetime(Optional.of(end), byLifecycle == end ? first : Optional.empty());
   }
 
   /// The enabled lifecycle rules whose filters match a version.

@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.imageio.IIOImage;
 import javax.imageio.ImageIO;
+import javax.imageio.ImageWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,13 +56,38 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
             .setSample(
                 i % 600, i / 600, 0, 128 + 120 * Math.sin(i % 600 / 20.0) * Math.sin(i / 12_000.0));
       }
-      ImageIO.write(image, format, cells.resolve("cell." + format).toFile());
+      if (format.equals("tif")) {
+        writeStack(
+            cells.resolve("cell.tif"),
+            image,
+            image.getSubimage(0, 0, 500, 400),
+            image.getSubimage(0, 0, 400, 400));
+      } else {
+        ImageIO.write(image, format, cells.resolve("cell." + format).toFile());
+      }
     }
     Files.writeString(cells.resolve("damaged.tif"), "no image");
     SampleFiles.workbook(cells.resolve("doses.xlsx"), "A2");
     Files.writeString(lab.resolve("Western_blot protocol.txt"), "Block the membrane");
     Files.writeString(cells.resolve("western blot.txt"), "Bands are faint");
     return lab;
+  }
+
+  private static void writeStack(Path file, BufferedImage... pages) throws IOException {
+    ImageWriter writer = ImageIO.getImageWritersByFormatName("tiff").next();
+    try (var out = ImageIO.createImageOutputStream(file.toFile())) {
+      writer.setOutput(out);
+      writer.prepareWriteSequence(null);
+      for (BufferedImage page : pages) {
+        writer.writeToSequence(new IIOImage(page, null, null), null);
+      }
+      writer.endWriteSequence();
+    }
+  }
+
+  private static void awaitWidth(Page page, int pixels) {
+    page.waitForCondition(
+        () -> page.locator("#viewer img").evaluate("it => it.naturalWidth").equals(pixels));
   }
 
   private void find(Window window) throws Exception {
@@ -107,8 +134,12 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     page.locator("#details:focus img[src*=picture]").waitFor();
     window.check("grid-details");
     keys(window, "Enter");
-    page.waitForCondition(
-        () -> page.locator("#viewer img").evaluate("it => it.naturalWidth").equals(600));
+    awaitWidth(page, 600);
+    page.fill("#picture-page", "3");
+    keys(window, "Enter");
+    awaitWidth(page, 400);
+    window.press("Previous page");
+    awaitWidth(page, 500);
     window.checkBothWidths("tiff");
     keys(window, "ArrowRight");
     window.see("of a kind that has no preview");
@@ -179,6 +210,11 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.see("You have selected “run2.txt”");
     awaitFocus(window, "run2.txt");
     window.check("delete-off-screen");
+    window.follow("run71.txt");
+    window.see("text of 71");
+    page.locator("#details:focus").waitFor();
+    page.locator(".selection [data-key=Delete]").dispatchEvent("click");
+    awaitFocus(window, "run2.txt");
     keys(window, "Delete");
     window.see("Undo");
 
