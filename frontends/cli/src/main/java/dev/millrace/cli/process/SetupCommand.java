@@ -12,6 +12,7 @@ import dev.millrace.cli.command.Supervision.HomeProcess;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.setup.AppArmorProfile;
+import dev.millrace.cli.setup.FusermountProfile;
 import dev.millrace.cli.setup.NodeService;
 import dev.millrace.cli.setup.SystemTools;
 import dev.millrace.cli.setup.ThisMachine;
@@ -53,7 +54,7 @@ public final class SetupCommand implements Command {
         .value("ROLES", "Take only these roles from the token, separated by commas", "--roles")
         .values("KEY=VALUE", "Label of the node (default: machine=HOSTNAME)", "--label")
         .flag(
-            "Install the AppArmor profile that the sandbox needs on Ubuntu 24.04 and later",
+            "Install the AppArmor rules that the sandbox and its FUSE mounts need on Ubuntu 24.04 and later",
             "--apparmor")
         .example("sudo millrace setup --cluster")
         .example("sudo millrace setup --join mrj1:…")
@@ -70,6 +71,9 @@ public final class SetupCommand implements Command {
     service.prepare();
     new AppArmorProfile(root(session), tools(session))
         .offer(arguments.flag("--apparmor"))
+        .ifPresent(session::remark);
+    new FusermountProfile(root(session), tools(session))
+        .offer(arguments.flag("--apparmor"), service.home())
         .ifPresent(session::remark);
     service.stop();
     Supervision supervision = session.access().supervision();
@@ -177,7 +181,8 @@ public final class SetupCommand implements Command {
       }
       session.stop().pause(PAUSE);
     }
-    throw refused("the service does not start", "see 'journalctl -u " + NodeService.UNIT + "'");
+    throw service.explain(
+        refused("the service does not start", "see 'journalctl -u " + NodeService.UNIT + "'"));
   }
 
   private static void report(

@@ -81,7 +81,7 @@ public final class NodeService {
     }
   }
 
-  private static Path requirePlain(Path path) {
+  static Path requirePlain(Path path) {
     if (!PLAIN.matcher(path.toString()).matches()) {
       throw MillraceException.invalid(
           Text.printable(path.toString())
@@ -212,7 +212,16 @@ public final class NodeService {
       throw LocalErrors.writing(dropIn(), e);
     }
     tools.require("systemctl", "daemon-reload");
-    tools.require("systemctl", "enable", "--quiet", "--now", UNIT);
+    try {
+      tools.require("systemctl", "enable", "--quiet", "--now", UNIT);
+    } catch (MillraceException e) {
+      throw explain(e);
+    }
+  }
+
+  /// Adds the cause and the remedy to a failure to start the service, if they are known.
+  public MillraceException explain(MillraceException failure) {
+    return new SeLinux(root, tools).explain(failure, launcher);
   }
 
   /// Lets the commands of a person go to this node, unless the person has a home of their own.

@@ -44,4 +44,33 @@ final class AppArmorProfileTest {
         .hasMessageContaining("apparmor_parser");
     assertThat(root.resolve("etc/apparmor.d")).isEmptyDirectory();
   }
+
+  @Test
+  void mountRulesAreAddedOnceAndKeepTheAdministratorsOwn() throws IOException {
+    var fuse =
+        new FusermountProfile(
+            root, new SystemTools(OutputStream.nullOutputStream(), root.toString()));
+    Path home = Files.createDirectories(root.resolve("my home")).toRealPath();
+    Path link = Files.createSymbolicLink(root.resolve("link"), home);
+    Files.createDirectories(root.resolve("sys/kernel/security/apparmor"));
+    machine("0", "exit 1");
+    assertThat(fuse.offer(true, link)).isEmpty();
+
+    Files.writeString(
+        root.resolve("etc/apparmor.d/fusermount3"), "include if exists <local/fusermount3>");
+    Path local =
+        Files.createDirectories(root.resolve("etc/apparmor.d/local")).resolve("fusermount3");
+    Files.writeString(local, "umount /srv/,");
+    assertThat(fuse.offer(false, link).orElseThrow()).contains("unencrypted", "setup --apparmor");
+    assertThatThrownBy(() -> fuse.offer(true, link)).hasMessageContaining("apparmor_parser");
+    assertThat(local).hasContent("umount /srv/,");
+
+    machine("0", "exit 0");
+    assertThat(fuse.offer(true, link)).isPresent();
+    assertThat(local)
+        .content()
+        .startsWith("umount /srv/,\n")
+        .contains("-> \"" + home + "/sandbox/**/\",");
+    assertThat(fuse.offer(true, link)).isEmpty();
+  }
 }

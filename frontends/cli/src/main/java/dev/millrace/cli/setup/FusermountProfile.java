@@ -1,0 +1,75 @@
+package dev.millrace.cli.setup;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.local.LocalErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Extends the AppArmor profile with which Ubuntu 25.04 and later restrict FUSE mounts to a few
+/// folders. The rules go into the profile's file of local additions, which survives upgrades.
+///
+/// @param root of the machine's files
+public record FusermountProfile(Path root, SystemTools tools) {
+  private static final String RULES =
+      """
+      # Added by 'millrace setup --apparmor'.
+      mount fstype=fuse.millrace options=(ro,nosuid,nodev) -> "%1$s/**/",
+      mount fstype=fuse.millrace options=(rw,nosuid,nodev) -> "%1$s/**/",
+      umount "%1$s/**/",
+      """;
+
+  /// Allows a worker's mounts if that is needed and wanted, and otherwise only offers to.
+  ///
+  /// @param home of the node; it must exist
+  /// @return a sentence for the administrator; absent when the machine needs nothing
+  public Optional<String> offer(boolean wanted, Path home) {
+    Path folder = root.resolve("etc/apparmor.d");
+    Path profile = folder.resolve("fusermount3");
+    Path local = folder.resolve("local/fusermount3");
+    if (!Files.exists(profile)
+        || !Files.exists(root.resolve("sys/kernel/security/apparmor"))
+        || Files.exists(folder.resolve("disable/fusermount3"), LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    try {
+      String before = Files.exists(local) ? Files.readString(local) : "";
+      // A node that runs as root has its mounts in the last two folders.
+      String missing =
+          Stream.of(
+                  NodeService.requirePlain(home.toRealPath()) + "/sandbox",
+                  "/var/cache/millrace",
+                  "/run/millrace")
+              .map(RULES::formatted)
+              .filter(rules -> !before.contains(rules))
+              .collect(Collectors.joining());
+      if (missing.isEmpty()) {
+        return Optional.empty();
+      }
+      if (!wanted) {
+        return Optional.of(
+            "AppArmor restricts FUSE mounts on this PC, so job inputs may be copied to disk unencrypted. 'sudo millrace setup --apparmor' allows the node's mounts.");
+      }
+      if (!Files.readString(profile).contains("<local/fusermount3>")) {
+        return Optional.of(
+            "The node's FUSE mounts can't be allowed yet. Add the line 'include if exists <local/fusermount3>' inside the profile in %s, and run this command again."
+                .formatted(profile));
+      }
+      Files.createDirectories(folder.resolve("local"));
+      Files.writeString(local, before + "\n" + missing);
+      try {
+        tools.require("apparmor_parser", "-r", profile.toString());
+      } catch (MillraceException e) {
+        Files.writeString(local, before); // Otherwise the profile would fail at the next boot too.
+        throw e;
+      }
+    } catch (IOException e) {
+      throw LocalErrors.writing(local, e);
+    }
+    return Optional.of("The rules in " + local + " allow the node's FUSE mounts.");
+  }
+}
