@@ -77,7 +77,7 @@ final class Compute implements AutoCloseable {
             new SharedFolders(config.sandboxFolders(), secret),
             new EncryptedScratch(scratchDisk(home, config), clock));
     this.guarded = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
-    this.views = new Views(sandbox);
+    this.views = new Views(sandbox, new FuseRefusal(home)::save);
     this.waiting = new WaitingProcesses(sandbox, views);
     if (sandbox.removeRemains()) {
       views.removeRemains();

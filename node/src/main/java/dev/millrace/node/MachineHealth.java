@@ -10,6 +10,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
@@ -23,6 +24,7 @@ import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.maintenance.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.member.LocalProblems;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// Connects the ledger of a machine without a cluster to its disks. Thread-safe.
 final class MachineHealth implements AutoCloseable {
@@ -38,6 +41,7 @@ final class MachineHealth implements AutoCloseable {
   private final DiskLosses losses;
   private final MachineLedger ledger;
   private final NodeId node;
+  private final FuseRefusal fuseRefusal;
   private final Duties duties;
   private final StoreHealth store;
   private final VolumeLeases leases;
@@ -53,6 +57,7 @@ final class MachineHealth implements AutoCloseable {
       Duties duties) {
     Clock clock = duties.clock();
     this.node = home.node();
+    this.fuseRefusal = new FuseRefusal(home);
     this.duties = duties;
     var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
     this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
@@ -83,7 +88,12 @@ final class MachineHealth implements AutoCloseable {
 
   LedgerReport report(boolean current) {
     DiskThreads.run(losses::save);
-    return store.addTo(ledger.report(current), current);
+    LedgerReport report = store.addTo(ledger.report(current), current);
+    Stream<Problem> ofFuse =
+        DiskThreads.call(fuseRefusal::read).stream()
+            .map(why -> LocalProblems.unencryptedInputs("this machine", why));
+    return new LedgerReport(
+        report.redundancy(), Stream.concat(report.problems().stream(), ofFuse).toList());
   }
 
   List<NodeDuties> duties() {

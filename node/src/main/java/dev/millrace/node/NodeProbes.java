@@ -8,14 +8,22 @@ import dev.millrace.home.log.LogSetup;
 import dev.millrace.net.Slowness;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.member.ConnectionChecks;
+import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.wire.member.LocalProblems;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /// What a node of a cluster finds out about its own machine. No method blocks.
 record NodeProbes(
-    ConnectionChecks connections, DiskProbe disks, LineProbe line, StorageRole storage) {
+    ConnectionChecks connections,
+    DiskProbe disks,
+    LineProbe line,
+    StorageRole storage,
+    Supplier<Optional<String>> fuseRefusal) {
   static NodeProbes start(
       NodeContext context, Network network, StorageRole storage, Closer closer) {
     Home home = context.home();
@@ -28,13 +36,25 @@ record NodeProbes(
             storage.routes()::busy,
             MachineTraffic::read,
             context.clock());
-    closer.add(context.duties().start(Duty.DISK_PROBE, disks::step));
+    var fuseRefusal = new AtomicReference<Optional<String>>(Optional.empty());
+    closer.add(
+        context
+            .duties()
+            .start(
+                Duty.DISK_PROBE,
+                () -> {
+                  disks.step();
+                  // The file is read here, just after the disk has responded, so that problems()
+                  // never blocks.
+                  fuseRefusal.set(DiskThreads.call(new FuseRefusal(home)::read));
+                }));
     closer.add(context.duties().start(Duty.LINE_PROBE, line::step));
     return new NodeProbes(
         closer.add(new ConnectionChecks(network.membership(), context.duties())),
         disks,
         line,
-        storage);
+        storage,
+        fuseRefusal::get);
   }
 
   LocalProblems problems() {
@@ -42,7 +62,8 @@ record NodeProbes(
         connections.unreachable(),
         disks.addTo(storage.disks().slowDisks()),
         line.slowLine(),
-        disks.homeHangs());
+        disks.homeHangs(),
+        fuseRefusal.get());
   }
 
   Slowness slowness() {

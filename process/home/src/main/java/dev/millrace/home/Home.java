@@ -39,6 +39,7 @@ import java.util.function.BooleanSupplier;
 /// sandbox-level   the best sandbox level that the node has had
 /// programs/       copies of files that were shipped with programs, while in use
 /// sandbox/        while sandboxed programs run
+/// fuse-refused    why the last FUSE mount failed, for `health`
 /// local/          the homes of `millrace local`
 /// monitor/        the lock, the log and the further gateways of `millrace monitor`
 /// logs/           millrace.log and older ones

@@ -1,8 +1,10 @@
 package dev.millrace.wire.member;
 
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Problem;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -11,13 +13,15 @@ import java.util.Set;
 /// @param unreachable the open members to which it gets no connection
 /// @param slowDisks by their paths, how long a call takes or has waited
 /// @param slowLine the bytes per second that its line carries, when that holds the others back
+/// @param fuseRefusal why its worker's last FUSE mount failed
 public record LocalProblems(
     Set<NodeId> unreachable,
     Map<String, Duration> slowDisks,
     OptionalLong slowLine,
-    boolean homeHangs) {
+    boolean homeHangs,
+    Optional<String> fuseRefusal) {
   public static final LocalProblems NONE =
-      new LocalProblems(Set.of(), Map.of(), OptionalLong.empty(), false);
+      new LocalProblems(Set.of(), Map.of(), OptionalLong.empty(), false, Optional.empty());
 
   /// A line crawls below 2 Mbit/s.
   public static final long CRAWL_BYTES_PER_SECOND = 250_000;
@@ -29,5 +33,14 @@ public record LocalProblems(
 
   public boolean crawls() {
     return slowLine.orElse(Long.MAX_VALUE) < CRAWL_BYTES_PER_SECOND;
+  }
+
+  /// The reminder that `health` shows for a machine whose FUSE mount failed.
+  public static Problem unencryptedInputs(String machine, String fuseRefusal) {
+    return new Problem(
+        "%s copies job inputs to its disk unencrypted while jobs run, because a FUSE mount failed (%s)"
+            .formatted(machine, fuseRefusal),
+        "install fuse3 and allow access to /dev/fuse; on Ubuntu 25.04 or later, run 'sudo millrace setup --apparmor'. Then run 'millrace doctor' on that machine to check again",
+        true);
   }
 }

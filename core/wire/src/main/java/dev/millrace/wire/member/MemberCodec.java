@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -98,6 +99,7 @@ final class MemberCodec {
         .slowDisks()
         .forEach((path, delay) -> message.putSlowDisks(path, delay.toMillis()));
     localProblems.slowLine().ifPresent(message::setSlowLine);
+    localProblems.fuseRefusal().ifPresent(message::setFuseRefusal);
     return message.build();
   }
 
@@ -108,7 +110,8 @@ final class MemberCodec {
             .collect(
                 Collectors.toMap(Map.Entry::getKey, disk -> Duration.ofMillis(disk.getValue()))),
         message.hasSlowLine() ? OptionalLong.of(message.getSlowLine()) : OptionalLong.empty(),
-        message.getHomeHangs());
+        message.getHomeHangs(),
+        message.hasFuseRefusal() ? Optional.of(message.getFuseRefusal()) : Optional.empty());
   }
 
   static Member read(MemberProto.Member message) {

@@ -10,6 +10,7 @@ import dev.millrace.mount.MountPoint;
 import dev.millrace.mount.Owner;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ public final class LazyMount implements AutoCloseable {
   private final MountPoint point;
   private final Mount.Use use;
   private final Supplier<Owner> owner;
+  private final Consumer<Optional<String>> outcomes;
 
   @GuardedBy("this")
   private @Nullable Mount mount;
@@ -34,6 +36,17 @@ public final class LazyMount implements AutoCloseable {
   private long nextTryNanos = Clock.system().nanoTime();
 
   public LazyMount(FileTree tree, MountPoint point, Mount.Use use, Supplier<Owner> owner) {
+    this(tree, point, use, owner, _ -> {});
+  }
+
+  /// @param outcomes receives the reason for each failed mount, and empty for each successful one
+  LazyMount(
+      FileTree tree,
+      MountPoint point,
+      Mount.Use use,
+      Supplier<Owner> owner,
+      Consumer<Optional<String>> outcomes) {
+    this.outcomes = outcomes;
     this.tree = tree;
     this.point = point;
     this.use = use;
@@ -65,11 +78,13 @@ public final class LazyMount implements AutoCloseable {
     close();
     try {
       mount = Mount.start(tree, point, use, owner, LazyMount::log);
+      outcomes.accept(Optional.empty());
       nextTryNanos = Clock.system().nanoTime();
       return Optional.empty();
     } catch (MillraceException e) {
       LOG.warn("event=fuse-unavailable reason=\"{}\"", e.getMessage());
       nextTryNanos = Clock.system().nanoTime() + RETRY_AFTER.toNanos();
+      outcomes.accept(Optional.of(String.valueOf(e.getMessage())));
       return Optional.of(e);
     }
   }

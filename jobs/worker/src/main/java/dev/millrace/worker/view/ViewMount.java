@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /// The one FUSE mount of a worker. Each [View] is a folder in it. Its root lists nothing, and a
 /// sandbox gets only the folders of its run. Thread-safe.
@@ -19,9 +20,9 @@ final class ViewMount implements FileTree, AutoCloseable {
   private final LazyMount mount;
   private final Map<String, View> views = new ConcurrentHashMap<>();
 
-  ViewMount(MountPoint point) {
+  ViewMount(MountPoint point, Consumer<Optional<String>> outcomes) {
     this.point = point;
-    this.mount = new LazyMount(this, point, Mount.Use.COMMANDS, Owner::ofThisProcess);
+    this.mount = new LazyMount(this, point, Mount.Use.COMMANDS, Owner::ofThisProcess, outcomes);
   }
 
   /// Shows a view until it is hidden. Mounts at the first call.

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +65,7 @@ public final class Views implements AutoCloseable {
   }
 
   private final Sandbox sandbox;
+  private final Consumer<Optional<String>> mountOutcomes;
 
   @GuardedBy("this")
   private @Nullable Place place;
@@ -73,6 +75,14 @@ public final class Views implements AutoCloseable {
   private final Map<JobId, OfJob> jobs = new LinkedHashMap<>(16, 0.75f, true);
 
   public Views(Sandbox sandbox) {
+    this(sandbox, _ -> {});
+  }
+
+  /// Creates views that report whether FUSE works. Without it, they make unencrypted copies.
+  ///
+  /// @param mountOutcomes receives the reason for each failed mount, and empty for each success
+  public Views(Sandbox sandbox, Consumer<Optional<String>> mountOutcomes) {
+    this.mountOutcomes = mountOutcomes;
     this.sandbox = sandbox;
   }
 
@@ -198,7 +208,7 @@ public final class Views implements AutoCloseable {
     if (made == null) {
       remove(sandbox.viewFolder());
       Path folder = sandbox.viewFolder();
-      ViewMount mount = new ViewMount(new MountPoint(folder.resolve(MOUNT)));
+      ViewMount mount = new ViewMount(new MountPoint(folder.resolve(MOUNT)), mountOutcomes);
       made = new Place(folder, mount, new BlockCache(CACHE_BYTES), new SecureRandom());
       place = made;
     }
@@ -257,7 +267,7 @@ public final class Views implements AutoCloseable {
                 "FUSE",
                 false,
                 false,
-                "a mount failed, so {} and --with copy whole files to scratch on this disk",
+                "a mount failed, so {} and --with copy whole files to scratch on this disk, unencrypted",
                 String.valueOf(why.getMessage())))
         .orElse(
             new Property(

@@ -64,6 +64,7 @@ final class ViewsTest {
   private final AtomicLong fetchedBytes = new AtomicLong();
   private BubblewrapSandbox sandbox;
   private Views views;
+  private volatile Optional<String> refusal = Optional.empty();
   private long job;
   private volatile boolean damaged;
 
@@ -72,7 +73,7 @@ final class ViewsTest {
     sandbox =
         new BubblewrapSandbox(
             folder.resolve("sandbox"), Clock.system(), SharedFolders.NONE, DiskScratch.NONE);
-    views = new Views(sandbox);
+    views = new Views(sandbox, outcome -> refusal = outcome);
   }
 
   @BeforeEach
@@ -101,6 +102,7 @@ final class ViewsTest {
       assertThat(views.test().needed()).isFalse();
       assertThat(views.test().detail()).contains("copy whole files to scratch");
     }
+    assertThat(refusal.isEmpty()).isEqualTo(fuse);
   }
 
   /// Every file repeats the alphabet.
