@@ -317,6 +317,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     live.checkRoom();
     JobRequest request = sandboxes.assign(submitted);
     Asked asked = admission.ask(id, request);
+    live.checkRoomForFiles(asked.program());
     if (request.options().volunteers().wanted()) {
       VolunteerRule.check(request, asked.call(), live.volunteers().ledger());
     }
@@ -506,6 +507,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     wake();
     live.checkRoom();
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
+    live.checkRoomForFiles(failed.spec().program());
     sandboxes.recheck(failed.spec());
     Admitted admitted = admission.readmit(failed); // first: what can't run stays as it is
     Job job = catalog.execute(new CatalogCommand.RetryJob(id));

@@ -8,10 +8,16 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.cli.CommandLine;
 import dev.millrace.cli.command.Terminal;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
 import dev.millrace.model.WithFiles;
 import dev.millrace.node.HomeAccess;
 import dev.millrace.node.fixture.Lab;
@@ -24,6 +30,8 @@ import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,6 +94,52 @@ final class FilesByNameTest {
     var anna = lab.as("anna");
     JobId again = Lab.ended(anna, anna.jobs().again(first)).id();
     assertThat(Lab.get(anna, Lab.ref(".results/" + again))).isEqualTo("first\none\n");
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("needs:fuse")
+  @Tag("needs:sandbox")
+  void largeFoldersHaveLimitsOfTheirOwn() {
+    Jobs jobs = lab.node().jobs();
+    assertThatThrownBy(() -> jobs.submit(endlessJob(WithFiles.MOST_FILES + 1, 1)))
+        .hasMessageContaining("at most 25000 files");
+    assertThatThrownBy(() -> jobs.submit(endlessJob(20_000, 300)))
+        .hasMessageContaining("shorter path");
+    JobRequest large = endlessJob(20_000, 200);
+    List<JobInfo> running = List.of(jobs.submit(large).job(), jobs.submit(large).job());
+    try {
+      JobInfo first = running.getFirst();
+      assertThat(first.spec().program().settings().withVersions()).isEmpty();
+      assertThat(jobs.explain(first.id(), 0).job().spec().program()).isEqualTo(large.program());
+      assertThatThrownBy(() -> jobs.submit(large)).hasMessageContaining("large --with folders");
+      JobInfo small = jobs.cancel(jobs.submit(endlessJob(1000, 1)).job().id()).job();
+      assertThat(small.spec().program().settings().withVersions()).hasSize(1000);
+    } finally {
+      running.forEach(job -> jobs.cancel(job.id()));
+    }
+  }
+
+  /// The files need not exist, because FUSE looks a file up only when it is used.
+  private JobRequest endlessJob(int files, int nameLength) {
+    ObjectRef input = lab.node().files().stat(Lab.ref("lab/open/in/a b.txt")).ref();
+    List<ObjectRef> versions =
+        IntStream.range(0, files)
+            .mapToObj(i ->
+                new ObjectRef(Lab.LAB, new ObjectKey("x".repeat(nameLength) + i), input.version()))
+            .toList();
+    Program command =
+        new Program.Executable(
+            "tail -f /dev/null", Program.Cut.AUTO, Optional.empty(), false, List.of());
+    return new JobRequest(
+        command.with(command.settings().withFiles(List.of(new WithFiles(Lab.LAB, "", versions)))),
+        List.of(input),
+        List.of("a"),
+        Optional.empty(),
+        Optional.empty(),
+        JobOptions.USUAL,
+        JobRequest.Reuse.APART,
+        List.of());
   }
 
   @Test

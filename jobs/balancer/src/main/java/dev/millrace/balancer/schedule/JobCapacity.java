@@ -3,7 +3,9 @@ package dev.millrace.balancer.schedule;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.WithFiles;
 import java.util.Collection;
+import java.util.List;
 
 /// How much a balancer can have under way at once. All of it is on the heap.
 final class JobCapacity {
@@ -18,7 +20,29 @@ final class JobCapacity {
   /// Text of the names and labels of all inputs.
   static final long NAME_BYTES = 24 * ByteUnits.MIB;
 
+  /// Text of the programs that have many `--with` files. They have a budget of their own, so that a
+  /// few of them can't keep all other jobs out.
+  static final long FILE_LIST_BYTES = 8 * ByteUnits.MIB;
+
   private JobCapacity() {}
+
+  /// Refuses a further job with many `--with` files when the running ones have used up their
+  /// budget.
+  ///
+  /// @throws MillraceException BUSY
+  static void checkFileLists(Collection<LiveJob> jobs) {
+    List<LiveJob> large = jobs.stream().filter(JobCapacity::hasManyFiles).toList();
+    if (large.stream().mapToLong(live -> live.programBytes).sum() >= FILE_LIST_BYTES) {
+      throw new MillraceException(
+          ErrorCode.BUSY,
+          "job: %s jobs with large --with folders are already running: submit it again later"
+              .formatted(large.size()));
+    }
+  }
+
+  private static boolean hasManyFiles(LiveJob live) {
+    return WithFiles.areMany(live.program.program());
+  }
 
   /// Refuses a further job where one of these is reached.
   ///
@@ -30,7 +54,7 @@ final class JobCapacity {
     long nameBytes = 0;
     for (LiveJob live : jobs) {
       inputs += live.layout.inputs();
-      programBytes += live.programBytes;
+      programBytes += hasManyFiles(live) ? 0 : live.programBytes;
       nameBytes += live.nameBytes;
     }
     if (jobs.size() >= MAX_JOBS

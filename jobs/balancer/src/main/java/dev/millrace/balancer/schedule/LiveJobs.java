@@ -17,8 +17,10 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobHistory;
@@ -218,6 +220,15 @@ public final class LiveJobs implements AutoCloseable {
       }
       JobCapacity.check(jobs.all());
     });
+  }
+
+  /// Refuses a program whose list of `--with` files there is no room for.
+  ///
+  /// @throws MillraceException BUSY
+  public void checkRoomForFiles(Program program) {
+    if (WithFiles.areMany(program)) {
+      update(jobs -> JobCapacity.checkFileLists(jobs.all()));
+    }
   }
 
   /// Calls [JobTable#recall] under the lock.
