@@ -12,6 +12,8 @@ from ._stored_files import MAX_FILES
 # this time, twice as many follow alone.
 TRIAL_CALLS = 4
 TRIAL_SECONDS = 5.0
+# A worker without FUSE first copies the files, and each further job would start another copy.
+_TRIAL_SECONDS_PER_FILE = 0.005
 # Calls are packed into runs of about this length, beside which the start of Python costs little.
 RUN_SECONDS = 2.0
 
@@ -97,7 +99,8 @@ class Queue:
             if now < self._trial_end and not idle:
                 return []
             room = min(room, max(slots, self._trial_calls))
-            self._trial_end, self._trial_calls = now + TRIAL_SECONDS, 2 * room
+            self._trial_end = now + TRIAL_SECONDS + _TRIAL_SECONDS_PER_FILE * len(first.files.shared)
+            self._trial_calls = 2 * room
         runs, load, run_bytes = [[heapq.heappop(self.calls)]], _Load(first), len(first.record)
         while (call := self.first()) and load.add(call):
             run = runs[-1]
