@@ -19,7 +19,7 @@ YEAR_9999 = 253_402_214_400
 
 
 def columns() -> dict[str, pa.Array]:
-    cases = {
+    cases: dict[str, tuple[pa.DataType, object, object]] = {
         "null": (pa.null(), None, None),
         "bool": (pa.bool_(), True, False),
         "float16": (pa.float16(), 36.5, 65504.0),
