@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.SandboxOperations;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
@@ -39,6 +42,8 @@ final class OldBackupsTest {
     withKey(old, "restore");
     try (Millrace node = EmbeddedNode.open(restored())) {
       assertThat(OldHomesTest.versions(node, work)).isEqualTo(old.versions());
+      assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).minimum())
+          .isEqualTo(SandboxLevel.FULL);
       node.call(BackupOperations.RESUME, new BackupOperations.ResumeStore(true));
       var signIn = new AccountOperations.SignIn("writer", old.fact("password"), Optional.empty());
       assertThat(node.call(AccountOperations.SIGN_IN, signIn).credential().user())
