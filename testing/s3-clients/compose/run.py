@@ -40,6 +40,15 @@ set -ex
 fails() { ! "$@"; }
 mc() { /opt/minio-client --insecure --no-color "$@"; }
 """
+JOBS = r"""
+set -ex
+cd /tmp
+printf 'n\n20\n22\n' > table.csv
+echo 'tail -n 1 "$1"' > last.sh
+[[ $(millrace run --exec 'wc -l' table.csv) == 3 ]]
+[[ $(millrace run --ship last.sh --as-file --exec 'sh /program/last.sh {}' table.csv) == 22 ]]
+[[ $(millrace sql "select sum(n) from 'table.csv'") == *42 ]]
+"""
 Service = dict[str, Any]
 
 
@@ -135,10 +144,16 @@ def check(name: str, service: Service, mc: str) -> None:
         run_script(name, service, service["x-again"])
 
 
+def check_jobs() -> None:
+    """A command, a shipped script and a query work in a container with default options."""
+    podman("run", "--rm", "--network", "none", "localhost/millrace", "bash", "-c", JOBS)
+
+
 def main(package: str, base: str, mc: str, *names: str) -> None:
     (WORK / "containers.conf").write_text(SETTINGS)
     os.environ["CONTAINERS_CONF"] = str(WORK / "containers.conf")
     build(Path(package), base)
+    check_jobs()
     make_certificate()
     for name in names or SERVICES:
         try:
