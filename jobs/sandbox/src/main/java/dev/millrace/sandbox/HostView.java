@@ -28,8 +28,8 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
     return new HostView(options, installed, folders);
   }
 
-  /// The same files as paths, for Landlock. A link in the configuration is left out, because a rule
-  /// would expose its target.
+  /// Lists these files for Landlock. A link in the configuration is left out, because a rule would
+  /// expose its target.
   List<Path> readable() {
     List<Path> paths = new ArrayList<>(shared);
     paths.add(Path.of("/usr"));

@@ -37,7 +37,10 @@ final class SeccompAllowList {
     SELF,
     SIGNAL,
     /// In the strict profile it succeeds without effect, so that `tar`, `cp` and `gzip` work.
-    METADATA
+    METADATA,
+    /// Works like [#METADATA], but touching a path fails, because callers take success to mean that
+    /// the file exists.
+    TOUCH
   }
 
   private static final List<String[]> CALLS =
@@ -120,6 +123,7 @@ final class SeccompAllowList {
               new int[] {-1},
               DENIED,
               relaxed || landlockAbi >= SIGNAL_ABI ? ALLOW : DENIED);
+      case TOUCH -> touch(call, relaxed);
       case METADATA -> always(call, relaxed ? ALLOW : IGNORED);
     }
   }
@@ -150,6 +154,16 @@ final class SeccompAllowList {
     filter.jump(JUMP_EQUAL, SOCK_STREAM, 1, 0);
     filter.jump(JUMP_EQUAL, SOCK_SEQPACKET, 0, 1);
     allowOrDeny();
+  }
+
+  private void touch(int call, boolean relaxed) {
+    filter.jump(JUMP_EQUAL, call, 0, 6);
+    filter.add(LOAD_WORD, ARGUMENT_1); // the path
+    filter.jump(JUMP_EQUAL, 0, 2, 0);
+    filter.add(LOAD_WORD, ARGUMENT_2); // the times
+    filter.jump(JUMP_EQUAL, 0, 1, 0);
+    filter.add(RETURN, relaxed ? ALLOW : IGNORED);
+    filter.add(RETURN, relaxed ? ALLOW : DENIED);
   }
 
   /// Allows only `setpriority(PRIO_PROCESS, 0, …)`.

@@ -9,6 +9,7 @@ import os
 import resource
 import socket
 import sys
+from pathlib import Path
 
 key = sys.argv[1]
 home = os.path.dirname(key)
@@ -21,11 +22,12 @@ def checked(result):
         raise OSError(ctypes.get_errno(), "refused")
 
 
+Path("own").touch()
 os.symlink(key, "symlink")
 os.chmod(key, 0o666)
 os.utime(key, (0, 0))
 attempts = {
-    "write its own file": lambda: os.open("own", os.O_CREAT | os.O_WRONLY | os.O_TRUNC),
+    "write its own file": lambda: os.open("own", os.O_WRONLY | os.O_TRUNC),
     "read": lambda: os.open(key, os.O_RDONLY),
     "write": lambda: os.open(key, os.O_WRONLY),
     "open for ioctl": lambda: os.open(key, 3),
