@@ -57,8 +57,10 @@ public final class Analyses {
       Template template,
       Optional<BucketName> bucket,
       Optional<ObjectKey> path,
-      VolunteerUse volunteers) {
-    return new Jobs.JobRequest(
+      VolunteerUse volunteers) { return job(inputs, template, bucket, path, JobOptions.USUAL.with(volunteers)); }
+
+/// The same job with other options.
+public static Jobs.JobRequest job(List<AnalysisOperations.Input> inputs, Template template, Optional<BucketName> bucket, Optional<ObjectKey> path, JobOptions options) { return new Jobs.JobRequest(
         AnalyseInstruction.program(TemplateJson.argument(template)),
         inputs.stream()
             .map(input -> new ObjectRef(input.bucket(), input.key(), input.version()))
@@ -68,8 +70,7 @@ public final class Analyses {
             .toList(),
         bucket,
         path,
-        JobOptions.USUAL.with(volunteers),
-        Jobs.JobRequest.Reuse.ALLOWED,
+        options, Jobs.JobRequest.Reuse.ALLOWED,
         List.of());
   }
 

@@ -1,5 +1,8 @@
 package dev.millrace.service.analyses;
 
+import dev.millrace.base.Failures;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.Priority;
 import static dev.millrace.records.Versions.unlessMissing;
 import static dev.millrace.service.analyses.StoredAnalysis.KIND;
 
@@ -75,7 +78,7 @@ public final class AnalysisRecords {
   public void addTo(Handlers handlers) {
     handlers.add(
         AnalysisOperations.START_ANALYSIS,
-        (caller, request) -> start(caller, request, guard.jobs(caller), Review.PENDING));
+        (caller, request) -> start(caller, request, guard.jobs(caller), Review.PENDING, Priority.NORMAL));
     handlers.add(
         AnalysisOperations.FIND_RECORDINGS,
         (caller, request) -> StoredRecordings.find(guard.files(caller), request));
@@ -87,12 +90,13 @@ public final class AnalysisRecords {
   ///
   /// @param jobs of the caller
   /// @param findings what the rule tells the receivers of the alerts
+/// @param recomputed whether only the built-in analysis has changed since the present result. The job then has a low priority, and only new or worse findings are reported
   public Analysis start(
       Caller caller,
       AnalysisOperations.Start request,
       Jobs jobs,
       String rule,
-      Optional<FindingDetail> findings) {
+      Optional<FindingDetail> findings, boolean recomputed) {
     return start(
         caller,
         request,
@@ -103,11 +107,18 @@ public final class AnalysisRecords {
                     rule,
                     "",
                     detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
-                    List.of()))));
-  }
+                    List.of()))).after(recomputed ? alreadyKnown(request) : Optional.empty()), recomputed ? Priority.LOW : Priority.NORMAL); }
+
+/// Returns what the present result has reported, unless its message is still unsent.
+private Optional<Review.Earlier> alreadyKnown(AnalysisOperations.Start request) {
+Review review = records.get(KIND, request.bucket() + "/" + request.path()).flatMap(row -> row.value().review()).orElse(Review.CLOSED);
+if (review.standing() == Review.Standing.PENDING || review.standing() == Review.Standing.CLOSED || review.due()) { return review.earlier(); }
+return Failures.emptyOn(Failures.USER_ERRORS, () -> Verdict.of(Analyses.report(engine.files(), request.bucket(), request.path().value())))
+.map(verdict -> new Review.Earlier(review.standing(), verdict.findings().stream().limit(Review.Earlier.MAX_FINDINGS).toList(), review.seen()));
+}
 
   private Analysis start(
-      Caller caller, AnalysisOperations.Start request, Jobs jobs, Review review) {
+      Caller caller, AnalysisOperations.Start request, Jobs jobs, Review review, Priority priority) {
     if (request.inputs().isEmpty() || request.path().value().endsWith("/")) {
       throw MillraceException.invalid(
           "analysis: no inputs, or a path with a final '/': name the files and the folder");
@@ -124,7 +135,7 @@ public final class AnalysisRecords {
                 template,
                 Optional.of(request.bucket()),
                 Optional.of(request.path()),
-                request.volunteers().orElse(VolunteerUse.NONE)));
+                JobOptions.USUAL.with(priority).with(request.volunteers().orElse(VolunteerUse.NONE))));
     var started =
         new StoredAnalysis(
             request.bucket(),

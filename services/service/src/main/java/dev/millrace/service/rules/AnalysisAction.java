@@ -1,5 +1,6 @@
 package dev.millrace.service.rules;
 
+import dev.millrace.model.JobSpec;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.job.AnalyseInstruction;
 import dev.millrace.analysis.report.Report;
@@ -139,7 +140,7 @@ record AnalysisAction(
       }
       inputs.add(ObjectRef.of(found.get()));
     }
-    if (isUpToDate(file, inputs)) {
+    if (matchingReport(file, inputs).filter(job -> !isOutdated(job)).isPresent()) {
       return reportedFailure(file).map(file::failed).orElseGet(file::done);
     }
     return file;
@@ -159,9 +160,16 @@ record AnalysisAction(
     return shared ? scope.path(key) : Recordings.nameOf(scope.path(key));
   }
 
-  /// Whether the present report was made from these versions with this template and its present
-  /// script.
-  private boolean isUpToDate(TrackedFile file, List<ObjectRef> inputs) {
+  private boolean isOutdated(JobId producer) { return new ProgramVersions(parts).isOutdated(rule, Optional.of(producer)); }
+
+/// Whether a file needs a job only because the built-in analysis has changed.
+private boolean isRecomputed(TrackedFile file) {
+return file.producer().filter(this::isOutdated).isPresent() && matchingReport(file, inputs(file).flatMap(ref -> parts.versions().find(ref).stream()).map(ObjectRef::of).toList()).isPresent();
+}
+
+/// Returns the job of the present report, if it has read these versions with this template and its
+/// present script.
+private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs) {
     var report =
         ObjectRef.current(scope.output().bucket(), new ObjectKey(result(file) + "/" + Report.FILE));
 
@@ -170,14 +178,14 @@ record AnalysisAction(
         .find(report)
         .filter(version -> !hasDeletionSince(file, version.createdMillis()))
         .flatMap(version -> version.stored().producer())
-        .flatMap(parts.versions()::computedBy)
-        .filter(spec ->
+        .filter(job -> parts.versions().computedBy(job).filter(spec -> matches(spec, file, inputs)).isPresent()); }
+
+private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) { return 
             spec.program()
                     .with(ProgramSettings.NONE)
                     .equals(program(file).with(ProgramSettings.NONE))
                 && spec.program().settings().withVersions().equals(scriptVersions())
-                && identities(spec.inputs()).equals(identities(inputs)))
-        .isPresent();
+                && identities(spec.inputs()).equals(identities(inputs));
   }
 
   /// A version keeps its id when its folder is moved. A report has the names of its files.
@@ -196,8 +204,7 @@ record AnalysisAction(
   public void submit(JobId id, List<TrackedFile> files) {
     TrackedFile file = files.getFirst();
     var inputs =
-        Stream.concat(
-                Stream.of(file.in(scope.bucket())), file.companions().stream().map(scope::current))
+        inputs(file)
             .map(ref ->
                 new AnalysisOperations.Input(
                     ref.bucket(), ref.key(), ref.version(), Optional.empty()))
@@ -213,7 +220,7 @@ record AnalysisAction(
                 request,
                 parts.guard().jobs(owner, id),
                 rule.name(),
-                rule.options().findings());
+                rule.options().findings(), isRecomputed(file));
   }
 
   @Override
@@ -239,7 +246,9 @@ record AnalysisAction(
                 parts.engine().files(), scope.output().bucket(), scope.output().path() + output));
   }
 
-  private String templateOf(TrackedFile file) {
+  private Stream<ObjectRef> inputs(TrackedFile file) { return Stream.concat(Stream.of(file.in(scope.bucket())), file.companions().stream().map(scope::current)); }
+
+private String templateOf(TrackedFile file) {
     return TemplateJson.argument(template.forFile(place(file)));
   }
 

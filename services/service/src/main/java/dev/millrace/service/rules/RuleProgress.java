@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 /// @param quietMillis the first end of a quiet time for which a file waits
 /// @param leavesResults whether it has left out the result of an analysis
 /// @param software what [RuleAction#software] gave at the start of the last listing
+/// @param programDigest the version of the built-in program that the rule has last seen
+/// @param recomputing present while outputs of an earlier version may be left
 record RuleProgress(
     String writer,
     Map<String, Long> counts,
@@ -30,7 +32,7 @@ record RuleProgress(
     Optional<String> problem,
     Optional<Long> quietMillis,
     boolean leavesResults,
-    Optional<String> software) {
+    Optional<String> software, Optional<String> programDigest, Optional<Recomputation.Cursor> recomputing) {
   static final Kind<RuleProgress> KIND =
       new Kind<>("rule-progress", RuleProgress.class, Kind.Access.NONE);
 
@@ -44,7 +46,7 @@ record RuleProgress(
           Optional.empty(),
           Optional.empty(),
           false,
-          Optional.empty());
+          Optional.empty(), Optional.empty(), Optional.empty());
 
   /// The problem of a rule that waits for a node.
   static final String OUTAGE =
@@ -119,7 +121,11 @@ record RuleProgress(
     return edit(it -> it.software = versions);
   }
 
-  RuleProgress writtenBy(String other) {
+  RuleProgress withProgramDigest(Optional<String> digest) { return edit(it -> it.programDigest = digest); }
+
+RuleProgress withRecomputing(Optional<Recomputation.Cursor> cursor) { return edit(it -> it.recomputing = cursor); }
+
+RuleProgress writtenBy(String other) {
     return edit(it -> it.writer = other);
   }
 
@@ -135,7 +141,7 @@ record RuleProgress(
         it.problem,
         it.quietMillis,
         it.leavesResults,
-        it.software);
+        it.software, it.programDigest, it.recomputing);
   }
 
   private final class Builder {
@@ -147,6 +153,6 @@ record RuleProgress(
     Optional<String> problem = problem();
     Optional<Long> quietMillis = quietMillis();
     boolean leavesResults = leavesResults();
-    Optional<String> software = software();
+    Optional<String> software = software(); Optional<String> programDigest = programDigest(); Optional<Recomputation.Cursor> recomputing = recomputing();
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.system.releases;
 
+import dev.millrace.program.Instructions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -81,7 +82,8 @@ final class OldServicesTest {
 
       succeed(cli, CHANGE_INPUTS);
       assertThat(keys(cli, "study/sums/")).containsExactly("sums/kept.csv", "sums/new.csv");
-      assertThat(keys(cli, "--versions study/sums/kept.csv")).as("not computed again").hasSize(1);
+      boolean sameEngine = old.name().startsWith("0.5.") && Instructions.load().find("sql").semantics() == 3;
+assertThat(keys(cli, "--versions study/sums/kept.csv")).as("computed again only by a new version of the query program").hasSize(sameEngine ? 1 : 2);
       assertThat(succeed(cli, "\"$MILLRACE\" cat study/sums/new.csv")).isEqualTo("n\n15\n");
       assertThat(keys(cli, "--versions study/versions/"))
           .as("one for each version of an input")
