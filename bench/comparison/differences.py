@@ -153,6 +153,8 @@ def differences(row: str, theirs: Mapping[str, Result], ours: Mapping[str, Resul
         for field, shape, old, new in changes(theirs.get(name, {}), ours.get(name, {})):
             kind = kind_of(shape, old, new)
             general = rewording(old, new) if kind is Kind.NOTE else ""
+            if shape == ".report.checks":  # A new edition of the checks concerns every input.
+                general = f"{old} → {new}"
             # The fields at the top are those of this tool.
             if old is ABSENT and shape not in known and not shape.endswith("[]") and shape.count(".") > 1:
                 kind, general = Kind.FIELD, "new"

@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+from comparison.charts import samples
 from comparison.differences import BROKEN, DONE, FAILED, Result, digest
 from comparison.inputs import Files, members
 from comparison.nodes import BUCKET, BUILT, FAILURES, ROOT, STORED, Node, Refused, instruction, running
@@ -117,7 +118,7 @@ def analyse(node: Node, case: Case) -> dict[str, Result]:
     if report.get("failure"):
         return {name: {"outcome": FAILED, "questions": questions, "failure": report["failure"]}}
     (summary,) = node.post("/analysis-summaries", results=[place])["byResult"].values()
-    charts = b"".join(files.pop(file) for file in sorted(files) if file.startswith("charts/"))
+    charts = b"".join(samples(files.pop(file)) for file in sorted(files) if file.startswith("charts/"))
     tables = {file: table(file, content) for file, content in files.items()} | {"charts": fingerprint(charts)}
     return {name: {"outcome": DONE, "questions": questions, "report": report, "summary": summary, "tables": tables}}
 
@@ -274,7 +275,7 @@ def compute(checkout: Path, cases: Sequence[Case], files: Files) -> Iterator[dic
 
 def results_of(checkout: Path, cases: Sequence[Case], files: Files) -> dict[str, Result]:
     """The results by input. They are kept, and used again while jars, inputs and this code are the same."""
-    code = [Path(__file__).with_name(name + ".py") for name in ("inputs", "nodes", "results")]
+    code = [Path(__file__).with_name(name + ".py") for name in ("charts", "inputs", "nodes", "results")]
     code += [checkout / "deploy/jvm.sh", *sorted((checkout / BUILT / "lib").glob("*.jar"))]
     build = [digest(file.read_bytes()) for file in code]
     folder = CACHE / digest(repr((build, os.environ.get("MILLRACE_JAVA_OPTS"))).encode())[1:]

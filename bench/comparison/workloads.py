@@ -104,9 +104,9 @@ def job(node: Node, program: dict[str, Any], *files: Path, output: str = "") -> 
     return lambda: node.run(program, [file.name for file in files], output)
 
 
-def analysis(node: Node, *files: Path) -> Step:
+def analysis(node: Node, *files: Path, template: str = "standard") -> Step:
     output = f"{uuid.uuid4()}/"
-    run = job(node, instruction("recording", "--template", "standard"), *files, output=output)
+    run = job(node, instruction("recording", "--template", template), *files, output=output)
 
     def step() -> None:
         run()

@@ -6,6 +6,7 @@ import dev.millrace.model.ObjectRef;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,6 +31,12 @@ public interface TaskContext {
   ///   relative path of plain names, BAD_INPUT when this task has already written a file with this
   ///   name, TOO_LARGE when there are too many files
   void beginFile(String name);
+
+  /// Returns an action that removes the file that is being written from the result. It is absent
+  /// where written bytes can't be taken back, such as on a volunteer's PC.
+  default Optional<Runnable> fileDiscarder() {
+    return Optional.empty();
+  }
 
   /// The job of this task.
   JobId job();

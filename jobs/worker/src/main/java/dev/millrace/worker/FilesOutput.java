@@ -164,13 +164,18 @@ final class FilesOutput extends TaskOutput {
     return part;
   }
 
-  @Override
-  public void close() {
+  /// Discards the file that is being written, if there is one. Its name can't be used again.
+  void discardOpen() {
     Begun file = open;
     if (file != null) {
       open = null;
       file.writer().abort();
     }
+  }
+
+  @Override
+  public void close() {
+    discardOpen();
     for (Ending end : ending) {
       end.written()
           .handle(

@@ -338,6 +338,13 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
+    public Optional<Runnable> fileDiscarder() {
+      return output instanceof FilesOutput files && output.digest.isEmpty()
+          ? Optional.of(files::discardOpen)
+          : Optional.empty();
+    }
+
+    @Override
     public JobId job() {
       return order.job().job();
     }

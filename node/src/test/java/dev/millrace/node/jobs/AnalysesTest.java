@@ -64,6 +64,19 @@ final class AnalysesTest {
   }
 
   @Test
+  void aRecordingThatFailsAtItsEndLeavesNoCleanedTable() {
+    Lab.put(anna, "anna/in/good.csv", TABLE);
+    Lab.put(anna, "anna/in/bad.csv", TABLE + "x,61\n");
+    assertThat(run(1, "analyse mr://anna/in/ -o mr://anna/out/ --answer maxDamaged=0.1"))
+        .contains("1 done, 1 failed", "rows are damaged");
+    assertThat(run(0, "ls -r anna/out/"))
+        .contains("bad/rejects.csv")
+        .doesNotContain("bad/cleaned.csv");
+    assertThat(Lab.get(anna, Lab.ref("anna/out/good/cleaned.csv")))
+        .isEqualTo("Time [s],HR\n0,60\n1,62\n");
+  }
+
+  @Test
   void answersDifferFromFileToFileAndOtherFilesAreNamed() {
     String dates = "Time,HR\n01/02/2025 08:00,60\n";
     Lab.put(anna, "anna/in/uk.csv", dates);

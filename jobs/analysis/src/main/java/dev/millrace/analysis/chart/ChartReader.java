@@ -14,8 +14,9 @@ import java.util.function.DoublePredicate;
 /// Reads views from a chart file. Not thread-safe.
 ///
 /// Opening takes one or two reads. A view of evenly sampled values takes one or two pages of links
-/// and up to four blocks, whatever the size of the file and the range. Any user can store a file
-/// under a chart's name, so every length is checked, and a wrong one is `BAD_INPUT`.
+/// and up to four blocks or one stretch of packed samples, whatever the size of the file and the
+/// range. Any user can store a file under a chart's name, so every length is checked, and a wrong
+/// one is `BAD_INPUT`.
 public final class ChartReader {
   private static final int TAIL_BYTES = 4096;
   private static final int FOOTER_BYTES = 12;
@@ -24,10 +25,13 @@ public final class ChartReader {
   /// Where values are so dense that a range has more blocks, the level above is read.
   private static final int VIEW_BLOCKS = 4;
 
+  private static final int PACKED_VIEW_BLOCKS = 15;
+  private static final int MAX_PACKED_READ_BYTES = 4 << 20;
+
   /// The columns for the ends of the range, and one before and after it.
   private static final int OUTER_COLUMNS = 4;
 
-  private record Level(long widthMicros, List<Link> pages) {}
+  private record Level(long widthMicros, List<Link> pages, boolean packed) {}
 
   private record Entry(long micros, float min, float max, boolean gap) {}
 
@@ -73,7 +77,7 @@ public final class ChartReader {
         for (Link block : covering(links(page), start, Long.MAX_VALUE)) {
           require(block.offset() >= offset);
           offset = block.offset() + block.length();
-          for (Entry entry : entries(List.of(block), false, start, Long.MAX_VALUE)) {
+          for (Entry entry : entries(List.of(block), levels.getFirst(), start, Long.MAX_VALUE)) {
             if (entry.micros >= start && wanted.test(entry.min)) {
               return OptionalDouble.of(entry.micros / 1e6);
             }
@@ -117,8 +121,9 @@ public final class ChartReader {
         links.addAll(links(page));
       }
       List<Link> blocks = covering(links, start, end);
-      if (blocks.stream().filter(block -> block.firstMicros() < end).count() <= VIEW_BLOCKS) {
-        List<Entry> entries = entries(blocks, level.widthMicros > 0, start, end);
+      if (blocks.stream().filter(block -> block.firstMicros() < end).count()
+          <= (level.packed ? PACKED_VIEW_BLOCKS : VIEW_BLOCKS)) {
+        List<Entry> entries = entries(blocks, level, start, end);
         return level.widthMicros == 0 && entries.size() <= columns
             ? toView(0, entries)
             : toView(width, gather(entries, width));
@@ -149,7 +154,11 @@ public final class ChartReader {
   }
 
   /// The entries from `start` until before `end`, and one on each side.
-  private List<Entry> entries(List<Link> blocks, boolean gathered, long start, long end) {
+  private List<Entry> entries(List<Link> blocks, Level level, long start, long end) {
+    if (level.packed && !blocks.isEmpty()) {
+      return unpack(blocks, start, end);
+    }
+    boolean gathered = level.widthMicros > 0;
     List<Entry> entries = new ArrayList<>();
     long micros = Long.MIN_VALUE;
     for (Link block : blocks) {
@@ -171,6 +180,31 @@ public final class ChartReader {
           return entries;
         }
       }
+    }
+    return entries;
+  }
+
+  /// Packed blocks lie almost side by side, so one read gets them all.
+  private List<Entry> unpack(List<Link> blocks, long start, long end) {
+    long first = blocks.getFirst().offset();
+    long length = blocks.getLast().offset() + blocks.getLast().length() - first;
+    require(length > 0 && length <= MAX_PACKED_READ_BYTES);
+    ByteBuffer bytes = read(first, (int) length);
+    List<Entry> entries = new ArrayList<>();
+    for (Link block : blocks) {
+      require(block.offset() >= first + bytes.position() && block.offset() < first + length);
+      PackedBlock.read(
+          bytes.position((int) (block.offset() - first)),
+          (seconds, value) -> {
+            long last = entries.isEmpty() ? Long.MIN_VALUE : entries.getLast().micros;
+            long micros = Math.max(last, ChartWriter.micros(seconds));
+            if (micros < start) {
+              entries.clear();
+            }
+            if (last < end) {
+              entries.add(new Entry(micros, value, value, Float.isNaN(value)));
+            }
+          });
     }
     return entries;
   }
@@ -211,13 +245,22 @@ public final class ChartReader {
     for (int i = 0; i < count; i++) {
       long width = bytes.getLong();
       require(i == 0 ? width == 0 : width > 0 && width <= ChartWriter.MAX_MICROS);
-      List<Link> pages = new ArrayList<>();
-      for (int left = bytes.getInt(); left > 0; left--) {
-        pages.add(Link.read(bytes));
-      }
-      levels.add(new Level(width, pages));
+      levels.add(new Level(width, pages(bytes), false));
+    }
+    if (bytes.hasRemaining()) {
+      require(count > 2 && bytes.getLong() == 0);
+      levels.removeFirst();
+      levels.set(0, new Level(0, pages(bytes), true));
     }
     return levels;
+  }
+
+  private static List<Link> pages(ByteBuffer bytes) {
+    List<Link> pages = new ArrayList<>();
+    for (int left = bytes.getInt(); left > 0; left--) {
+      pages.add(Link.read(bytes));
+    }
+    return pages;
   }
 
   private ByteBuffer read(Link link) {
@@ -242,7 +285,7 @@ public final class ChartReader {
     throw damaged();
   }
 
-  private static void require(boolean condition) {
+  static void require(boolean condition) {
     if (!condition) {
       throw damaged();
     }

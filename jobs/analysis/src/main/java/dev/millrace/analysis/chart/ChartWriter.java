@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a chart file in one pass. Not thread-safe. See decision 49.
+/// Writes a chart file in one pass. Not thread-safe. See decisions 49 and 228.
 ///
 /// It holds one block for each level, and 20 bytes for each 1.5 MiB written.
 public final class ChartWriter {
@@ -32,17 +32,24 @@ public final class ChartWriter {
   private static final int PROBE_SAMPLES = 64;
 
   private static final int FIRST_FACTOR = 8;
+  private static final int FIRST_PACKED_FACTOR = 64;
   private static final int FACTOR = 4;
+
+  /// A series is packed if it fills its first block with at most this many evenly spaced runs.
+  private static final int MAX_RUNS = 256;
+
   private static final int TOP_ENTRIES = 256;
 
   private final String file;
   private final OutputStream out;
   private long written;
-  private final long[] probeMicros = new long[PROBE_SAMPLES];
-  private final float[] probeValues = new float[PROBE_SAMPLES];
-  private int probed;
+  private double[] times = new double[PROBE_SAMPLES];
+  private double[] values = new double[PROBE_SAMPLES];
+  private int buffered;
   private @Nullable Level samples;
-  private long lastMicros = -MAX_MICROS;
+  private boolean packed;
+  private double firstSeconds;
+  private double lastSeconds = Double.NEGATIVE_INFINITY;
   private boolean inGap;
 
   /// Begins the result of this name.
@@ -54,56 +61,109 @@ public final class ChartWriter {
   /// Adds a value, which is stored as a `float` at a whole microsecond. NaN begins a gap, which
   /// lasts until the next value. The time must not be before the last one.
   public void add(double seconds, double value) throws IOException {
-    long micros = micros(seconds);
-    if (micros < lastMicros) {
-      Check.that(false, "%s: the time %s follows %s", file, micros, lastMicros);
+    if (seconds < lastSeconds) {
+      Check.that(
+          micros(seconds) == micros(lastSeconds),
+          "%s: the time %s follows %s",
+          file,
+          seconds,
+          lastSeconds);
     }
-    lastMicros = micros;
+    lastSeconds = seconds;
     boolean gap = Double.isNaN(value);
     if (gap && inGap) {
       return;
     }
     inGap = gap;
+    times[buffered] = seconds;
+    values[buffered++] = value;
+    if (buffered == times.length) {
+      growOrFlush();
+    }
+  }
+
+  /// Adds `count` values, none of which is NaN, with rising times.
+  public void addAll(double[] seconds, double[] numbers, int count) throws IOException {
+    add(seconds[0], numbers[0]);
+    for (int done = 1; done < count; ) {
+      int length = Math.min(count - done, times.length - buffered);
+      System.arraycopy(seconds, done, times, buffered, length);
+      System.arraycopy(numbers, done, values, buffered, length);
+      done += length;
+      buffered += length;
+      if (buffered == times.length) {
+        growOrFlush();
+      }
+    }
+    lastSeconds = seconds[count - 1];
+  }
+
+  private void growOrFlush() throws IOException {
+    if (buffered < PackedBlock.MAX_SAMPLES) {
+      times = Arrays.copyOf(times, 2 * buffered);
+      values = Arrays.copyOf(values, 2 * buffered);
+    } else {
+      flush();
+    }
+  }
+
+  private void flush() throws IOException {
+    if (samples == null) {
+      samples = firstLevel();
+    }
+    if (packed && buffered > 0) {
+      samples.pack();
+    } else {
+      for (int i = 0; i < buffered; i++) {
+        float stored = narrow(values[i]);
+        samples.append(micros(times[i]), stored, stored, Float.isNaN(stored));
+      }
+    }
+    buffered = 0;
+  }
+
+  static float narrow(double value) {
     float stored = (float) value;
-    if (Float.isInfinite(stored)) {
-      stored = Math.copySign(Float.MAX_VALUE, stored);
-    }
-    if (samples != null) {
-      samples.append(micros, stored, stored, gap);
-      return;
-    }
-    probeMicros[probed] = micros;
-    probeValues[probed++] = stored;
-    if (probed == PROBE_SAMPLES) {
-      samples = endProbe();
-    }
+    return Float.isInfinite(stored) ? Math.copySign(Float.MAX_VALUE, stored) : stored;
   }
 
   /// Ends the file.
   public void finish() throws IOException {
     List<Level> levels = new ArrayList<>();
-    Level next = samples == null ? endProbe() : samples;
+    flush();
+    Level next = samples;
     while (next != null) {
       levels.add(next);
       next = next.finish();
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream directory = new DataOutputStream(bytes);
-    directory.writeInt(levels.size());
+    directory.writeInt(levels.size() + (packed ? 1 : 0));
+    if (packed) {
+      // Releases up to 0.5.0 can't unpack samples. These two entries lead them to the finest level.
+      writeLevel(directory, 0, List.of());
+      writeLevel(directory, 1, levels.get(1).pages);
+      levels.add(levels.removeFirst());
+    }
     for (Level level : levels) {
-      directory.writeLong(level.widthMicros);
-      directory.writeInt(level.pages.size());
-      directory.write(bytes(level.pages));
+      writeLevel(directory, level.widthMicros, level.pages);
     }
     directory.writeInt(directory.size());
     directory.writeLong(MAGIC);
     bytes.writeTo(out);
   }
 
+  private static void writeLevel(DataOutputStream directory, long widthMicros, List<Link> pages)
+      throws IOException {
+    directory.writeLong(widthMicros);
+    directory.writeInt(pages.size());
+    directory.write(bytes(pages));
+  }
+
   /// The report's entry for the chart so far, without a person and without limits.
   public Report.Chart describe(String channel, String unit) {
-    double from = probeMicros[0] / 1e6;
-    double to = probed == 0 ? from : lastMicros / 1e6;
+    double from = micros(samples == null ? times[0] : firstSeconds) / 1e6;
+    double to = Math.max(from, micros(lastSeconds) / 1e6);
     return new Report.Chart(file, "", channel, unit, from, to, Optional.empty(), Optional.empty());
   }
 
@@ -111,18 +171,21 @@ public final class ChartWriter {
     return Math.clamp(Math.round(seconds * 1e6), -MAX_MICROS, MAX_MICROS);
   }
 
-  private Level endProbe() throws IOException {
+  private Level firstLevel() {
+    firstSeconds = times[0];
+    int runs = 0;
+    for (int at = 0; at < buffered; at = PackedBlock.endOfRun(times, at, buffered)) {
+      runs++;
+    }
+    packed = buffered == PackedBlock.MAX_SAMPLES && runs <= MAX_RUNS;
+    int probed = Math.min(buffered, PROBE_SAMPLES);
     long[] steps = new long[Math.max(1, probed - 1)];
     for (int i = 1; i < probed; i++) {
-      steps[i - 1] = probeMicros[i] - probeMicros[i - 1];
+      steps[i - 1] = micros(times[i]) - micros(times[i - 1]);
     }
     Arrays.sort(steps);
-    long step = Math.clamp(steps[steps.length / 2], 1, MAX_MICROS / FIRST_FACTOR);
-    Level level = new Level(0, FIRST_FACTOR * step);
-    for (int i = 0; i < probed; i++) {
-      level.append(probeMicros[i], probeValues[i], probeValues[i], Float.isNaN(probeValues[i]));
-    }
-    return level;
+    int factor = packed ? FIRST_PACKED_FACTOR : FIRST_FACTOR;
+    return new Level(0, factor * Math.clamp(steps[steps.length / 2], 1, MAX_MICROS / factor));
   }
 
   private Link store(long firstMicros, byte[] bytes, int length) throws IOException {
@@ -193,6 +256,44 @@ public final class ChartWriter {
         at = put(at + 1, min);
       }
       length = put(at, max);
+      advanceTo(micros);
+      gather(min, max, gap, 1);
+    }
+
+    /// Writes the buffered samples as one packed block.
+    void pack() throws IOException {
+      double lowest = Double.POSITIVE_INFINITY;
+      double highest = Double.NEGATIVE_INFINITY;
+      for (int from = 0; from < buffered; ) {
+        advanceTo(micros(times[from]));
+        double endSeconds = (gatheredEndMicros - 0.5) / 1e6;
+        int end = Math.min(buffered, from + FIRST_PACKED_FACTOR);
+        while (end > from + 1 && times[end - 1] >= endSeconds) {
+          end--;
+        }
+        double min = Double.POSITIVE_INFINITY;
+        double max = Double.NEGATIVE_INFINITY;
+        boolean gap = false;
+        for (int i = from; i < end; i++) {
+          double value = values[i];
+          min = value < min ? value : min;
+          max = value > max ? value : max;
+          gap |= Double.isNaN(value);
+        }
+        gather(
+            min <= max ? narrow(min) : Float.NaN,
+            min <= max ? narrow(max) : Float.NaN,
+            gap,
+            end - from);
+        lowest = Math.min(lowest, min);
+        highest = Math.max(highest, max);
+        from = end;
+      }
+      byte[] bytes = PackedBlock.write(times, values, buffered, lowest, highest);
+      addBlock(store(micros(times[0]), bytes, bytes.length));
+    }
+
+    private void advanceTo(long micros) throws IOException {
       if (micros >= gatheredEndMicros) {
         passUp();
         // Most entries follow without a gap, and need no division.
@@ -205,10 +306,13 @@ public final class ChartWriter {
         gatheredMax = Float.NaN;
         gatheredGap = false;
       }
+    }
+
+    private void gather(float min, float max, boolean gap, int count) {
       gatheredMin = lower(gatheredMin, min);
       gatheredMax = higher(gatheredMax, max);
       gatheredGap |= gap;
-      entries++;
+      entries += count;
     }
 
     private void makeSpace() throws IOException {
@@ -256,8 +360,12 @@ public final class ChartWriter {
     }
 
     private void writeBlock() throws IOException {
-      blocks.add(store(blockMicros, block, length));
+      addBlock(store(blockMicros, block, length));
       length = 0;
+    }
+
+    private void addBlock(Link link) throws IOException {
+      blocks.add(link);
       if (blocks.size() == PAGE_LINKS) {
         writePage();
       }

@@ -15,6 +15,16 @@
 /// begins at a multiple of that width. Times without samples have no entry. A `step` is the time
 /// since the entry before, less the same time of that entry, as a zigzag varint. Both times are 0
 /// at the start of a block.
+///
+/// Since release 0.6.0, a long series of evenly spaced samples is packed. Its directory has one
+/// more level after the counted ones, which replaces the first two. The blocks of that level are:
+///
+/// ```
+/// packed = count:short run* values
+/// run    = count:short firstSeconds:double stepSeconds:double
+/// values = 4:byte float*
+///        | width:byte decimals:byte base:int code*    (base + code) / 10^decimals; 0 is NaN
+/// ```
 @NullMarked
 package dev.millrace.analysis.chart;
 

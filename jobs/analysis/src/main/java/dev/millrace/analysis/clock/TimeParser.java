@@ -63,6 +63,13 @@ public final class TimeParser {
     return format;
   }
 
+  /// Whether evenly rising stamps always give evenly rising times, which a time zone can prevent.
+  public boolean isLinear() {
+    return clock.basis() == RowClock.Basis.TIMES
+        && clock.zone().isEmpty()
+        && format.kind() != TimeFormat.Kind.TIME_OF_DAY;
+  }
+
   /// The stamp, or [DateText#NONE].
   public long parse(String written) {
     String text =

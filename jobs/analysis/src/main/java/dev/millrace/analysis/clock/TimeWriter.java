@@ -1,6 +1,7 @@
 package dev.millrace.analysis.clock;
 
 import dev.millrace.tables.CsvWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
@@ -10,6 +11,9 @@ import java.util.Optional;
 
 /// Writes times as results have them: seconds, or ISO 8601. Not thread-safe.
 public final class TimeWriter {
+  /// No time is longer.
+  public static final int MAX_BYTES = 48;
+
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;
 
@@ -21,6 +25,9 @@ public final class TimeWriter {
   private long minuteMicros = Long.MAX_VALUE;
   private int secondsAt;
   private String offset = "";
+
+  /// Any whole second of that minute as bytes, or nothing.
+  private byte[] ascii = {};
 
   /// @param zone absent for times without an offset
   TimeWriter(boolean calendar, Optional<ZoneId> zone) {
@@ -47,6 +54,7 @@ public final class TimeWriter {
               Instant.EPOCH.plus(micros, ChronoUnit.MICROS), zone.orElse(ZoneOffset.UTC));
       minuteMicros = micros - time.getSecond() * SECOND - Math.floorMod(micros, SECOND);
       text.setLength(0);
+      ascii = new byte[0];
       secondsAt =
           text.append(time.toLocalDateTime().truncatedTo(ChronoUnit.MINUTES)).append(':').length();
       offset = zone.isPresent() ? time.getOffset().getId() : "";
@@ -62,5 +70,21 @@ public final class TimeWriter {
       text.append((char) ('0' + rest / digit));
     }
     return text.append(offset).toString();
+  }
+
+  /// Writes a time as ASCII, and returns the place after it.
+  public int write(long micros, byte[] target, int at) {
+    boolean whole = calendar && micros % SECOND == 0;
+    if (whole && ascii.length > 0 && micros >= minuteMicros && micros - MINUTE < minuteMicros) {
+      int second = (int) (micros - minuteMicros) / (int) SECOND;
+      System.arraycopy(ascii, 0, target, at, ascii.length);
+      target[at + secondsAt] = (byte) ('0' + second / 10);
+      target[at + secondsAt + 1] = (byte) ('0' + second % 10);
+      return at + ascii.length;
+    }
+    byte[] bytes = write(micros).getBytes(StandardCharsets.US_ASCII);
+    ascii = whole ? bytes : ascii;
+    System.arraycopy(bytes, 0, target, at, bytes.length);
+    return at + bytes.length;
   }
 }

@@ -56,6 +56,12 @@ public final class EcgAnalysis {
     results.flush();
   }
 
+  /// Adds `count` samples of each lead. None may be missing or beyond the range of `float`.
+  public void addAll(double[][] leads, int count) throws IOException {
+    finder.addAll(leads, count);
+    results.flush();
+  }
+
   /// Adds `count` missing samples, in constant time.
   public void skip(long count) {
     finder.skip(count);

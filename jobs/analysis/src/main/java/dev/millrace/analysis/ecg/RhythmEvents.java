@@ -105,6 +105,9 @@ final class RhythmEvents {
       while (beat.seconds() - times.element() >= windowSeconds) {
         first = times.remove();
       }
+      if (Double.isNaN(first)) {
+        return;
+      }
       double rate = 60 * times.size() / (beat.seconds() - first);
       if (rate > 0 && !(rate >= lowest)) {
         lowest = rate;

@@ -90,6 +90,11 @@ final class Spectrum {
         valueSin += value * s;
         cosCos += c * c;
         cosSin += c * s;
+      }
+      // The JIT vectorizes this loop only without the sums.
+      for (int i = 0; i < intervals; i++) {
+        double c = cos[i];
+        double s = sin[i];
         cos[i] = c * stepCos[i] - s * stepSin[i];
         sin[i] = s * stepCos[i] + c * stepSin[i];
       }

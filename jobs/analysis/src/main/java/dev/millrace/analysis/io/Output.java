@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -22,9 +24,17 @@ public final class Output implements Closeable {
 
   private final Runnable check;
   private final WorkQueue queue;
+  private Optional<Store> store = Optional.empty();
+  private boolean streaming;
   private final SortedMap<String, EncryptedSpool> files = new TreeMap<>();
   private final Map<String, Long> cleanedRows = new LinkedHashMap<>();
   private final List<EncryptedSpool> spools = new ArrayList<>();
+
+  /// The place where the result is published. It takes one file at a time.
+  ///
+  /// @param beginFile begins the file that gets what is written to `stream`
+  /// @param discardFile takes that file back
+  public record Store(Consumer<String> beginFile, OutputStream stream, Runnable discardFile) {}
 
   /// @param check throws when the work is cancelled
   /// @param assistance works like [dev.millrace.program.TaskContext#assist]
@@ -50,6 +60,30 @@ public final class Output implements Closeable {
     EncryptedSpool spool = scratch();
     Check.that(files.put(name, spool) == null, "two results are named %s", name);
     return spool;
+  }
+
+  /// Lets [#createFinal] write straight to the store, and not through a temporary file.
+  public void streamTo(Store target) {
+    store = Optional.of(target);
+  }
+
+  /// Begins a large file that is neither read back nor replaced. Only the task's thread may write
+  /// it, and in large blocks.
+  public OutputStream createFinal(String name) {
+    if (store.isEmpty() || streaming) {
+      return create(name);
+    }
+    streaming = true;
+    store.get().beginFile().accept(name);
+    return store.get().stream();
+  }
+
+  /// Withdraws all other files from the result, including one that was streamed.
+  public void keepOnly(Set<String> names) {
+    files.keySet().retainAll(names);
+    if (streaming) {
+      store.orElseThrow().discardFile().run();
+    }
   }
 
   /// Begins a CSV file with this header.

@@ -73,6 +73,13 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
           "recording: the job and its template do not name the same script: use 'millrace analyse'");
     }
     try (Output output = new Output(context::check, context::assist)) {
+      // A script reads cleaned.csv back.
+      if (script.isEmpty()) {
+        context
+            .fileDiscarder()
+            .ifPresent(
+                discard -> output.streamTo(new Output.Store(context::beginFile, answer, discard)));
+      }
       Pipeline.run(
           Recording.of(files),
           template,

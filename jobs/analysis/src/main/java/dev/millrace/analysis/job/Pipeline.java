@@ -43,7 +43,12 @@ public final class Pipeline {
         Signals.analyse(recording, template, output, findings);
       } else {
         TableAnalysis.run(
-            file, OtherFormats.openTable(recording.main(), template), template, output, findings);
+            file,
+            OtherFormats.openTable(recording.main(), template),
+            template,
+            output,
+            findings,
+            output::createFinal);
       }
       if (script.isPresent()) {
         findings.script(script.get().run(findings.personNames()));
@@ -53,7 +58,7 @@ public final class Pipeline {
       }
       report = findings.report(file, template.name(), Optional.empty(), List.of());
     } catch (BadRecording | OpenDoubts e) {
-      output.files().keySet().retainAll(Set.of(REJECTS, "changes.csv"));
+      output.keepOnly(Set.of(REJECTS, "changes.csv"));
       List<Doubt> doubts = e instanceof OpenDoubts open ? open.doubts() : List.of();
       report =
           findings.report(

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.DoubleStream;
 
 /// The texts that mean that a value is missing.
 public final class MissingCodes {
@@ -35,5 +36,10 @@ public final class MissingCodes {
       }
     }
     return Double.isNaN(number) && texts.contains(cell.toLowerCase(Locale.ROOT));
+  }
+
+  /// The codes that are numbers.
+  public DoubleStream numbers() {
+    return DoubleStream.of(numbers);
   }
 }

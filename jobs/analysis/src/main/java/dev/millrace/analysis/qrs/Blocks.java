@@ -59,6 +59,34 @@ final class Blocks {
     }
   }
 
+  /// Adds a range of the samples of each lead.
+  void addAll(double[][] leads, int from, int to) {
+    for (int at = from; at < to; ) {
+      int length = Math.min(to - at, (block[0].length - count) * factor - summed);
+      for (int lead = 0; lead < block.length; lead++) {
+        sum(leads[lead], at, length, block[lead]);
+      }
+      at += length;
+      count += (summed + length) / factor;
+      summed = (summed + length) % factor;
+      if (count == block[0].length) {
+        endBlock();
+      }
+    }
+  }
+
+  private void sum(double[] samples, int from, int length, double[] sums) {
+    int index = count;
+    int phase = summed;
+    for (int i = from; i < from + length; i++) {
+      sums[index] = phase == 0 ? samples[i] : sums[index] + samples[i];
+      if (++phase == factor) {
+        phase = 0;
+        index++;
+      }
+    }
+  }
+
   /// Ends the run. The next run begins at `nextSample`.
   void endRun(long nextSample) {
     if (count * factor >= SHORTEST_RUN_SECONDS * hertz) {

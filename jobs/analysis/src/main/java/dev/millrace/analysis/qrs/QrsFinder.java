@@ -56,6 +56,39 @@ public final class QrsFinder {
     heldCount++;
   }
 
+  /// Adds `count` samples of each lead. None may be missing or beyond the range of `float`.
+  public void addAll(double[][] leads, int count) {
+    // A part is too short to contain a flat line, so only the equal samples at its ends are held
+    // back.
+    int part = (int) (FLAT_SECONDS * hertz);
+    for (int from = 0; from < count; from += part) {
+      int to = Math.min(count, from + part);
+      int first = from;
+      while (first < to && leads[0][first] == leads[0][from]) {
+        add(leads, first++);
+      }
+      int last = to;
+      while (last > first && leads[0][last - 1] == leads[0][to - 1]) {
+        last--;
+      }
+      if (first < last) {
+        release();
+        blocks.addAll(leads, first, last);
+        position += last - first;
+      }
+      while (last < to) {
+        add(leads, last++);
+      }
+    }
+  }
+
+  private void add(double[][] leads, int row) {
+    for (int lead = 0; lead < held.length; lead++) {
+      hold(lead, leads[lead][row]);
+    }
+    heldCount++;
+  }
+
   /// Adds `count` missing samples to all leads, in constant time.
   public void skip(long count) {
     for (int lead = 0; count > 0 && lead < held.length; lead++) {

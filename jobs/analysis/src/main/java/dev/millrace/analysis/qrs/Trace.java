@@ -1,5 +1,6 @@
 package dev.millrace.analysis.qrs;
 
+import java.util.Arrays;
 import java.util.BitSet;
 
 /// The samples of one lead in one block. Times are seconds from the start of the block.
@@ -26,8 +27,15 @@ final class Trace {
   Trace(double[] samples, double hertz) {
     this.hertz = hertz;
     this.samples = samples;
-    markAbsent();
-    bridge();
+    if (mayHaveAbsences()) {
+      markAbsent();
+      bridge();
+    } else {
+      double first = samples[0];
+      for (int i = 0; i < samples.length; i++) {
+        samples[i] -= first;
+      }
+    }
     this.wave = BandPass.apply(samples, hertz, LOW_HERTZ, HIGH_HERTZ);
   }
 
@@ -79,6 +87,22 @@ final class Trace {
       high = samples[i] > high ? samples[i] : high;
     }
     return high - low;
+  }
+
+  /// A flat line fills at least one of these steps, which are half as long.
+  private boolean mayHaveAbsences() {
+    for (double sample : samples) {
+      if (Double.isNaN(sample)) {
+        return true;
+      }
+    }
+    int step = (int) (QrsFinder.FLAT_SECONDS * hertz / 2);
+    for (int i = 0; i + step < samples.length; i += step) {
+      if (Arrays.equals(samples, i, i + step - 1, samples, i + 1, i + step)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void markAbsent() {

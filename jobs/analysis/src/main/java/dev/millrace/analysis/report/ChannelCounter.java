@@ -28,6 +28,26 @@ public final class ChannelCounter {
     addToSum(value);
   }
 
+  /// Adds the first `length` values, with the same result as adding them one by one.
+  public void addAll(double[] values, int length) {
+    double total = sum;
+    double lost = lostInSum;
+    for (int i = 0; i < length; i++) {
+      double value = values[i];
+      if (value < min || value > max) {
+        min = Math.min(min, value);
+        max = Math.max(max, value);
+      }
+      double corrected = value - lost;
+      double next = total + corrected;
+      lost = (next - total) - corrected;
+      total = next;
+    }
+    count += length;
+    sum = total;
+    lostInSum = lost;
+  }
+
   /// Adds all that another counter has counted.
   public void add(Report.Channel other) {
     count += other.count();

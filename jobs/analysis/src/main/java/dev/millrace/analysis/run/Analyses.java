@@ -57,10 +57,18 @@ public final class Analyses {
       Template template,
       Optional<BucketName> bucket,
       Optional<ObjectKey> path,
-      VolunteerUse volunteers) { return job(inputs, template, bucket, path, JobOptions.USUAL.with(volunteers)); }
+      VolunteerUse volunteers) {
+    return job(inputs, template, bucket, path, JobOptions.USUAL.with(volunteers));
+  }
 
-/// The same job with other options.
-public static Jobs.JobRequest job(List<AnalysisOperations.Input> inputs, Template template, Optional<BucketName> bucket, Optional<ObjectKey> path, JobOptions options) { return new Jobs.JobRequest(
+  /// The same job with other options.
+  public static Jobs.JobRequest job(
+      List<AnalysisOperations.Input> inputs,
+      Template template,
+      Optional<BucketName> bucket,
+      Optional<ObjectKey> path,
+      JobOptions options) {
+    return new Jobs.JobRequest(
         AnalyseInstruction.program(TemplateJson.argument(template)),
         inputs.stream()
             .map(input -> new ObjectRef(input.bucket(), input.key(), input.version()))
@@ -70,7 +78,8 @@ public static Jobs.JobRequest job(List<AnalysisOperations.Input> inputs, Templat
             .toList(),
         bucket,
         path,
-        options, Jobs.JobRequest.Reuse.ALLOWED,
+        options,
+        Jobs.JobRequest.Reuse.ALLOWED,
         List.of());
   }
 

@@ -38,6 +38,16 @@ final class ByteInput {
     return value >> (Integer.SIZE - Byte.SIZE * bytes);
   }
 
+  /// Reads as many signed 16-bit numbers as are buffered, up to `most`, and returns their count.
+  int shorts(int[] target, int most) {
+    int count = Math.min(most, (buffer.length - at) / 2);
+    for (int i = 0; i < count; i++) {
+      target[i] = (buffer[at + 2 * i] & 0xff) | (buffer[at + 2 * i + 1] << Byte.SIZE);
+    }
+    at += 2 * count;
+    return count;
+  }
+
   private boolean fill() {
     buffer = source.bytes(position, bufferBytes);
     position += buffer.length;

@@ -73,6 +73,25 @@ final class NumberRows {
         : value;
   }
 
+  /// Rounds all values, if all are numbers from `min` to `max`. Otherwise it changes none.
+  static boolean roundAll(double[] values, int count, int decimals, double min, double max) {
+    if (decimals > MAX_DECIMALS) {
+      return false;
+    }
+    double scale = SCALES[decimals];
+    double low = Math.max(min, -1e14 / scale);
+    double high = Math.min(max, 1e14 / scale);
+    for (int i = 0; i < count; i++) {
+      if (!(values[i] >= low && values[i] <= high)) {
+        return false;
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      values[i] = Math.rint(values[i] * scale) / scale + 0.0;
+    }
+    return true;
+  }
+
   /// Adds a number without zeros at the end of its decimals, or an empty cell for NaN.
   void cell(double value, int decimals) throws IOException {
     if (length > buffer.length - LONGEST_CELL_BYTES) {

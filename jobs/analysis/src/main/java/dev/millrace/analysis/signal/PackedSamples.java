@@ -41,6 +41,15 @@ final class PackedSamples implements SampleInput {
     };
   }
 
+  @Override
+  public void read(int[] samples, int wanted) {
+    for (int i = format == WfdbFormat.BITS_16 ? bytes.shorts(samples, wanted) : 0;
+        i < wanted;
+        i++) {
+      samples[i] = next();
+    }
+  }
+
   private int nextOfGroup() {
     if (grouped == 0) {
       readGroup();

@@ -13,4 +13,11 @@ interface SampleInput {
 
   /// The next sample, which must exist.
   int next();
+
+  /// Reads the next `count` samples.
+  default void read(int[] samples, int count) {
+    for (int i = 0; i < count; i++) {
+      samples[i] = next();
+    }
+  }
 }

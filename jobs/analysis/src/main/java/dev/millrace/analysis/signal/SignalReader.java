@@ -35,6 +35,19 @@ interface SignalReader {
     /// @param values channel after channel, with NaN for a missing sample; the array is reused
     void frame(double seconds, double[] values) throws IOException;
 
+    /// Takes `count` evenly spaced frames in which each channel has one sample.
+    ///
+    /// @param columns the samples of each channel; the arrays are reused
+    default void frames(double[] seconds, double[][] columns, int count) throws IOException {
+      double[] values = new double[columns.length];
+      for (int row = 0; row < count; row++) {
+        for (int i = 0; i < values.length; i++) {
+          values[i] = columns[i][row];
+        }
+        frame(seconds[row], values);
+      }
+    }
+
     /// Whether the reader should go on.
     default boolean wantsMore() {
       return true;

@@ -82,7 +82,12 @@ public final class Signals {
         new ChannelRoles(file, reader, distinct(reader.channels()), template, findings::warn);
     if (roles.isTable()) {
       TableAnalysis.run(
-          file, new Trends(reader, roles, output, findings), template, output, findings);
+          file,
+          new Trends(reader, roles, output, findings),
+          template,
+          output,
+          findings,
+          output::create);
       addClockTimes(reader.clock(), output);
       return;
     }
@@ -114,7 +119,8 @@ public final class Signals {
       String file, Trends signs, Template template, Output output, Findings findings)
       throws IOException {
     Findings own = new Findings();
-    TableAnalysis.run(file, signs, template.answer("algorithm.name", "vitals"), output, own);
+    TableAnalysis.run(
+        file, signs, template.answer("algorithm.name", "vitals"), output, own, output::create);
     output.files().keySet().removeAll(Set.of("cleaned.csv", "rejects.csv", "changes.csv"));
     Report report = own.report(file, template.name(), Optional.empty(), List.of());
     report.warnings().forEach(findings::warn);

@@ -25,6 +25,7 @@ final class Track {
   private final double[] noSignal;
   private final ChannelCounter counter;
   private final @Nullable ChartWriter chart;
+  private boolean complete;
 
   /// @param sign whether it is a vital sign, which has its chart already
   /// @param signs the figures of all vital signs
@@ -75,8 +76,30 @@ final class Track {
     return mayReject() && Double.isFinite(sample) && isOutside(sample) && !isNoSignal(sample);
   }
 
-  /// Counts the channel's cells of some rows, and replaces each by what is kept of it, or NaN.
-  void clean(double[] cells, int rows) {
+  /// Counts and charts the channel's cells of some rows, and replaces each by what is kept of it,
+  /// or NaN.
+  void add(double[] seconds, double[] cells, int rows) throws IOException {
+    complete =
+        rows > 0
+            && !sign
+            && noSignal.length == 0
+            && NumberRows.roundAll(
+                cells, rows, decimals, min + channel.halfStep(), max - channel.halfStep());
+    if (complete && chart != null) {
+      counter.addAll(cells, rows);
+      chart.addAll(seconds, cells, rows);
+    } else {
+      clean(cells, rows);
+      draw(seconds, cells, rows);
+    }
+  }
+
+  /// Whether the last rows all had an ordinary sample of this channel.
+  boolean wasComplete() {
+    return complete;
+  }
+
+  private void clean(double[] cells, int rows) {
     for (int row = 0; row < rows; row++) {
       if (cells[row] != FrameRows.NOT_DUE) {
         cells[row] =
@@ -85,7 +108,7 @@ final class Track {
     }
   }
 
-  void draw(double[] seconds, double[] cells, int rows) throws IOException {
+  private void draw(double[] seconds, double[] cells, int rows) throws IOException {
     for (int row = 0; chart != null && row < rows; row++) {
       if (cells[row] != FrameRows.NOT_DUE) {
         chart.add(seconds[row], cells[row]);

@@ -93,7 +93,7 @@ final class Waveforms implements SignalReader.Frames {
   }
 
   private static NumberRows beginCleaned(List<Channel> channels, Output output) throws IOException {
-    OutputStream table = output.create("cleaned.csv");
+    OutputStream table = output.createFinal("cleaned.csv");
     CsvWriter header = new CsvWriter(table).text(Signals.TIME);
     channels.forEach(channel -> header.text(channel.heading()));
     header.endRow();
@@ -107,6 +107,27 @@ final class Waveforms implements SignalReader.Frames {
     }
     rows.split(seconds, values, target);
     dueSeconds = seconds + frameSeconds;
+  }
+
+  @Override
+  public void frames(double[] seconds, double[][] columns, int count) throws IOException {
+    if (rejecting || seconds[0] - dueSeconds > leastGapSeconds) {
+      SignalReader.Frames.super.frames(seconds, columns, count);
+      return;
+    }
+    for (int done = 0; done < count; ) {
+      int length = Math.min(count - done, BATCH_ROWS - batched);
+      System.arraycopy(seconds, done, times, batched, length);
+      for (int i = 0; i < cells.length; i++) {
+        System.arraycopy(columns[i], done, cells[i], batched, length);
+      }
+      done += length;
+      batched += length;
+      if (batched == BATCH_ROWS) {
+        endBatch();
+      }
+    }
+    dueSeconds = seconds[count - 1] + frameSeconds;
   }
 
   @Override
@@ -184,8 +205,7 @@ final class Waveforms implements SignalReader.Frames {
     output.check();
     findings.kept(batched);
     for (int i = 0; i < tracks.length; i++) {
-      tracks[i].clean(cells[i], batched);
-      tracks[i].draw(times, cells[i], batched);
+      tracks[i].add(times, cells[i], batched);
     }
     for (var wave : pressures.entrySet()) {
       for (int row = 0; row < batched; row++) {
@@ -202,6 +222,17 @@ final class Waveforms implements SignalReader.Frames {
   }
 
   private void passLeads(EcgAnalysis analysis) throws IOException {
+    double[][] columns = new double[leads.length][];
+    boolean complete = true;
+    for (int i = 0; i < leads.length; i++) {
+      columns[i] = cells[leads[i]];
+      complete &= tracks[leads[i]].wasComplete();
+    }
+    if (complete) {
+      analysis.addAll(columns, batched);
+      leadSamples += batched;
+      return;
+    }
     double[] samples = new double[leads.length];
     for (int row = 0; row < batched; row++) {
       for (int i = 0; i < samples.length; i++) {

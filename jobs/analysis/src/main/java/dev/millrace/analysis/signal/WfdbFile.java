@@ -4,6 +4,7 @@ import dev.millrace.analysis.signal.WfdbHeader.Signal;
 import dev.millrace.tables.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// One pass over a WFDB signal file, for those of its signals that have the same skew.
 final class WfdbFile {
@@ -17,6 +18,7 @@ final class WfdbFile {
   private final int[] sums;
   private final long storedFrames;
   private long framesLeft;
+  private int[] batch = new int[0];
 
   /// @param signals all signals of the file, in their order
   /// @param places where each signal is in a frame of the recording, or -1 to pass over it
@@ -79,6 +81,32 @@ final class WfdbFile {
               sample == invalid ? Double.NaN : (sample - signal.baseline()) / signal.gain();
         }
       }
+    }
+  }
+
+  /// Whether [#readColumns] can read this file.
+  boolean hasPlainFrames() {
+    return !differences
+        && Stream.of(signals)
+            .allMatch(signal -> signal.samplesPerFrame() == 1 && signal.skew() == 0);
+  }
+
+  /// Puts the next `count` samples of each signal into its column.
+  void readColumns(double[][] columns, int count) {
+    int width = signals.length;
+    batch = batch.length < count * width ? new int[count * width] : batch;
+    input.read(batch, count * width);
+    for (int i = 0; i < width; i++) {
+      double[] column = columns[places[i]];
+      var baseline = signals[i].baseline();
+      double gain = signals[i].gain();
+      int sum = 0;
+      for (int row = 0; row < count; row++) {
+        int sample = batch[row * width + i];
+        sum += sample;
+        column[row] = sample == invalid ? Double.NaN : (sample - baseline) / gain;
+      }
+      sums[i] += sum;
     }
   }
 

@@ -118,11 +118,8 @@ final class WfdbReader implements SignalReader {
                 .formatted(file.name(), file.storedFrames()));
       }
     }
-    for (long i = 0; i < count; i += BATCH_FRAMES) {
-      if (!frames.wantsMore()) {
-        return;
-      }
-      pass(files, first + i, (int) Math.min(BATCH_FRAMES, count - i), frame, frames);
+    if (!passAll(files, first, count, frame, frames)) {
+      return;
     }
     if (count < expected) {
       String place = "%s ends after %s of %s frames".formatted(shortest.name(), count, expected);
@@ -130,6 +127,38 @@ final class WfdbReader implements SignalReader {
       frames.reject(expected - count, "the file is truncated", place);
     } else if (declared > 0) {
       Arrays.stream(files).forEach(file -> check(file, declared));
+    }
+  }
+
+  /// Returns false if no more frames are wanted.
+  private boolean passAll(WfdbFile[] files, long first, long count, double[] frame, Frames frames)
+      throws IOException {
+    boolean plain =
+        frameSamples == channels.size() && Arrays.stream(files).allMatch(WfdbFile::hasPlainFrames);
+    double[] seconds = new double[(int) Math.min(BATCH_FRAMES, count)];
+    double[][] columns = new double[plain ? frameSamples : 0][seconds.length];
+    Arrays.stream(columns).forEach(column -> Arrays.fill(column, Double.NaN));
+    for (long i = 0; i < count; i += BATCH_FRAMES) {
+      if (!frames.wantsMore()) {
+        return false;
+      }
+      int length = (int) Math.min(BATCH_FRAMES, count - i);
+      if (plain) {
+        for (WfdbFile file : files) {
+          file.readColumns(columns, length);
+        }
+        fillTimes(seconds, (double) (first + i), header.hertz());
+        frames.frames(seconds, columns, length);
+      } else {
+        pass(files, first + i, length, frame, frames);
+      }
+    }
+    return true;
+  }
+
+  private static void fillTimes(double[] seconds, double first, double hertz) {
+    for (int row = 0; row < seconds.length; row++) {
+      seconds[row] = (first + row) / hertz;
     }
   }
 

@@ -6,6 +6,7 @@ import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Quantity;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
 import dev.millrace.analysis.vitals.News2Codes;
 import dev.millrace.tables.CsvWriter;
 import dev.millrace.tables.Numbers;
@@ -13,6 +14,7 @@ import dev.millrace.tables.PlainCells;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
 
 /// Reads the cells of one field, and checks them against its rules. Thread-safe.
 final class CellReader {
@@ -41,6 +43,11 @@ final class CellReader {
   private final String unit;
   private final boolean temperature;
 
+  // These are in the unit of EvenRows.
+  private final long lowestOrdinary;
+  private final long highestOrdinary;
+  private final long[] codes;
+
   /// @param item whether the field is an item, which may have both numbers and texts
   CellReader(int index, Field field, boolean item, MissingCodes missing, char mark) {
     Column column = field.column();
@@ -65,6 +72,32 @@ final class CellReader {
     this.temperature =
         column.news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
             && column.outside().isEmpty();
+    long low = Math.clamp(Math.round(min * EvenRows.SCALE), 1, Integer.MAX_VALUE);
+    long high = Math.clamp(Math.round(max * EvenRows.SCALE), 0, Integer.MAX_VALUE);
+    this.lowestOrdinary = low + (low / (double) EvenRows.SCALE < min ? 1 : 0);
+    this.highestOrdinary =
+        field.scale().equals(new Field.Scale(1, 0))
+            ? high - (high / (double) EvenRows.SCALE > max ? 1 : 0)
+            : 0;
+    this.codes =
+        DoubleStream.concat(missing.numbers(), column.noSignal().stream().mapToDouble(code -> code))
+            .mapToLong(code -> Math.round(code * EvenRows.SCALE))
+            .filter(code -> code >= low && code <= high)
+            .toArray();
+  }
+
+  int index() {
+    return index;
+  }
+
+  /// Whether a number in the unit of [EvenRows] is positive, and is kept as it is without a remark.
+  boolean isOrdinary(long scaled) {
+    for (long code : codes) {
+      if (scaled == code) {
+        return false;
+      }
+    }
+    return scaled >= lowestOrdinary && scaled <= highestOrdinary;
   }
 
   static boolean isAlarm(String text) {

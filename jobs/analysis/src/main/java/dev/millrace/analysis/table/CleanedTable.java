@@ -6,6 +6,7 @@ import dev.millrace.analysis.layout.Header;
 import dev.millrace.analysis.layout.Layout;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
 import dev.millrace.tables.CsvWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
 
 /// Formats the rows of `cleaned.csv`. Thread-safe.
 final class CleanedTable {
+  private static final int MAX_NUMBER_BYTES = 12;
+
   private final Header header;
   private final Fields fields;
   private final TimeWriter clock;
@@ -46,14 +49,68 @@ final class CleanedTable {
     csv.endRow();
   }
 
-  byte[] format(List<Reading> rows) throws IOException {
-    var bytes = new ByteArrayOutputStream(48 * rows.size());
+  /// Formats `count` rows. An entry with following rows stands only for those.
+  byte[] format(List<Reading> rows, int count) throws IOException {
+    var bytes = new ByteArrayOutputStream(48 * count);
     var csv = new CsvWriter(bytes);
     TimeWriter times = clock.copy();
     for (Reading row : rows) {
-      write(csv.text(times.write(row.micros())), row);
+      EvenRows following = row.following();
+      if (following == null) {
+        write(csv.text(times.write(row.micros())), row);
+      } else {
+        writeAll(row.labels(), following, times, bytes);
+      }
     }
     return bytes.toByteArray();
+  }
+
+  private void writeAll(List<String> labels, EvenRows rows, TimeWriter times, OutputStream out)
+      throws IOException {
+    var quoted = new ByteArrayOutputStream();
+    CsvWriter csv = new CsvWriter(quoted).text("");
+    labels.forEach(csv::text);
+    csv.endRow();
+    byte[] prefix = quoted.toByteArray();
+    int longest = TimeWriter.MAX_BYTES + prefix.length + MAX_NUMBER_BYTES * columnFields;
+    byte[] text = new byte[8 * longest];
+    int at = 0;
+    for (int row = 0, count = rows.count(); row < count; row++) {
+      at = times.write(rows.micros(row), text, at);
+      System.arraycopy(prefix, 0, text, at, prefix.length);
+      at += prefix.length - 1;
+      for (int field = 0, column = 0; field < columnFields; field++) {
+        text[at++] = ',';
+        if (column < rows.width() && rows.field(column) == field) {
+          at = writeNumber(rows.scaled(row, column++), text, at);
+        }
+      }
+      text[at++] = '\n';
+      if (at + longest > text.length || row + 1 == count) {
+        out.write(text, 0, at);
+        at = 0;
+      }
+    }
+  }
+
+  /// Writes a value of [EvenRows] without trailing zeros, and returns the place after it.
+  private static int writeNumber(int scaled, byte[] text, int from) {
+    int whole = scaled / EvenRows.SCALE;
+    int end = from + 1;
+    for (int power = 10; power <= whole; power *= 10) {
+      end++;
+    }
+    for (int at = end - 1; at >= from; at--, whole /= 10) {
+      text[at] = (byte) ('0' + whole % 10);
+    }
+    int rest = scaled % EvenRows.SCALE;
+    if (rest > 0) {
+      text[end++] = '.';
+    }
+    for (; rest > 0; rest = rest * 10 % EvenRows.SCALE) {
+      text[end++] = (byte) ('0' + rest * 10 / EvenRows.SCALE);
+    }
+    return end;
   }
 
   /// The cells of a row are in the order of its columns, after those of its item.

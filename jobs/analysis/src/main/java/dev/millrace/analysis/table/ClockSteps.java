@@ -3,6 +3,7 @@ package dev.millrace.analysis.table;
 import dev.millrace.analysis.clock.TimeWriter;
 import dev.millrace.analysis.layout.Fields;
 import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -117,6 +118,17 @@ final class ClockSteps {
         steps.add(step);
       }
     }
+  }
+
+  /// Counts rising rows that follow the last one. Returns false if they must be added one by one.
+  boolean skip(EvenRows rows) {
+    if (current.open != null && current.run < MAX_PROBES) {
+      return false;
+    }
+    current.lastMicros = rows.micros(rows.count() - 1);
+    current.rows += rows.count();
+    current.run += rows.count();
+    return true;
   }
 
   private SeriesState state(Reading row) {

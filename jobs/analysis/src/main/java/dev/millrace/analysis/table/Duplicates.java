@@ -6,6 +6,7 @@ import dev.millrace.analysis.layout.Layout;
 import dev.millrace.analysis.vitals.Cells;
 import dev.millrace.analysis.vitals.Cells.Cell;
 import dev.millrace.analysis.vitals.Cells.State;
+import dev.millrace.analysis.vitals.EvenRows;
 import dev.millrace.tables.BadRecording;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -90,6 +91,11 @@ final class Duplicates implements ExternalSort.Sink {
     }
     added.forEach(cell -> known.put(cell.field(), cell));
     kept.add(new Reading(row.series(), row.stretch(), row.micros(), row.line(), Cells.of(added)));
+  }
+
+  @Override
+  public void addFollowing(Reading head, EvenRows rows) throws IOException {
+    kept.addFollowing(head, rows);
   }
 
   /// An item may have several texts at one time, as a list of ticked boxes does.

@@ -2,6 +2,7 @@ package dev.millrace.analysis.table;
 
 import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.vitals.EvenRows;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,16 +20,28 @@ final class ExternalSort {
   private static final int FAN_IN = 32;
   private static final int BLOCK_BYTES = 1 << 15;
 
+  /// After this many rows in order, a step back begins a new run without sorting, as for the next
+  /// person.
+  private static final int LONG_STRETCH_ROWS = 4096;
+
   private final Comparator<Reading> order;
   private final Output output;
   private final long memoryBytes;
   private final List<Reading> batch = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
   private long batchBytes;
+  private long rowsInOrder = LONG_STRETCH_ROWS;
 
   /// Receives readings in order.
   interface Sink {
     void add(Reading reading) throws IOException;
+
+    /// Receives the rows that follow `first`. No other row of the person has one of their times.
+    default void addFollowing(Reading first, EvenRows rows) throws IOException {
+      for (int i = 0; i < rows.count(); i++) {
+        add(first.follower(rows, i));
+      }
+    }
   }
 
   /// Sorted readings in blocks, each after its length. It is written first, and then read any
@@ -104,15 +117,52 @@ final class ExternalSort {
 
   void add(Reading reading) throws IOException {
     // Rows that are in order do not wait on the heap, where the collector would copy them.
-    if (batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0) {
+    boolean inOrder =
+        batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0;
+    if (!inOrder && rowsInOrder >= LONG_STRETCH_ROWS) {
+      mergeFullLevels();
+      runs.add(new Run(0));
+      rowsInOrder = 0;
+      inOrder = true;
+    }
+    EvenRows following = reading.following();
+    if (inOrder) {
       runs.getLast().add(reading);
-      return;
+      rowsInOrder += following == null ? 1 : 1 + following.count();
+    } else if (following != null) {
+      pass(reading, this::add);
+    } else {
+      batch.add(reading);
+      batchBytes += reading.heapBytes();
+      if (batchBytes >= memoryBytes) {
+        spill();
+      }
     }
-    batch.add(reading);
-    batchBytes += reading.heapBytes();
-    if (batchBytes >= memoryBytes) {
-      spill();
+  }
+
+  private static void pass(Reading reading, Sink sink) throws IOException {
+    EvenRows following = reading.following();
+    sink.add(following == null ? reading : reading.with(null));
+    if (following != null) {
+      sink.addFollowing(reading, following);
     }
+  }
+
+  /// Passes on the head of a run, and returns whether the run has more. The rows that follow the
+  /// head go with it, unless the head of another run falls among them.
+  private static boolean passHead(Run run, @Nullable Run other, Sink sink) throws IOException {
+    Reading head = run.head();
+    EvenRows rows = head.following();
+    if (rows != null
+        && other != null
+        && other.head().person().equals(head.person())
+        && other.head().micros() <= rows.micros(rows.count() - 1)) {
+      sink.add(head.with(null));
+      run.last = head.follower(rows, 0).with(rows.withoutFirst());
+      return true;
+    }
+    pass(head, sink);
+    return run.advance();
   }
 
   private void spill() throws IOException {
@@ -174,11 +224,10 @@ final class ExternalSort {
     }
     Run run = heads.poll();
     for (long done = 0; run != null; done++) {
-      if (done % 1024 == 0) {
+      if (done % 128 == 0) {
         output.check();
       }
-      sink.add(run.head());
-      if (!run.advance()) {
+      if (!passHead(run, heads.peek(), sink)) {
         run = heads.poll();
       } else if (!heads.isEmpty() && order.compare(run.head(), heads.element().head()) > 0) {
         heads.add(run);

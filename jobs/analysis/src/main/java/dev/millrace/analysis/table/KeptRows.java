@@ -9,6 +9,7 @@ import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.vitals.Algorithm;
 import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
 import dev.millrace.analysis.vitals.Moment;
 import dev.millrace.tables.Numbers;
 import java.io.IOException;
@@ -38,11 +39,19 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
   /// too.
   private final double[][] doubtfulCodes;
 
+  /// An entry with following rows stands only for those.
   private List<Reading> rows = new ArrayList<>();
-  private List<Moment> moments = new ArrayList<>();
+
+  private List<Moments> moments = new ArrayList<>();
   private int momentStart;
   private int blockBytes;
+  private int rowCount;
   private long damaged;
+
+  /// One or more moments for the algorithms.
+  private interface Moments {
+    void passTo(Algorithm algorithm) throws IOException;
+  }
 
   /// @param samples whether rows with one time follow each other, and are not parts of one moment
   KeptRows(
@@ -51,7 +60,8 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
       Trace trace,
       Output output,
       List<Algorithm> algorithms,
-      boolean samples)
+      boolean samples,
+      OutputStream file)
       throws IOException {
     this.fields = layout.fields();
     this.trace = trace;
@@ -63,8 +73,7 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
             ? output.cleanedRows()
             : null;
     this.cleaned = new CleanedTable(layout, clock);
-    OutputStream file =
-        writesCleaned ? output.create("cleaned.csv") : OutputStream.nullOutputStream();
+
     cleaned.writeHeader(file);
     this.writing = output.inParallel(file::write);
     this.computing = output.inSequence(trace::kept);
@@ -81,7 +90,7 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
 
   @Override
   public void add(Reading row) throws IOException {
-    if (!rows.isEmpty()
+    if (rows.size() > momentStart
         && (samples
             || !row.simultaneous(rows.getLast())
             || rows.size() - momentStart == MAX_ROWS_AT_A_TIME)) {
@@ -90,11 +99,27 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
         endBlock();
       }
     }
-    rows.add(row);
-    if (rowsByPerson != null) {
-      rowsByPerson.merge(row.person(), 1L, Long::sum);
+    append(row, 1);
+  }
+
+  @Override
+  public void addFollowing(Reading first, EvenRows following) throws IOException {
+    endMoment();
+    append(first.with(following), following.count());
+    moments.add(algorithm -> algorithm.addAll(first.person(), following));
+    momentStart = rows.size();
+    if (blockBytes >= BLOCK_BYTES) {
+      endBlock();
     }
-    blockBytes += row.heapBytes();
+  }
+
+  private void append(Reading row, int count) {
+    rows.add(row);
+    rowCount += count;
+    if (rowsByPerson != null) {
+      rowsByPerson.merge(row.person(), (long) count, Long::sum);
+    }
+    blockBytes += row.heapBytes() + (count - 1) * row.person().length();
   }
 
   /// Completes the file and the algorithms, after at least one row.
@@ -113,11 +138,12 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
       check(rows.get(i));
     }
     Reading last = rows.getLast();
-    moments.add(
+    var moment =
         new Moment(
             last.person(),
             last.micros(),
-            momentStart + 1 == rows.size() ? last.cells() : cellsOfMoment()));
+            momentStart + 1 == rows.size() ? last.cells() : cellsOfMoment());
+    moments.add(algorithm -> algorithm.add(moment));
     momentStart = rows.size();
   }
 
@@ -134,22 +160,24 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
 
   private void endBlock() throws IOException {
     List<Reading> blockRows = rows;
-    List<Moment> blockMoments = moments;
+    List<Moments> blockMoments = moments;
+    int count = rowCount;
     computing.add(() -> {
       for (Algorithm algorithm : algorithms) {
-        for (Moment moment : blockMoments) {
-          algorithm.add(moment);
+        for (Moments some : blockMoments) {
+          some.passTo(algorithm);
         }
       }
-      return blockRows.size();
+      return count;
     });
     if (writesCleaned) {
-      writing.add(() -> cleaned.format(blockRows));
+      writing.add(() -> cleaned.format(blockRows, count));
     }
     rows = new ArrayList<>(blockRows.size());
     moments = new ArrayList<>(blockMoments.size());
     momentStart = 0;
     blockBytes = 0;
+    rowCount = 0;
   }
 
   private void check(Reading row) throws IOException {

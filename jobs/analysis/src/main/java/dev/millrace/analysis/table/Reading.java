@@ -1,6 +1,7 @@
 package dev.millrace.analysis.table;
 
 import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// One row of a table after its checks.
 ///
 /// @param stretch how often the clock of its series was set back before it
-record Reading(Series series, int stretch, long micros, long line, Cells cells) {
+/// @param following the rows in the next lines, if they travel through the sort with this one
+record Reading(
+    Series series, int stretch, long micros, long line, Cells cells, @Nullable EvenRows following) {
   private static final short SAME_SERIES = -1;
 
   /// The rows whose times follow each other.
@@ -18,6 +21,19 @@ record Reading(Series series, int stretch, long micros, long line, Cells cells) 
   /// @param labels the cells of the person and of the key, and the channel when each measurement
   ///   has its own row
   record Series(String person, List<String> labels) {}
+
+  Reading(Series series, int stretch, long micros, long line, Cells cells) {
+    this(series, stretch, micros, line, cells, null);
+  }
+
+  Reading with(@Nullable EvenRows rows) {
+    return new Reading(series, stretch, micros, line, cells, rows);
+  }
+
+  /// Returns one of the rows that follow this one.
+  Reading follower(EvenRows rows, int index) {
+    return new Reading(series, stretch, rows.micros(index), line + 1 + index, rows.cells(index));
+  }
 
   /// Orders readings by person, stretch, time and key, and then by line.
   static Comparator<Reading> order(boolean lastLineFirst) {
@@ -55,7 +71,11 @@ record Reading(Series series, int stretch, long micros, long line, Cells cells) 
 
   /// An upper estimate of its size on the heap.
   int heapBytes() {
-    int bytes = 96 + 3 * person().length() + cells.heapBytes();
+    int bytes =
+        96
+            + 3 * person().length()
+            + cells.heapBytes()
+            + (following == null ? 0 : following.heapBytes());
     for (int i = 0; i < labels().size(); i++) {
       bytes += 48 + 3 * labels().get(i).length();
     }
@@ -74,18 +94,34 @@ record Reading(Series series, int stretch, long micros, long line, Cells cells) 
       labels().forEach(label -> Cells.writeText(out, label));
     }
     cells.write(out.putLong(micros).putLong(line));
+    out.put((byte) (following == null ? 0 : 1));
+    if (following != null) {
+      following.write(out);
+    }
   }
 
   static Reading read(ByteBuffer in, @Nullable Reading before) {
     int labelCount = in.getShort();
     if (before != null && labelCount == SAME_SERIES) {
-      return new Reading(before.series, before.stretch, in.getLong(), in.getLong(), Cells.read(in));
+      return new Reading(
+          before.series,
+          before.stretch,
+          in.getLong(),
+          in.getLong(),
+          Cells.read(in),
+          in.get() == 0 ? null : EvenRows.read(in));
     }
     int stretch = in.getInt();
     var series = new Series(Cells.readText(in), new ArrayList<>(labelCount));
     while (series.labels().size() < labelCount) {
       series.labels().add(Cells.readText(in));
     }
-    return new Reading(series, stretch, in.getLong(), in.getLong(), Cells.read(in));
+    return new Reading(
+        series,
+        stretch,
+        in.getLong(),
+        in.getLong(),
+        Cells.read(in),
+        in.get() == 0 ? null : EvenRows.read(in));
   }
 }

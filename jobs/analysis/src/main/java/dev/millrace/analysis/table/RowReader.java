@@ -10,6 +10,7 @@ import dev.millrace.analysis.layout.TimeColumns;
 import dev.millrace.analysis.layout.Timing;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
 import dev.millrace.tables.DateText;
 import dev.millrace.tables.PlainCells;
 import dev.millrace.tables.Rows;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,9 @@ final class RowReader {
   private static final int MAX_CHARS = 200_000;
   private static final int MAX_GUESSES = 32;
 
+  /// After this many rows that no others continue, only one in so many is tried.
+  private static final int SCAN_BACKOFF = 16;
+
   /// What a row turned out to be.
   sealed interface Outcome {}
 
@@ -40,6 +43,11 @@ final class RowReader {
   /// @param stamp of the [TimeParser]
   record Valid(long line, String text, Reading.Series series, long stamp, Cells cells)
       implements Outcome {}
+
+  /// A valid row with those that continue it. Another valid row follows them, one step later.
+  ///
+  /// @param rows the same rows as `following`, in case they must be read one by one
+  record Continued(Valid first, EvenRows following, List<Table.Row> rows) implements Outcome {}
 
   record Rejected(Table.Row row, String reason) implements Outcome {}
 
@@ -51,6 +59,8 @@ final class RowReader {
   private final TimeParser parser;
   private final int[] labelColumns;
   private final int[] columns;
+  private final char mark;
+  private final boolean linearClock;
   private final CellReader[][] ofColumns;
   private final Map<Header.Item, CellReader[]> ofItems = new HashMap<>();
   private final Map<Header.Item, String> channels = new HashMap<>();
@@ -66,6 +76,11 @@ final class RowReader {
             .mapToInt(column -> column)
             .toArray();
     this.columns = fields.ofColumns().keySet().stream().mapToInt(column -> column).toArray();
+    this.mark = timing.clock().mark();
+    this.linearClock =
+        parser.isLinear()
+            && time.columns().size() == 1
+            && !fields.ofColumns().containsKey(time.columns().getFirst());
     var missing = new MissingCodes(layout.template());
     Function<List<Integer>, CellReader[]> readers =
         own ->
@@ -87,16 +102,42 @@ final class RowReader {
         });
   }
 
-  /// Reads rows, and removes each from the queue, so that its cells can be collected at once.
-  List<Outcome> read(Queue<Table.Row> rows) {
-    List<Outcome> outcomes = new ArrayList<>(rows.size());
+  /// Reads rows.
+  ///
+  /// @param together whether the outcomes may include [Continued]
+  List<Outcome> read(List<Table.Row> rows, boolean together) {
+    EvenRowScanner scanner = together && linearClock && header.wide() ? scanner() : null;
+    List<Outcome> outcomes = new ArrayList<>();
     Reading.Series last = null;
-    for (Table.Row row; (row = rows.poll()) != null; ) {
+    int misses = 0;
+    for (int i = 0; i < rows.size(); ) {
+      Table.Row row = rows.get(i);
       Outcome outcome = row.isData() ? read(row, last) : new TitleOrHeader(row.line());
-      last = outcome instanceof Valid valid ? valid.series() : last;
+      int end = i + 1;
+      if (outcome instanceof Valid valid) {
+        last = valid.series();
+        EvenRows following =
+            scanner != null && (++misses < SCAN_BACKOFF || misses % SCAN_BACKOFF == 0)
+                ? scanner.scan(rows, i, valid)
+                : null;
+        if (following != null) {
+          misses = 0;
+          end += following.count();
+          outcome = new Continued(valid, following, rows.subList(i + 1, end));
+        }
+      }
       outcomes.add(outcome);
+      i = end;
     }
     return outcomes;
+  }
+
+  private EvenRowScanner scanner() {
+    @Nullable CellReader[] readers = new CellReader[header.names().size()];
+    for (int i = 0; i < columns.length; i++) {
+      readers[columns[i]] = ofColumns[i].length == 1 ? ofColumns[i][0] : null;
+    }
+    return new EvenRowScanner(parser, time.columns().getFirst(), mark, readers);
   }
 
   private Outcome read(Table.Row row, Reading.@Nullable Series last) {

@@ -13,6 +13,7 @@ import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.vitals.Algorithm;
 import dev.millrace.analysis.vitals.ArterialWave;
+import dev.millrace.analysis.vitals.EvenRows;
 import dev.millrace.analysis.vitals.Timeline;
 import dev.millrace.analysis.vitals.VitalSigns;
 import dev.millrace.tables.BadRecording;
@@ -21,11 +22,11 @@ import dev.millrace.tables.DateText;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Table;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Queue;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// The pipeline for a table: check the rows, sort them, remove duplicates, run the algorithms.
 public final class TableAnalysis {
   private static final long SORT_BYTES = 8 << 20;
-  private static final int BLOCK_CHARS = 1 << 15;
+  private static final int BLOCK_CHARS = 1 << 17;
 
   /// What a row takes on the heap besides its text, in the measure of [#BLOCK_CHARS].
   private static final int ROW_CHARS = 32;
@@ -82,10 +83,16 @@ public final class TableAnalysis {
 
   /// Analyses a table.
   ///
+  /// @param cleanedFile begins `cleaned.csv` under the name that it gets
   /// @throws BadRecording also when more rows are damaged than the template allows
   /// @throws OpenDoubts when the table leaves a question open
   public static void run(
-      String file, Rows.Opener table, Template template, Output output, Findings findings)
+      String file,
+      Rows.Opener table,
+      Template template,
+      Output output,
+      Findings findings,
+      Function<String, OutputStream> cleanedFile)
       throws IOException {
     Layout layout = Layout.detect(file, table, template, Layout.Depth.COMPLETE, output::check);
     var analysis = new TableAnalysis(layout, output, findings);
@@ -97,7 +104,7 @@ public final class TableAnalysis {
       analysis = new TableAnalysis(layout.withAllColumns(output::check), output, findings);
       analysis.read();
     }
-    analysis.analyse();
+    analysis.analyse(cleanedFile);
   }
 
   private ExternalSort newSort() {
@@ -118,21 +125,22 @@ public final class TableAnalysis {
 
   private void read() throws IOException {
 
+    boolean together = !hasSamples();
     try (Table.Cursor rows = layout.table().open(output::check);
         OrderedWork<List<RowReader.Outcome>> work = output.inParallel(this::take)) {
       while (true) {
-        Queue<Table.Row> block = nextBlock(rows);
+        List<Table.Row> block = nextBlock(rows);
         if (block.isEmpty()) {
           break;
         }
-        work.add(() -> reader.read(block));
+        work.add(() -> reader.read(block, together));
       }
       work.finish();
     }
   }
 
-  private static Queue<Table.Row> nextBlock(Table.Cursor rows) throws IOException {
-    Queue<Table.Row> block = new ArrayDeque<>(BLOCK_CHARS / ROW_CHARS);
+  private static List<Table.Row> nextBlock(Table.Cursor rows) throws IOException {
+    List<Table.Row> block = new ArrayList<>(BLOCK_CHARS / ROW_CHARS);
     int chars = 0;
     for (Table.Row row; chars < BLOCK_CHARS && (row = rows.next()) != null; ) {
       block.add(row);
@@ -144,7 +152,13 @@ public final class TableAnalysis {
   private void take(List<RowReader.Outcome> outcomes) throws IOException {
     for (RowReader.Outcome outcome : outcomes) {
       switch (outcome) {
-        case RowReader.Valid row -> take(row);
+        case RowReader.Valid row -> {
+          Reading reading = accept(row);
+          if (reading != null) {
+            sort.add(reading);
+          }
+        }
+        case RowReader.Continued rows -> take(rows);
         case RowReader.TitleOrHeader(Rows.Line line) -> {
           lastLine = line.number();
           trace.note(line.number(), "", "title or header", line.text());
@@ -160,13 +174,38 @@ public final class TableAnalysis {
     }
   }
 
-  private void take(RowReader.Valid row) throws IOException {
+  private void take(RowReader.Continued rows) throws IOException {
+    Reading first = accept(rows.first());
+    if (first != null) {
+      EvenRows following = rows.following().after(first.micros());
+      if (!timing.sampling().isGap(following.stepMicros(), timing.sampling().stepMicros(), 1)
+          && steps.skip(following)) {
+        int count = following.count();
+        previous = first.follower(following, count - 1);
+        lastLine += count;
+        evenSteps += count;
+        evenMicros += count * following.stepMicros();
+        var _ =
+            clock.read(
+                rows.first().stamp() + 2L * count * following.stepMicros(),
+                first.series(),
+                lastLine);
+        sort.add(first.with(following));
+        return;
+      }
+      sort.add(first);
+    }
+    take(reader.read(rows.rows(), false));
+  }
+
+  /// Gives a row its time. Returns null if it is rejected.
+  private @Nullable Reading accept(RowReader.Valid row) throws IOException {
     long micros = clock.read(row.stamp(), row.series(), row.line());
     if (micros == DateText.NONE) {
       trace.reject(row.line(), "not a valid time", row.text());
       trace.setAside.add(
           row.line(), List.of(new SetAside.Guess(row.series().person(), row.cells())));
-      return;
+      return null;
     }
     if (row.text().indexOf('\uFFFD') >= 0) {
       trace.value(
@@ -190,7 +229,7 @@ public final class TableAnalysis {
     }
     previous = reading;
     steps.add(reading);
-    sort.add(reading);
+    return reading;
   }
 
   private void follow(Reading before, Reading row) {
@@ -203,7 +242,7 @@ public final class TableAnalysis {
     }
   }
 
-  private void analyse() throws IOException {
+  private void analyse(Function<String, OutputStream> cleanedFile) throws IOException {
     layout.warnings().forEach(findings::warn);
     long damaged;
     try {
@@ -228,7 +267,11 @@ public final class TableAnalysis {
         }
       }
       separateStretches();
-      damaged = clean();
+      damaged =
+          clean(
+              layout.template().writesCleaned()
+                  ? cleanedFile.apply("cleaned.csv")
+                  : OutputStream.nullOutputStream());
     } finally {
       trace.addTo(findings);
     }
@@ -253,9 +296,9 @@ public final class TableAnalysis {
   }
 
   /// Returns the number of kept rows that are damaged.
-  private long clean() throws IOException {
+  private long clean(OutputStream cleaned) throws IOException {
     try (var kept =
-        new KeptRows(layout, clock.writer(), trace, output, algorithms(), hasSamples())) {
+        new KeptRows(layout, clock.writer(), trace, output, algorithms(), hasSamples(), cleaned)) {
       var duplicates =
           new Duplicates(layout, clock.writer(), trace, conflict == Template.Conflict.FAIL, kept);
       if (hasSamples() && timing.clock().basis() == RowClock.Basis.TIMES) {

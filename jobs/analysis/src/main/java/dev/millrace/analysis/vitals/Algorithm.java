@@ -9,4 +9,11 @@ public interface Algorithm {
 
   /// Completes the files and the findings.
   void finish() throws IOException;
+
+  /// Adds rows that are each a moment of their own.
+  default void addAll(String person, EvenRows rows) throws IOException {
+    for (int i = 0; i < rows.count(); i++) {
+      add(rows.moment(person, i));
+    }
+  }
 }

@@ -57,6 +57,45 @@ final class Burden {
     heldIsSpot = spot;
     held = heldCount < held.length ? held : Arrays.copyOf(held, 2 * heldCount);
     held[heldCount++] = value;
+    noteExtremes(micros, value);
+  }
+
+  /// Returns the end of the rows from `from` on in which no listed episode begins or ends.
+  int endOfSteady(EvenRows rows, int index, int from, int to) {
+    return heldCount != 1 || rows.stepMicros() > SPOT_MICROS
+        ? from
+        : above.endOfSide(
+            held[0], rows, index, from, below.endOfSide(held[0], rows, index, from, to));
+  }
+
+  /// Adds values that [#endOfSteady] has allowed.
+  void addAll(ColumnSlice slice) throws IOException {
+    add(slice.micros(0), slice.values[0], false);
+    below.addAll(slice);
+    nearlyBelow.addAll(slice);
+    above.addAll(slice);
+    for (int i = 0; i + 1 < slice.count && (oximetry != null || resting.length > 0); i++) {
+      for (RestingRate check : resting) {
+        check.add(slice.micros(i), slice.values[i], slice.stepMicros);
+      }
+      if (oximetry != null) {
+        oximetry.add(slice.values[i], slice.stepMicros);
+      }
+    }
+    observedMicros += slice.lastMicros() - heldSinceMicros;
+    heldSinceMicros = slice.lastMicros();
+    held[0] = slice.last();
+    if (slice.min >= lowest && slice.max <= highest && course.covers(heldSinceMicros)) {
+      course.add(heldSinceMicros, slice.min);
+      course.add(heldSinceMicros, slice.max);
+    } else {
+      for (int i = 1; i < slice.count; i++) {
+        noteExtremes(slice.micros(i), slice.values[i]);
+      }
+    }
+  }
+
+  private void noteExtremes(long micros, double value) {
     course.add(micros, value);
     if (value < lowest) {
       lowest = value;

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The cells of one row that are not empty, in two arrays, because a table may have billions. A
@@ -127,7 +126,9 @@ public final class Cells {
   }
 
   public List<Cell> list() {
-    return IntStream.range(0, size).mapToObj(this::get).toList();
+    var all = new Cell[size];
+    Arrays.setAll(all, this::get);
+    return List.of(all);
   }
 
   public void countIn(int index, ChannelCounter counter) {

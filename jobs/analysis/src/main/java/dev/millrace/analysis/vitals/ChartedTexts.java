@@ -120,6 +120,10 @@ public final class ChartedTexts {
     return new Report.Quote(Text.printable(text, SHOWN_CHARS), 1, timeline.point(value, micros));
   }
 
+  boolean isSupply(int field) {
+    return supplies.get(field);
+  }
+
   List<String> notes() {
     return filled.stream().mapToObj(field -> columns.get(field).name()).toList();
   }

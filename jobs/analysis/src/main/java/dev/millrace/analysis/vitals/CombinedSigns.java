@@ -104,10 +104,35 @@ final class CombinedSigns {
   void add(int field, double value) {
     byte[] own = bands[field];
     if (own.length > 0) {
-      int now = Double.isNaN(value) ? 0 : own[Math.clamp((int) (value * 10 + 0.5), 0, MAX_TENTHS)];
+      int now = Double.isNaN(value) ? 0 : pointsOf(own, value);
       total += now - points[field];
       points[field] = now;
       valueMicros[field] = lastMicros;
+    }
+  }
+
+  private static int pointsOf(byte[] own, double value) {
+    return own[Math.clamp((int) (value * 10 + 0.5), 0, MAX_TENTHS)];
+  }
+
+  /// Returns the most points that some values add to the present ones. The extremes have the most.
+  int highestRise(int field, ColumnSlice slice) {
+    byte[] own = bands[field];
+    return own.length == 0
+        ? 0
+        : Math.max(0, Math.max(pointsOf(own, slice.min), pointsOf(own, slice.max)) - points[field]);
+  }
+
+  /// Adds rows. If none can reach a trigger, only the last two matter.
+  ///
+  /// @param rise the sum of [#highestRise] over their columns
+  void addAll(EvenRows rows, int from, int to, int rise) {
+    boolean calm = heldMicros[0] == 0 && total + rise < TRIGGERS.getFirst().points;
+    for (int row = calm ? Math.max(from, to - 2) : from; row < to; row++) {
+      advanceTo(rows.micros(row));
+      for (int i = 0; i < rows.width(); i++) {
+        add(rows.field(i), rows.value(row, i));
+      }
     }
   }
 

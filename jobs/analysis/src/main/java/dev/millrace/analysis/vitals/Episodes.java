@@ -105,7 +105,7 @@ final class Episodes {
   ///
   /// @param single whether it is a spot check, so that nothing says that it was brief
   void add(long micros, double value, long lengthMicros, boolean single) throws IOException {
-    if (side * (value - limit) > 0) {
+    if (isBeyond(value)) {
       addBeyond(micros, value, lengthMicros, single);
     } else if (beyond) {
       end();
@@ -113,6 +113,40 @@ final class Episodes {
       seenMicros = 0;
       Arrays.fill(beyondMicros, 0);
       beyond = false;
+    }
+  }
+
+  private boolean isBeyond(double value) {
+    return side * (value - limit) > 0;
+  }
+
+  /// Returns the first row that is on the other side of the limit, or `from` if `held` already is.
+  int endOfSide(double held, EvenRows rows, int index, int from, int to) {
+    if (isBeyond(held) != beyond) {
+      return from;
+    }
+    // The margin keeps rounding from hiding a crossing. It can only end the range early.
+    double scaled = side * limit * EvenRows.SCALE;
+    int row = Double.isNaN(limit) ? to : from;
+    if (beyond) {
+      while (row < to && side * rows.scaled(row, index) > scaled + 0.5) {
+        row++;
+      }
+    } else {
+      while (row < to
+          && (side * rows.scaled(row, index) < scaled - 0.5 || !isBeyond(rows.value(row, index)))) {
+        row++;
+      }
+    }
+    return row;
+  }
+
+  /// Adds all values but the last, whose length is not known yet.
+  void addAll(ColumnSlice slice) throws IOException {
+    if (beyond || isBeyond(slice.min) || isBeyond(slice.max)) {
+      for (int i = 0; i + 1 < slice.count; i++) {
+        add(slice.micros(i), slice.values[i], slice.stepMicros, false);
+      }
     }
   }
 

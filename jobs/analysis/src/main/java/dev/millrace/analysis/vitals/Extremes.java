@@ -34,6 +34,11 @@ final class Extremes {
     }
   }
 
+  /// Whether a time is in the current step.
+  boolean covers(long micros) {
+    return micros < endMicros;
+  }
+
   private void advanceTo(long micros) {
     firstMicros = endMicros == Long.MIN_VALUE ? micros : firstMicros;
     for (; (micros - firstMicros) / stepMicros >= STEPS; stepMicros *= 2) {

@@ -39,6 +39,38 @@ final class FrozenValues {
     }
   }
 
+  /// Adds rows. Those between the first and the last change can't be frozen for long, and are
+  /// skipped.
+  ///
+  /// @param watched the fields that count
+  void addAll(EvenRows rows, int from, int to, boolean[] watched) {
+    int lastChange = to - 1;
+    while (lastChange > from && !changesAt(rows, lastChange, watched)) {
+      lastChange--;
+    }
+    boolean brief = (to - from) * rows.stepMicros() < MIN_MICROS;
+    for (int row = from; row < to; ) {
+      for (int i = 0; i < rows.width(); i++) {
+        if (watched[rows.field(i)]) {
+          add(rows.field(i), rows.micros(row), rows.value(row, i));
+        }
+      }
+      row =
+          brief && changes >= MIN_CHANGES && sinceMicros == rows.micros(row)
+              ? Math.max(row + 1, lastChange - 1)
+              : row + 1;
+    }
+  }
+
+  private static boolean changesAt(EvenRows rows, int row, boolean[] watched) {
+    for (int i = 0; i < rows.width(); i++) {
+      if (watched[rows.field(i)] && rows.scaled(row, i) != rows.scaled(row - 1, i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// @param lastMicros the time of the person's last row
   Optional<Report.Stretch> finish(Timeline timeline, long lastMicros) {
     return toMicros - fromMicros >= MIN_MICROS && (changes == 0 || changes >= MIN_CHANGES)

@@ -53,6 +53,21 @@ final class Grid {
     counts[field]++;
   }
 
+  /// Returns the first row from `from` on that is not in the current step.
+  int endOfStep(EvenRows rows, int from) {
+    return filled ? rows.countBefore(fromMicros + stepMicros) : from;
+  }
+
+  /// Adds values of the current step.
+  void addAll(int field, ColumnSlice slice) {
+    double sum = sums[field];
+    for (int i = 0; i < slice.count; i++) {
+      sum += slice.values[i];
+    }
+    sums[field] = sum;
+    counts[field] += slice.count;
+  }
+
   void flush() throws IOException {
     if (!filled) {
       return;

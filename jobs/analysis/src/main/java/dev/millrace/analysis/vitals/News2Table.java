@@ -119,6 +119,16 @@ final class News2Table {
     ofRound.addAll(own.keySet());
   }
 
+  void addAll(String name, EvenRows rows, int from, int to) throws IOException {
+    if (idle) {
+      incomplete += to - from;
+      return;
+    }
+    for (int row = from; row < to; row++) {
+      add(rows.moment(name, row));
+    }
+  }
+
   /// Returns the parameters of a row. When two columns have one parameter, the one that the
   /// template lists first counts. Oxygen counts if any column has it.
   private Map<Parameter, Double> parameters(Cells cells) {

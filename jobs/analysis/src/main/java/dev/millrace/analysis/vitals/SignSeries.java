@@ -151,6 +151,48 @@ final class SignSeries {
     }
   }
 
+  /// Returns the end of the rows from `from` on that continue this series at its usual interval,
+  /// and end neither a window nor an episode.
+  int endOfSteady(long moment, EvenRows rows, int index, int from, int to) {
+    boolean steady =
+        measured
+            && ahead.isEmpty()
+            && !skipped
+            && !sittings.active()
+            && moment == lastMoment
+            && absentMicros == NONE
+            && intervalMicros == rows.stepMicros()
+            && lastValueMicros == rows.micros(from - 1)
+            && drawnMicros <= lastValueMicros
+            && tables.gapSeconds().isEmpty();
+    return steady
+        ? burden.endOfSteady(rows, index, from, Math.min(to, windows.endOfWindow(rows, from)))
+        : from;
+  }
+
+  /// Adds and counts values that [#endOfSteady] has allowed.
+  void addAll(ColumnSlice slice) throws IOException {
+    // Further equal steps change nothing.
+    for (int i = 0; i < Math.min(slice.count, NEARBY_STEPS); i++) {
+      lapses.step(slice.micros(i - 1), slice.micros(i));
+      addStep(slice.stepMicros);
+    }
+    lastMoment += slice.count;
+    lastCellMicros = slice.lastMicros();
+    lastValueMicros = lastCellMicros;
+    lastValue = slice.last();
+    counter.addAll(slice.values, slice.count);
+    windows.addAll(slice);
+    burden.addAll(slice);
+    for (int i = 0; i < slice.count; i++) {
+      trend.add(slice.seconds[i], slice.values[i]);
+    }
+    if (chart != null) {
+      drawnMicros = lastCellMicros;
+      chart.addAll(slice.seconds, slice.values, slice.count);
+    }
+  }
+
   private boolean isLate(long micros) {
     return lastCellMicros != NONE && micros - lastCellMicros > intervalMicros * 3 / 2;
   }

@@ -41,6 +41,7 @@ public final class VitalSigns implements Algorithm {
   private final Findings findings;
   private final SignTables tables;
   private final Grid grid;
+  private final ColumnSlice slice = new ColumnSlice();
   private final CombinedSigns combined;
   private final ChartedTexts texts;
   private final @Nullable News2Table news2;
@@ -133,6 +134,50 @@ public final class VitalSigns implements Algorithm {
     zeros.endMoment();
     if (news2 != null) {
       news2.add(moment);
+    }
+  }
+
+  /// Adds the rows column by column, as far as that gives the same result. The signs share their
+  /// files, so a row at which a window, a gap or an episode is written is added as a moment.
+  @Override
+  public void addAll(String name, EvenRows rows) throws IOException {
+    for (int from = 0, count = rows.count(); from < count; ) {
+      int to = name.equals(person) && !zeros.anyAtZero() ? grid.endOfStep(rows, from) : from;
+      for (int i = 0; i < rows.width() && to > from; i++) {
+        SignSeries own = series[rows.field(i)];
+        to =
+            own == null || texts.isSupply(rows.field(i))
+                ? from
+                : own.endOfSteady(moments, rows, i, from, to);
+      }
+      if (to > from) {
+        addColumns(name, rows, from, to);
+        from = to;
+      } else {
+        add(rows.moment(name, from++));
+      }
+    }
+  }
+
+  private void addColumns(String name, EvenRows rows, int from, int to) throws IOException {
+    slice.selectRows(rows, from, to, tables.timeline());
+    passedMicros += slice.lastMicros() - lastMicros;
+    lastMicros = slice.lastMicros();
+    latestMicros = Math.max(latestMicros, lastMicros);
+    moments += slice.count;
+    int rise = 0;
+    for (int i = 0; i < rows.width(); i++) {
+      int field = rows.field(i);
+      slice.load(rows, from, i);
+      rise += combined.highestRise(field, slice);
+      zeros.addAll(field, slice);
+      grid.addAll(field, slice);
+      series(name, field).addAll(slice);
+    }
+    combined.addAll(rows, from, to, rise);
+    frozen.addAll(rows, from, to, hasRange);
+    if (news2 != null) {
+      news2.addAll(name, rows, from, to);
     }
   }
 

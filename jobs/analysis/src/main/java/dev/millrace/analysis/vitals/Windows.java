@@ -43,6 +43,18 @@ final class Windows {
     values[count++] = value;
   }
 
+  /// Returns the first row from `from` on that doesn't fit into the current window.
+  int endOfWindow(EvenRows rows, int from) {
+    return Math.min(
+        from + values.length - count, rows.countBefore((window + 1) * tables.windowMicros()));
+  }
+
+  /// Adds values that fit into the current window.
+  void addAll(ColumnSlice slice) {
+    System.arraycopy(slice.values, 0, values, count, slice.count);
+    count += slice.count;
+  }
+
   void flush() throws IOException {
     if (count == 0) {
       return;

@@ -173,6 +173,30 @@ final class ZeroReadings {
     sensor.cellMicros = micros;
   }
 
+  boolean anyAtZero() {
+    return atZero > 0;
+  }
+
+  /// Adds values that continue those of a sensor, while no sensor reads 0.
+  void addAll(int field, ColumnSlice slice) {
+    Sensor sensor = byField[field];
+    if (sensor == null) {
+      return;
+    }
+    add(field, slice.micros(0), slice.values[0]);
+    double weight = slice.stepMicros < USUAL_MICROS ? slice.stepMicros * (1 / USUAL_MICROS) : 1;
+    double usual = sensor.usual;
+    for (int i = 1; i < slice.count; i++) {
+      usual += (slice.values[i - 1] - usual) * weight;
+    }
+    sensor.usual = usual;
+    sensor.value = slice.last();
+    sensor.valuesInARow += slice.count - 1;
+    sensor.continuous |= sensor.valuesInARow > 1;
+    sensor.cellMicros = slice.lastMicros();
+    nowMicros = slice.lastMicros();
+  }
+
   /// Compares the signs, after all values of a moment were added.
   void endMoment() {
     for (int i = 0; atZero > 0 && i < sensors.size(); i++) {

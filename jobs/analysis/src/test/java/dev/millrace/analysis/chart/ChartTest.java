@@ -10,10 +10,13 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.tables.Source;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChartTest {
   @Test
@@ -78,15 +81,39 @@ final class ChartTest {
   }
 
   @Test
+  void packedSamplesAreReadBackExactly() throws IOException {
+    for (double unit : new double[] {1, 200, 1e5, Math.PI}) {
+      IntToDoubleFunction value =
+          i -> i % 1000 == 7 ? Double.NaN : (i * 7919 % (int) (100 + unit) - 50) / unit;
+      IntToDoubleFunction seconds = i -> i / 360.0 + (i > 4200 ? 0.5 : 0);
+      byte[] file = chart(9000, seconds, value);
+      assertThat(file.length).isLessThan(9000 * (unit == 200 ? 3 : 5));
+      List<Column> view =
+          new ChartReader(Source.of("c", file)).view(3999.5 / 360, 4500 / 360.0, 800).columns();
+      for (int i = 3999; i < 4300; i++) {
+        float stored = (float) value.applyAsDouble(i);
+        assertThat(view.get(i - 3999))
+            .isEqualTo(
+                new Column(
+                    Math.round(seconds.applyAsDouble(i) * 1e6) / 1e6,
+                    stored,
+                    stored,
+                    Float.isNaN(stored)));
+      }
+    }
+  }
+
+  @Test
   void anEmptySeriesHasNoColumns() throws IOException {
     ChartReader reader = new ChartReader(Source.of("c", chart(0, i -> i, i -> i)));
     assertThat(reader.view(-1e300, 1e300, 800).columns()).isEmpty();
     assertThatThrownBy(() -> reader.view(1, Double.NaN, 800)).hasMessageContaining("not a range");
   }
 
-  @Test
-  void aDamagedFileGivesAViewOrAClearError() throws IOException {
-    byte[] good = chart(300, i -> i, i -> i);
+  @ParameterizedTest
+  @ValueSource(ints = {300, 4100})
+  void aDamagedFileGivesAViewOrAClearError(int samples) throws IOException {
+    byte[] good = chart(samples, i -> i, i -> i % 200);
     assertThatThrownBy(() -> new ChartReader(Source.of("c", Arrays.copyOf(good, good.length - 1))))
         .hasMessageContaining("damaged");
     for (int at = 0; at < good.length; at++) {

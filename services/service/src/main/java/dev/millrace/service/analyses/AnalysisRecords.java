@@ -1,8 +1,5 @@
 package dev.millrace.service.analyses;
 
-import dev.millrace.base.Failures;
-import dev.millrace.model.JobOptions;
-import dev.millrace.model.Priority;
 import static dev.millrace.records.Versions.unlessMissing;
 import static dev.millrace.service.analyses.StoredAnalysis.KIND;
 
@@ -12,6 +9,7 @@ import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
@@ -28,12 +26,14 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Handlers;
@@ -78,7 +78,8 @@ public final class AnalysisRecords {
   public void addTo(Handlers handlers) {
     handlers.add(
         AnalysisOperations.START_ANALYSIS,
-        (caller, request) -> start(caller, request, guard.jobs(caller), Review.PENDING, Priority.NORMAL));
+        (caller, request) ->
+            start(caller, request, guard.jobs(caller), Review.PENDING, Priority.NORMAL));
     handlers.add(
         AnalysisOperations.FIND_RECORDINGS,
         (caller, request) -> StoredRecordings.find(guard.files(caller), request));
@@ -90,35 +91,61 @@ public final class AnalysisRecords {
   ///
   /// @param jobs of the caller
   /// @param findings what the rule tells the receivers of the alerts
-/// @param recomputed whether only the built-in analysis has changed since the present result. The job then has a low priority, and only new or worse findings are reported
+  /// @param recomputed whether only the built-in analysis has changed since the present result. The
+  ///   job then has a low priority, and only new or worse findings are reported
   public Analysis start(
       Caller caller,
       AnalysisOperations.Start request,
       Jobs jobs,
       String rule,
-      Optional<FindingDetail> findings, boolean recomputed) {
+      Optional<FindingDetail> findings,
+      boolean recomputed) {
     return start(
         caller,
         request,
         jobs,
-        Review.PENDING.with(
-            findings.map(detail ->
-                new Review.Message(
-                    rule,
-                    "",
-                    detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
-                    List.of()))).after(recomputed ? alreadyKnown(request) : Optional.empty()), recomputed ? Priority.LOW : Priority.NORMAL); }
+        Review.PENDING
+            .with(
+                findings.map(detail ->
+                    new Review.Message(
+                        rule,
+                        "",
+                        detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
+                        List.of())))
+            .after(recomputed ? alreadyKnown(request) : Optional.empty()),
+        recomputed ? Priority.LOW : Priority.NORMAL);
+  }
 
-/// Returns what the present result has reported, unless its message is still unsent.
-private Optional<Review.Earlier> alreadyKnown(AnalysisOperations.Start request) {
-Review review = records.get(KIND, request.bucket() + "/" + request.path()).flatMap(row -> row.value().review()).orElse(Review.CLOSED);
-if (review.standing() == Review.Standing.PENDING || review.standing() == Review.Standing.CLOSED || review.due()) { return review.earlier(); }
-return Failures.emptyOn(Failures.USER_ERRORS, () -> Verdict.of(Analyses.report(engine.files(), request.bucket(), request.path().value())))
-.map(verdict -> new Review.Earlier(review.standing(), verdict.findings().stream().limit(Review.Earlier.MAX_FINDINGS).toList(), review.seen()));
-}
+  /// Returns what the present result has reported, unless its message is still unsent.
+  private Optional<Review.Earlier> alreadyKnown(AnalysisOperations.Start request) {
+    Review review =
+        records
+            .get(KIND, request.bucket() + "/" + request.path())
+            .flatMap(row -> row.value().review())
+            .orElse(Review.CLOSED);
+    if (review.standing() == Review.Standing.PENDING
+        || review.standing() == Review.Standing.CLOSED
+        || review.due()) {
+      return review.earlier();
+    }
+    return Failures.emptyOn(
+            Failures.USER_ERRORS,
+            () ->
+                Verdict.of(
+                    Analyses.report(engine.files(), request.bucket(), request.path().value())))
+        .map(verdict ->
+            new Review.Earlier(
+                review.standing(),
+                verdict.findings().stream().limit(Review.Earlier.MAX_FINDINGS).toList(),
+                review.seen()));
+  }
 
   private Analysis start(
-      Caller caller, AnalysisOperations.Start request, Jobs jobs, Review review, Priority priority) {
+      Caller caller,
+      AnalysisOperations.Start request,
+      Jobs jobs,
+      Review review,
+      Priority priority) {
     if (request.inputs().isEmpty() || request.path().value().endsWith("/")) {
       throw MillraceException.invalid(
           "analysis: no inputs, or a path with a final '/': name the files and the folder");
@@ -135,7 +162,9 @@ return Failures.emptyOn(Failures.USER_ERRORS, () -> Verdict.of(Analyses.report(e
                 template,
                 Optional.of(request.bucket()),
                 Optional.of(request.path()),
-                JobOptions.USUAL.with(priority).with(request.volunteers().orElse(VolunteerUse.NONE))));
+                JobOptions.USUAL
+                    .with(priority)
+                    .with(request.volunteers().orElse(VolunteerUse.NONE))));
     var started =
         new StoredAnalysis(
             request.bucket(),

@@ -10,24 +10,33 @@ import java.util.Optional;
 /// @param priority orders those of one standing; the highest comes first
 /// @param message present until the receivers of the alerts have it
 /// @param earlier present while the result of an earlier release is being recomputed
-record Review(Standing standing, double priority, Optional<Seen> seen, Optional<Message> message, Optional<Earlier> earlier) {
+record Review(
+    Standing standing,
+    double priority,
+    Optional<Seen> seen,
+    Optional<Message> message,
+    Optional<Earlier> earlier) {
   static final Review PENDING = new Review(Standing.PENDING, 0, Optional.empty(), Optional.empty());
   static final Review CLOSED = new Review(Standing.CLOSED, 0, Optional.empty(), Optional.empty());
 
-  Review(Standing standing, double priority, Optional<Seen> seen, Optional<Message> message) { this(standing, priority, seen, message, Optional.empty()); }
+  Review(Standing standing, double priority, Optional<Seen> seen, Optional<Message> message) {
+    this(standing, priority, seen, message, Optional.empty());
+  }
 
-/// What people already know from the result that is being recomputed.
-///
-/// @param findings the first [#MAX_FINDINGS] of [Verdict#findings]
-record Earlier(Standing standing, List<Integer> findings, Optional<Seen> seen) {
-static final int MAX_FINDINGS = 500;
+  /// What people already know from the result that is being recomputed.
+  ///
+  /// @param findings the first [#MAX_FINDINGS] of [Verdict#findings]
+  record Earlier(Standing standing, List<Integer> findings, Optional<Seen> seen) {
+    static final int MAX_FINDINGS = 500;
 
-/// Whether a result has nothing that is new or worse.
-boolean covers(Verdict verdict) {
-return verdict.standing() == Standing.NOT_JUDGED || (verdict.standing() == standing && findings.containsAll(verdict.findings()));
-}}
+    /// Whether a result has nothing that is new or worse.
+    boolean covers(Verdict verdict) {
+      return verdict.standing() == Standing.NOT_JUDGED
+          || (verdict.standing() == standing && findings.containsAll(verdict.findings()));
+    }
+  }
 
-/// The names are keys of the index.
+  /// The names are keys of the index.
   enum Standing {
     /// The report has not been read yet.
     PENDING,
@@ -57,9 +66,12 @@ return verdict.standing() == Standing.NOT_JUDGED || (verdict.standing() == stand
   }
 
   Review with(Optional<Message> other) {
-    return new Review(standing, priority, seen, other, earlier); }
+    return new Review(standing, priority, seen, other, earlier);
+  }
 
-Review after(Optional<Earlier> other) { return new Review(standing, priority, seen, message, other); }
+  Review after(Optional<Earlier> other) {
+    return new Review(standing, priority, seen, message, other);
+  }
 
   /// No one is told of what was seen.
   Review seenBy(Optional<Seen> other) {

@@ -139,16 +139,21 @@ public final class Reviewer {
       StoredAnalysis analysis, Review before, Optional<Verdict> verdict) {
     Standing standing = verdict.map(Verdict::standing).orElse(Standing.PENDING);
     double priority = verdict.map(Verdict::priority).orElse(0.0);
-    Optional<Review.Earlier> known = before.earlier().filter(earlier -> verdict.filter(earlier::covers).isPresent());
-if (known.isPresent()) { return Optional.of(new Review(standing, priority, before.seen().or(known.get()::seen), Optional.empty())); }
-var after =
+    Optional<Review.Earlier> known =
+        before.earlier().filter(earlier -> verdict.filter(earlier::covers).isPresent());
+    if (known.isPresent()) {
+      return Optional.of(
+          new Review(standing, priority, before.seen().or(known.get()::seen), Optional.empty()));
+    }
+    var after =
         new Review(
             standing,
             priority,
             before.standing() == standing || before.standing() == Standing.PENDING
                 ? before.seen()
                 : Optional.empty(),
-            standing == Standing.CLOSED ? Optional.empty() : before.message(), before.earlier().filter(_ -> verdict.isEmpty()));
+            standing == Standing.CLOSED ? Optional.empty() : before.message(),
+            before.earlier().filter(_ -> verdict.isEmpty()));
     if (verdict.isEmpty() || after.message().isEmpty() || standing == before.standing()) {
       return Optional.of(after);
     }

@@ -1,8 +1,5 @@
 package dev.millrace.service.analyses;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.ArrayList;
 import dev.millrace.analysis.cohort.Summaries;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.base.Text;
@@ -10,16 +7,27 @@ import dev.millrace.client.operation.CohortOperations;
 import dev.millrace.client.operation.CohortOperations.PersonSummary;
 import dev.millrace.client.operation.CohortOperations.Severity;
 import dev.millrace.service.analyses.Review.Standing;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// What an ended analysis says in short. Of several persons, the one with the worst result counts.
 ///
 /// @param text a phrase, which may have a patient's name and figures
-/// @param findings a digest for each finding of any person, which has its sign and severity but no figure
-record Verdict(Standing standing, double priority, Optional<Severity> severity, String text, List<Integer> findings) {
-private Verdict(Standing standing, double priority, Optional<Severity> severity, String text) { this(standing, priority, severity, text, List.of()); }
+/// @param findings a digest for each finding of any person, which has its sign and severity but no
+///   figure
+record Verdict(
+    Standing standing,
+    double priority,
+    Optional<Severity> severity,
+    String text,
+    List<Integer> findings) {
+  private Verdict(Standing standing, double priority, Optional<Severity> severity, String text) {
+    this(standing, priority, severity, text, List.of());
+  }
 
   static Verdict failed(String why) {
     return new Verdict(Standing.FAILED, 0, Optional.empty(), why);
@@ -32,28 +40,37 @@ private Verdict(Standing standing, double priority, Optional<Severity> severity,
           : new Verdict(
               Standing.QUESTION, 0, Optional.empty(), report.doubts().getFirst().question());
     }
-    List<PersonSummary> summaries = Summaries.of(report).persons(); List<Verdict> persons = summaries.stream()
+    List<PersonSummary> summaries = Summaries.of(report).persons();
+    List<Verdict> persons =
+        summaries.stream()
             .map(Verdict::of)
             .sorted(Comparator.comparing(Verdict::standing).thenComparingDouble(it -> -it.priority))
             .toList();
     Verdict worst = persons.getFirst();
     long others = persons.stream().filter(it -> it.standing == worst.standing).count() - 1;
-    String more = others == 0 ? "" : " (and " + others + (others == 1 ? " more person)" : " more persons)");
-return new Verdict(worst.standing, worst.priority, worst.severity, worst.text + more, digests(summaries)); }
+    String more =
+        others == 0 ? "" : " (and " + others + (others == 1 ? " more person)" : " more persons)");
+    return new Verdict(
+        worst.standing, worst.priority, worst.severity, worst.text + more, digests(summaries));
+  }
 
-/// A severe finding also has the digest of a moderate one, so a result that is no worse than another
-/// has a subset of its digests.
-private static List<Integer> digests(List<PersonSummary> persons) {
-List<Integer> digests = new ArrayList<>();
-Map<String, Integer> counts = new HashMap<>();
-for (int person = 0; person < persons.size(); person++) {
-for (var finding : persons.get(person).assessment().orElseThrow().findings()) {
-for (Severity level : List.of(Severity.MODERATE, Severity.SEVERE)) {
-if (finding.severity().compareTo(level) >= 0) {
-String kind = person + " " + level + " " + finding.sign();
-digests.add((kind + " " + counts.merge(kind, 1, Integer::sum)).hashCode());
-}}}}
-return digests; }
+  /// A severe finding also has the digest of a moderate one, so a result that is no worse than
+  /// another has a subset of its digests.
+  private static List<Integer> digests(List<PersonSummary> persons) {
+    List<Integer> digests = new ArrayList<>();
+    Map<String, Integer> counts = new HashMap<>();
+    for (int person = 0; person < persons.size(); person++) {
+      for (var finding : persons.get(person).assessment().orElseThrow().findings()) {
+        for (Severity level : List.of(Severity.MODERATE, Severity.SEVERE)) {
+          if (finding.severity().compareTo(level) >= 0) {
+            String kind = person + " " + level + " " + finding.sign();
+            digests.add((kind + " " + counts.merge(kind, 1, Integer::sum)).hashCode());
+          }
+        }
+      }
+    }
+    return digests;
+  }
 
   private static Verdict of(PersonSummary person) {
     CohortOperations.Assessment assessment = person.assessment().orElseThrow();

@@ -1,6 +1,5 @@
 package dev.millrace.service.rules;
 
-import dev.millrace.model.JobSpec;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.job.AnalyseInstruction;
 import dev.millrace.analysis.report.Report;
@@ -21,6 +20,7 @@ import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.model.AnalysisResults;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
@@ -160,16 +160,25 @@ record AnalysisAction(
     return shared ? scope.path(key) : Recordings.nameOf(scope.path(key));
   }
 
-  private boolean isOutdated(JobId producer) { return new ProgramVersions(parts).isOutdated(rule, Optional.of(producer)); }
+  private boolean isOutdated(JobId producer) {
+    return new ProgramVersions(parts).isOutdated(rule, Optional.of(producer));
+  }
 
-/// Whether a file needs a job only because the built-in analysis has changed.
-private boolean isRecomputed(TrackedFile file) {
-return file.producer().filter(this::isOutdated).isPresent() && matchingReport(file, inputs(file).flatMap(ref -> parts.versions().find(ref).stream()).map(ObjectRef::of).toList()).isPresent();
-}
+  /// Whether a file needs a job only because the built-in analysis has changed.
+  private boolean isRecomputed(TrackedFile file) {
+    return file.producer().filter(this::isOutdated).isPresent()
+        && matchingReport(
+                file,
+                inputs(file)
+                    .flatMap(ref -> parts.versions().find(ref).stream())
+                    .map(ObjectRef::of)
+                    .toList())
+            .isPresent();
+  }
 
-/// Returns the job of the present report, if it has read these versions with this template and its
-/// present script.
-private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs) {
+  /// Returns the job of the present report, if it has read these versions with this template and
+  /// its present script.
+  private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs) {
     var report =
         ObjectRef.current(scope.output().bucket(), new ObjectKey(result(file) + "/" + Report.FILE));
 
@@ -178,14 +187,20 @@ private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs)
         .find(report)
         .filter(version -> !hasDeletionSince(file, version.createdMillis()))
         .flatMap(version -> version.stored().producer())
-        .filter(job -> parts.versions().computedBy(job).filter(spec -> matches(spec, file, inputs)).isPresent()); }
+        .filter(job ->
+            parts
+                .versions()
+                .computedBy(job)
+                .filter(spec -> matches(spec, file, inputs))
+                .isPresent());
+  }
 
-private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) { return 
-            spec.program()
-                    .with(ProgramSettings.NONE)
-                    .equals(program(file).with(ProgramSettings.NONE))
-                && spec.program().settings().withVersions().equals(scriptVersions())
-                && identities(spec.inputs()).equals(identities(inputs));
+  private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) {
+    return spec.program()
+            .with(ProgramSettings.NONE)
+            .equals(program(file).with(ProgramSettings.NONE))
+        && spec.program().settings().withVersions().equals(scriptVersions())
+        && identities(spec.inputs()).equals(identities(inputs));
   }
 
   /// A version keeps its id when its folder is moved. A report has the names of its files.
@@ -220,7 +235,8 @@ private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) 
                 request,
                 parts.guard().jobs(owner, id),
                 rule.name(),
-                rule.options().findings(), isRecomputed(file));
+                rule.options().findings(),
+                isRecomputed(file));
   }
 
   @Override
@@ -246,9 +262,12 @@ private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) 
                 parts.engine().files(), scope.output().bucket(), scope.output().path() + output));
   }
 
-  private Stream<ObjectRef> inputs(TrackedFile file) { return Stream.concat(Stream.of(file.in(scope.bucket())), file.companions().stream().map(scope::current)); }
+  private Stream<ObjectRef> inputs(TrackedFile file) {
+    return Stream.concat(
+        Stream.of(file.in(scope.bucket())), file.companions().stream().map(scope::current));
+  }
 
-private String templateOf(TrackedFile file) {
+  private String templateOf(TrackedFile file) {
     return TemplateJson.argument(template.forFile(place(file)));
   }
 

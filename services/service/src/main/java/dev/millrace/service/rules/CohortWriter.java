@@ -73,10 +73,13 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
     if (progress.busy() || progress.problem().isPresent() || !isDue(progress)) {
       return;
     }
-    writeNow(ledger); }
+    writeNow(ledger);
+  }
 
-/// Writes the files even if the rule is busy. Recordings that are being analysed get no row.
-void writeNow(RuleLedger ledger) { RuleProgress progress = ledger.progress(); RuleAction current = parts.action(rule, parts.owner(rule));
+  /// Writes the files even if the rule is busy. Recordings that are being analysed get no row.
+  void writeNow(RuleLedger ledger) {
+    RuleProgress progress = ledger.progress();
+    RuleAction current = parts.action(rule, parts.owner(rule));
     Optional<String> failure = Optional.empty();
     try {
       switch (current) {

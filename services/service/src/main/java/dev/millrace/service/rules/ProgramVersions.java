@@ -1,34 +1,51 @@
 package dev.millrace.service.rules;
 
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Program;
+import dev.millrace.model.Provenance;
+import dev.millrace.model.Sha256;
 import dev.millrace.program.Instructions;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.task.ResultKey;
-import dev.millrace.model.Provenance;
-import dev.millrace.model.Program;
-import dev.millrace.model.Job;
-import dev.millrace.model.JobId;
-import dev.millrace.model.Sha256;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 
 /// The versions of the built-in programs whose results rules keep up to date: analyses and queries.
 record ProgramVersions(RuleParts parts) {
-private static final class BuiltInPrograms { static final Instructions ALL = Instructions.load(); }
+  private static final class BuiltInPrograms {
+    static final Instructions ALL = Instructions.load();
+  }
 
-/// Returns the digest that a new job of a rule gets in its provenance. It is absent for other
-/// programs.
-Optional<Sha256> digest(StoredRule rule) {
-if (rule.job().isPresent() && !rule.isQuery()) { return Optional.empty(); }
-String name = rule.isQuery() ? Program.SQL : Program.ANALYSIS;
-return  BuiltInPrograms.ALL.has(name)
-? Optional.of(ResultKey.program(new Program.Instruction(name, List.of()), _ -> BuiltInPrograms.ALL.find(name).semantics())) : Optional.empty();
-}
+  /// Returns the digest that a new job of a rule gets in its provenance. It is absent for other
+  /// programs.
+  Optional<Sha256> digest(StoredRule rule) {
+    if (rule.job().isPresent() && !rule.isQuery()) {
+      return Optional.empty();
+    }
+    String name = rule.isQuery() ? Program.SQL : Program.ANALYSIS;
+    return BuiltInPrograms.ALL.has(name)
+        ? Optional.of(
+            ResultKey.program(
+                new Program.Instruction(name, List.of()),
+                _ -> BuiltInPrograms.ALL.find(name).semantics()))
+        : Optional.empty();
+  }
 
-/// Whether an output was computed by another version of the rule's program, or by an unknown one.
-boolean isOutdated(StoredRule rule, Optional<JobId> producer) {
-Optional<Sha256> current = digest(rule);
-return current.isPresent() && !current.equals(producer.flatMap(parts.versions()::job).flatMap(Job::provenance).map(Provenance::program)) && isUpgradeFinished(); }
+  /// Whether an output was computed by another version of the rule's program, or by an unknown one.
+  boolean isOutdated(StoredRule rule, Optional<JobId> producer) {
+    Optional<Sha256> current = digest(rule);
+    return current.isPresent()
+        && !current.equals(
+            producer
+                .flatMap(parts.versions()::job)
+                .flatMap(Job::provenance)
+                .map(Provenance::program))
+        && isUpgradeFinished();
+  }
 
-/// Until then, the nodes of a cluster may have different versions of a program.
-boolean isUpgradeFinished() { return parts.records().inForce(FeatureFormat.newest()); }
+  /// Until then, the nodes of a cluster may have different versions of a program.
+  boolean isUpgradeFinished() {
+    return parts.records().inForce(FeatureFormat.newest());
+  }
 }

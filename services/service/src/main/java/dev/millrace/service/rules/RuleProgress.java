@@ -32,7 +32,9 @@ record RuleProgress(
     Optional<String> problem,
     Optional<Long> quietMillis,
     boolean leavesResults,
-    Optional<String> software, Optional<String> programDigest, Optional<Recomputation.Cursor> recomputing) {
+    Optional<String> software,
+    Optional<String> programDigest,
+    Optional<Recomputation.Cursor> recomputing) {
   static final Kind<RuleProgress> KIND =
       new Kind<>("rule-progress", RuleProgress.class, Kind.Access.NONE);
 
@@ -46,7 +48,9 @@ record RuleProgress(
           Optional.empty(),
           Optional.empty(),
           false,
-          Optional.empty(), Optional.empty(), Optional.empty());
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
 
   /// The problem of a rule that waits for a node.
   static final String OUTAGE =
@@ -121,11 +125,15 @@ record RuleProgress(
     return edit(it -> it.software = versions);
   }
 
-  RuleProgress withProgramDigest(Optional<String> digest) { return edit(it -> it.programDigest = digest); }
+  RuleProgress withProgramDigest(Optional<String> digest) {
+    return edit(it -> it.programDigest = digest);
+  }
 
-RuleProgress withRecomputing(Optional<Recomputation.Cursor> cursor) { return edit(it -> it.recomputing = cursor); }
+  RuleProgress withRecomputing(Optional<Recomputation.Cursor> cursor) {
+    return edit(it -> it.recomputing = cursor);
+  }
 
-RuleProgress writtenBy(String other) {
+  RuleProgress writtenBy(String other) {
     return edit(it -> it.writer = other);
   }
 
@@ -141,7 +149,9 @@ RuleProgress writtenBy(String other) {
         it.problem,
         it.quietMillis,
         it.leavesResults,
-        it.software, it.programDigest, it.recomputing);
+        it.software,
+        it.programDigest,
+        it.recomputing);
   }
 
   private final class Builder {
@@ -153,6 +163,8 @@ RuleProgress writtenBy(String other) {
     Optional<String> problem = problem();
     Optional<Long> quietMillis = quietMillis();
     boolean leavesResults = leavesResults();
-    Optional<String> software = software(); Optional<String> programDigest = programDigest(); Optional<Recomputation.Cursor> recomputing = recomputing();
+    Optional<String> software = software();
+    Optional<String> programDigest = programDigest();
+    Optional<Recomputation.Cursor> recomputing = recomputing();
   }
 }

@@ -151,7 +151,12 @@ public record RuleRecords(Records records) {
       Records.retry(() -> {
         var ledger = new RuleLedger(records, rule, ids);
         // An erased recording that had left the rule has a row, but no record.
-        RuleProgress progress = ledger.progress().withCohortDue().withRecomputing(ledger.progress().recomputing().map(_ -> Recomputation.Cursor.START));
+        RuleProgress progress =
+            ledger
+                .progress()
+                .withCohortDue()
+                .withRecomputing(
+                    ledger.progress().recomputing().map(_ -> Recomputation.Cursor.START));
         // This stops a step that is under way. The position of a listing is a name, too.
         ledger.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
         if (!rule.definition().bucket().equals(bucket)) {

@@ -115,12 +115,15 @@ public final class RuleRunner {
     RuleAction action = parts.action(rule, owner);
     var outputs = new Outputs(parts, rule, ledger, action);
     var dispatcher = new Dispatcher(parts, rule, ledger, action, outputs, owner);
-    var recomputation = new Recomputation(parts, rule, ledger, action); recomputation.begin(); new Intake(parts, rule, ledger, action, outputs, owner).run();
+    var recomputation = new Recomputation(parts, rule, ledger, action);
+    recomputation.begin();
+    new Intake(parts, rule, ledger, action, outputs, owner).run();
     dispatcher.collect();
     if (rule.paused()) {
       return Optional.empty();
     }
-    recomputation.advance(); if (ledger.progress().busy() && !outputs.neighbours().isEmpty()) {
+    recomputation.advance();
+    if (ledger.progress().busy() && !outputs.neighbours().isEmpty()) {
       synchronized (sharedFolders) {
         dispatcher.dispatch();
       }

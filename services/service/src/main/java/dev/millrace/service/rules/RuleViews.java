@@ -29,7 +29,8 @@ record RuleViews(RuleParts parts) {
     // In this order, a change is either unread or in the progress.
     boolean behind = rule.buckets().stream().anyMatch(bucket -> isBehind(rule, bucket));
     Feed.Batch unread = unread(rule, rule.definition().bucket());
-    RuleLedger ledger = parts.ledger(rule); RuleProgress progress = ledger.progress();
+    RuleLedger ledger = parts.ledger(rule);
+    RuleProgress progress = ledger.progress();
     var cohort = new CohortWriter(parts, rule);
     RuleScope scope = rule.scope();
     Optional<String> problem = progress.problem().or(() -> cohort.refusal(progress));
@@ -37,7 +38,8 @@ record RuleViews(RuleParts parts) {
     try {
       RuleAction action = parts.action(rule, parts.owner(rule));
       taken = action::takes;
-      behind |= !action.software().equals(progress.software()); behind |= new Recomputation(parts, rule, ledger, action).isPending();
+      behind |= !action.software().equals(progress.software());
+      behind |= new Recomputation(parts, rule, ledger, action).isPending();
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
@@ -78,7 +80,10 @@ record RuleViews(RuleParts parts) {
   }
 
   private static Optional<String> note(RuleProgress progress, boolean moving) {
-    if (progress.recomputing().isPresent()) { return Optional.of("it is recomputing the results of an earlier version of Millrace"); } if (progress.leavesResults()) {
+    if (progress.recomputing().isPresent()) {
+      return Optional.of("it is recomputing the results of an earlier version of Millrace");
+    }
+    if (progress.leavesResults()) {
       return Optional.of(
           "it leaves out the results of analyses in its folder, unless its pattern names them");
     }

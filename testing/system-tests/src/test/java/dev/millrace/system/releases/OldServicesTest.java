@@ -1,9 +1,9 @@
 package dev.millrace.system.releases;
 
-import dev.millrace.program.Instructions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.millrace.program.Instructions;
 import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
@@ -82,8 +82,11 @@ final class OldServicesTest {
 
       succeed(cli, CHANGE_INPUTS);
       assertThat(keys(cli, "study/sums/")).containsExactly("sums/kept.csv", "sums/new.csv");
-      boolean sameEngine = old.name().startsWith("0.5.") && Instructions.load().find("sql").semantics() == 3;
-assertThat(keys(cli, "--versions study/sums/kept.csv")).as("computed again only by a new version of the query program").hasSize(sameEngine ? 1 : 2);
+      boolean sameEngine =
+          old.name().startsWith("0.5.") && Instructions.load().find("sql").semantics() == 3;
+      assertThat(keys(cli, "--versions study/sums/kept.csv"))
+          .as("computed again only by a new version of the query program")
+          .hasSize(sameEngine ? 1 : 2);
       assertThat(succeed(cli, "\"$MILLRACE\" cat study/sums/new.csv")).isEqualTo("n\n15\n");
       assertThat(keys(cli, "--versions study/versions/"))
           .as("one for each version of an input")

@@ -1,0 +1,120 @@
+package dev.millrace.analysis.chart;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/// Encodes a block of mostly evenly spaced samples, typically in one or two bytes each. The package
+/// documentation has the layout.
+final class PackedBlock {
+  static final int MAX_SAMPLES = 4096;
+  private static final int RUN_BYTES = Short.BYTES + 2 * Double.BYTES;
+
+  private static final int HEADER_BYTES = 8;
+
+  private static final double[] SCALES = {1, 10, 100, 1e3, 1e4, 1e5, 1e6};
+  private static final int MAX_SCALED = (1 << 23) - 2;
+
+  /// Receives decoded samples.
+  interface Samples {
+    void add(double seconds, float value);
+  }
+
+  private PackedBlock() {}
+
+  /// Returns the index after the last sample of the evenly spaced run that begins at `from`.
+  static int endOfRun(double[] seconds, int from, int count) {
+    int end = Math.min(from + 2, count);
+    double step = seconds[end - 1] - seconds[from];
+    double tolerance =
+        4 * Math.ulp(Math.max(Math.abs(seconds[from]), Math.abs(seconds[count - 1])));
+    while (end < count && Math.abs(seconds[end] - seconds[end - 1] - step) <= tolerance) {
+      end++;
+    }
+    return end;
+  }
+
+  /// Encodes a block. `min` and `max` are the extremes of the values other than NaN.
+  static byte[] write(double[] seconds, double[] values, int count, double min, double max) {
+    int end = endOfRun(seconds, 0, count);
+    // In the worst case, each further run has two samples, and the values are floats.
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            HEADER_BYTES + RUN_BYTES * (2 + (count - end) / 2) + Float.BYTES * count);
+    out.putShort((short) count);
+    for (int from = 0; from < count; from = end) {
+      end = from == 0 ? end : endOfRun(seconds, from, count);
+      out.putShort((short) (end - from))
+          .putDouble(seconds[from])
+          .putDouble((seconds[end - 1] - seconds[from]) / Math.max(1, end - from - 1));
+    }
+    int start = out.position();
+    for (int decimals = 0;
+        decimals < SCALES.length
+            && Math.max(Math.abs(min), Math.abs(max)) * SCALES[decimals] < MAX_SCALED;
+        decimals++) {
+      int base = (int) Math.floor(min * SCALES[decimals]) - 1;
+      double range = max * SCALES[decimals] - base;
+      int width = range < 0xff ? 1 : range < 0xffff ? 2 : 3;
+      out.position(start).put((byte) width).put((byte) decimals).putInt(base);
+      if (writeScaled(values, count, SCALES[decimals], base, width, out)) {
+        return Arrays.copyOf(out.array(), out.position());
+      }
+    }
+    out.position(start).put((byte) Float.BYTES);
+    for (int i = 0; i < count; i++) {
+      out.putFloat(ChartWriter.narrow(values[i]));
+    }
+    return Arrays.copyOf(out.array(), out.position());
+  }
+
+  /// Returns false if a value has too many decimals for the scale.
+  private static boolean writeScaled(
+      double[] values, int count, double scale, int base, int width, ByteBuffer out) {
+    int at = out.position();
+    int shift = Integer.SIZE - Byte.SIZE * width;
+    for (int i = 0; i < count; i++, at += width) {
+      double scaled = Math.rint(values[i] * scale);
+      if (scaled / scale == values[i]) {
+        out.putInt(at, ((int) scaled - base) << shift);
+      } else if (Double.isNaN(scaled)) {
+        out.putInt(at, 0);
+      } else {
+        return false;
+      }
+    }
+    out.position(at);
+    return true;
+  }
+
+  static void read(ByteBuffer in, Samples target) {
+    int count = in.getShort();
+    ChartReader.require(count > 0 && count <= MAX_SAMPLES);
+    double[] seconds = new double[count];
+    for (int at = 0; at < count; ) {
+      int length = in.getShort();
+      double first = in.getDouble();
+      double step = in.getDouble();
+      ChartReader.require(length > 0 && length <= count - at);
+      for (int i = 0; i < length; i++) {
+        seconds[at++] = first + i * step;
+      }
+    }
+    int width = in.get();
+    boolean floats = width == Float.BYTES;
+    int decimals = floats ? 0 : in.get();
+    int base = floats ? 0 : in.getInt();
+    ChartReader.require(
+        width > 0 && width <= Float.BYTES && decimals >= 0 && decimals < SCALES.length);
+    for (double time : seconds) {
+      int code = 0;
+      for (int i = 0; i < width; i++) {
+        code = (code << Byte.SIZE) | (in.get() & 0xff);
+      }
+      target.add(
+          time,
+          floats
+              ? Float.intBitsToFloat(code)
+              : code == 0 ? Float.NaN : (float) ((base + code) / SCALES[decimals]));
+    }
+  }
+}

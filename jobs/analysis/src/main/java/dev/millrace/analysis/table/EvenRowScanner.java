@@ -1,0 +1,181 @@
+package dev.millrace.analysis.table;
+
+import dev.millrace.analysis.clock.TimeParser;
+import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.EvenRows;
+import dev.millrace.tables.DateText;
+import dev.millrace.tables.PlainCells;
+import dev.millrace.tables.Rows;
+import dev.millrace.tables.Table;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the rows that continue a checked row: they have the same labels and empty cells, plain
+/// numbers that need no remark, and evenly rising times. Any other row is left to [RowReader]. Not
+/// thread-safe.
+final class EvenRowScanner {
+  /// The length of `2027-03-14 08:00:00`.
+  private static final int ISO_CHARS = 19;
+
+  private static final int MAX_NUMBER_CHARS = 8;
+  private static final long STAMPS_PER_SECOND = 2_000_000;
+
+  private final TimeParser parser;
+  private final int timeColumn;
+  private final char mark;
+
+  /// For each column, its reader if it has one field.
+  private final @Nullable CellReader[] readers;
+
+  /// For each column, the text that it must repeat, or null for a number or the time.
+  private final @Nullable String[] constants;
+
+  private char separator;
+  private int[] values = new int[256];
+  private int size;
+
+  // Within one minute of ISO 8601 times, only the seconds need to be parsed.
+  private @Nullable String minute;
+  private long minuteStamp;
+  private long stamp;
+
+  EvenRowScanner(TimeParser parser, int timeColumn, char mark, @Nullable CellReader[] readers) {
+    this.parser = parser;
+    this.timeColumn = timeColumn;
+    this.mark = mark;
+    this.readers = readers;
+    this.constants = new String[readers.length];
+  }
+
+  /// Returns the rows that continue the one at `index`, with times relative to it, or null. The
+  /// last such row is left out, because the row after it may be its duplicate.
+  @Nullable EvenRows scan(List<Table.Row> rows, int index, RowReader.Valid first) {
+    if (!prepare(rows.get(index), first.cells())) {
+      return null;
+    }
+    size = 0;
+    long step = 0;
+    int count = 0;
+    for (; count <= EvenRows.MAX_ROWS && index + count + 1 < rows.size(); count++) {
+      Table.Row row = rows.get(index + count + 1);
+      if (!row.isData()
+          || row.line().number() != first.line() + count + 1
+          || !read(row.line().text())) {
+        break;
+      }
+      step = count == 0 ? stamp - first.stamp() : step;
+      if (step <= 0 || step % 2 != 0 || stamp != first.stamp() + (count + 1) * step) {
+        break;
+      }
+    }
+    if (count < 2) {
+      return null;
+    }
+    int[] fields = new int[first.cells().size()];
+    Arrays.setAll(fields, first.cells()::field);
+    return new EvenRows(
+        fields, Arrays.copyOf(values, (count - 1) * fields.length), step / 2, step / 2);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Another list means that the columns were rearranged.
+  private boolean prepare(Table.Row row, Cells cells) {
+    Rows.Line line = row.line();
+    if (cells.size() == 0
+        || !(row.cells() instanceof PlainCells plain)
+        || plain != line.cells()
+        || plain.size() != readers.length
+        || line.text().indexOf('\uFFFD') >= 0) {
+      return false;
+    }
+    int next = 0;
+    for (int column = 0; column < readers.length; column++) {
+      CellReader reader = readers[column];
+      boolean number =
+          reader != null
+              && next < cells.size()
+              && cells.field(next) == reader.index()
+              && cells.state(next) == Cells.State.VALUE;
+      next += number ? 1 : 0;
+      constants[column] = number || column == timeColumn ? null : line.written(column);
+    }
+    separator = line.text().charAt(line.written(0).length());
+    return next == cells.size() && separator != mark;
+  }
+
+  private boolean read(String text) {
+    if (size + readers.length > values.length) {
+      values = Arrays.copyOf(values, 2 * (size + readers.length));
+    }
+    int at = 0;
+    for (int column = 0; column < readers.length; column++, at++) {
+      String constant = constants[column];
+      CellReader reader = readers[column];
+      if (constant != null) {
+        at = text.startsWith(constant, at) ? at + constant.length() : -1;
+      } else {
+        at = reader == null ? readTime(text, at) : readNumber(text, at, reader);
+      }
+      if (at < 0
+          || (at < text.length() ? text.charAt(at) != separator : column + 1 < readers.length)) {
+        return false;
+      }
+    }
+    return at == text.length() + 1;
+  }
+
+  /// Returns the end of the number, or -1.
+  private int readNumber(String text, int from, CellReader reader) {
+    int limit = Math.min(text.length(), from + MAX_NUMBER_CHARS);
+    int at = from;
+    long scaled = 0;
+    for (; at < limit && isDigit(text.charAt(at)); at++) {
+      scaled = 10 * scaled + text.charAt(at) - '0';
+    }
+    scaled *= EvenRows.SCALE;
+    if (at < limit && text.charAt(at) == mark) {
+      for (long unit = EvenRows.SCALE / 10;
+          ++at < limit && unit > 0 && isDigit(text.charAt(at));
+          unit /= 10) {
+        scaled += unit * (text.charAt(at) - '0');
+      }
+    }
+    values[size++] = (int) scaled;
+    return reader.isOrdinary(scaled) ? at : -1;
+  }
+
+  /// Returns the end of the time, or -1.
+  private int readTime(String text, int from) {
+    int end = from + ISO_CHARS;
+    if (minute != null
+        && end < text.length()
+        && text.charAt(end) == separator
+        && text.startsWith(minute, from)
+        && seconds(text, end) >= 0) {
+      stamp = minuteStamp + STAMPS_PER_SECOND * seconds(text, end);
+      return end;
+    }
+    end = text.indexOf(separator, from);
+    end = end < 0 ? text.length() : end;
+    String time = Rows.trim(text.substring(from, end));
+    stamp = parser.parse(time);
+    if (stamp == DateText.NONE || time.indexOf('"') >= 0) {
+      return -1;
+    }
+    if (end - from == ISO_CHARS && DateText.iso(time) == stamp >> 1 && seconds(text, end) > 0) {
+      minute = time.substring(0, ISO_CHARS - 2);
+      minuteStamp = stamp - STAMPS_PER_SECOND * seconds(text, end);
+    }
+    return end;
+  }
+
+  private static int seconds(String text, int end) {
+    char tens = text.charAt(end - 2);
+    char ones = text.charAt(end - 1);
+    return tens >= '0' && tens <= '5' && isDigit(ones) ? 10 * (tens - '0') + ones - '0' : -1;
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+}

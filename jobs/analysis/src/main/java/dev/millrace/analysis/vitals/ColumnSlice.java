@@ -1,0 +1,48 @@
+package dev.millrace.analysis.vitals;
+
+/// A range of one column of [EvenRows] as arrays, which are reused. Not thread-safe.
+final class ColumnSlice {
+  /// The times in the charts.
+  final double[] seconds = new double[EvenRows.MAX_ROWS];
+
+  final double[] values = new double[EvenRows.MAX_ROWS];
+  int count;
+  long stepMicros;
+  double min;
+  double max;
+  private long firstMicros;
+
+  void selectRows(EvenRows rows, int from, int to, Timeline timeline) {
+    count = to - from;
+    firstMicros = rows.micros(from);
+    stepMicros = rows.stepMicros();
+    for (int i = 0; i < count; i++) {
+      seconds[i] = timeline.seconds(micros(i));
+    }
+  }
+
+  void load(EvenRows rows, int from, int column) {
+    int low = Integer.MAX_VALUE;
+    int high = 0;
+    for (int i = 0; i < count; i++) {
+      int scaled = rows.scaled(from + i, column);
+      low = Math.min(low, scaled);
+      high = Math.max(high, scaled);
+      values[i] = scaled / (double) EvenRows.SCALE;
+    }
+    min = low / (double) EvenRows.SCALE;
+    max = high / (double) EvenRows.SCALE;
+  }
+
+  long micros(int index) {
+    return firstMicros + index * stepMicros;
+  }
+
+  long lastMicros() {
+    return micros(count - 1);
+  }
+
+  double last() {
+    return values[count - 1];
+  }
+}
