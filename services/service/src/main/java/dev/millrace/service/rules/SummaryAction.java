@@ -137,6 +137,9 @@ record SummaryAction(EachAction each) implements RuleAction {
     Program program = each.pattern().program();
     if (!inputs.isEmpty()
         && made.filter(it -> it.program().equals(program) && it.inputs().equals(inputs))
+            .filter(_ ->
+                !new ProgramVersions(each.parts())
+                    .isOutdated(rule, present.flatMap(it -> it.stored().producer())))
             .isEmpty()) {
       run(
           rule,
