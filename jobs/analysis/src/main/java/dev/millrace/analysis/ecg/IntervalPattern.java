@@ -23,7 +23,7 @@ final class IntervalPattern {
   /// Divided by the square root of the number of intervals, this is the margin for chance.
   private static final double CHANCE = 1.7;
 
-  /// For each lag, the cumulative sums of the differences.
+  /// The cumulative sums of the differences, indexed by lag.
   private final double[][] sums;
 
   /// The cumulative number of intervals that are in those sums.

@@ -61,7 +61,7 @@ public final class Analyses {
     return job(inputs, template, bucket, path, JobOptions.USUAL.with(volunteers));
   }
 
-  /// The same job with other options.
+  /// Returns the job that analyses a recording with these options.
   public static Jobs.JobRequest job(
       List<AnalysisOperations.Input> inputs,
       Template template,

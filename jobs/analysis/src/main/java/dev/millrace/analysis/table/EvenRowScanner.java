@@ -25,10 +25,10 @@ final class EvenRowScanner {
   private final int timeColumn;
   private final char mark;
 
-  /// For each column, its reader if it has one field.
+  /// The reader of each column that has exactly one field.
   private final @Nullable CellReader[] readers;
 
-  /// For each column, the text that it must repeat, or null for a number or the time.
+  /// The text that each column must repeat, or null for a number or the time.
   private final @Nullable String[] constants;
 
   private char separator;

@@ -153,7 +153,7 @@ public final class Reviewer {
                 ? before.seen()
                 : Optional.empty(),
             standing == Standing.CLOSED ? Optional.empty() : before.message(),
-            before.earlier().filter(_ -> verdict.isEmpty()));
+            verdict.isEmpty() ? before.earlier() : Optional.empty());
     if (verdict.isEmpty() || after.message().isEmpty() || standing == before.standing()) {
       return Optional.of(after);
     }

@@ -40,11 +40,9 @@ record Recomputation(RuleParts parts, StoredRule rule, RuleLedger ledger, RuleAc
 
   private Optional<String> newDigest() {
     var versions = new ProgramVersions(parts);
-    return versions
-        .digest(rule)
-        .map(Sha256::toString)
-        .filter(digest -> !Optional.of(digest).equals(ledger.progress().programDigest()))
-        .filter(_ -> versions.isUpgradeFinished());
+    Optional<String> digest = versions.digest(rule).map(Sha256::toString);
+    boolean changed = digest.isPresent() && !digest.equals(ledger.progress().programDigest());
+    return changed && versions.isUpgradeFinished() ? digest : Optional.empty();
   }
 
   /// Notices a new version of the program, even if the rule is paused.

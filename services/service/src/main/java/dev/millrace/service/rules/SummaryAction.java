@@ -135,11 +135,12 @@ record SummaryAction(EachAction each) implements RuleAction {
       throw invalid("the rule has no files left: delete the summary, or store a file");
     }
     Program program = each.pattern().program();
+    boolean outdated =
+        new ProgramVersions(each.parts())
+            .isOutdated(rule, present.flatMap(it -> it.stored().producer()));
     if (!inputs.isEmpty()
-        && made.filter(it -> it.program().equals(program) && it.inputs().equals(inputs))
-            .filter(_ ->
-                !new ProgramVersions(each.parts())
-                    .isOutdated(rule, present.flatMap(it -> it.stored().producer())))
+        && made.filter(
+                it -> it.program().equals(program) && it.inputs().equals(inputs) && !outdated)
             .isEmpty()) {
       run(
           rule,
