@@ -6,8 +6,13 @@
     <h2>${request.formats().name(target.target())}</h2>
     @if(target.failure().isPresent())
       <span class="badge badge--bad push">Needs attention</span>
+    @elseif(target.onStoreDisk())
+      <span class="badge badge--warn push">Same disk</span>
     @endif
   </div>
+  @if(target.onStoreDisk())
+    <p><b>This backup is on the same disk as the store.</b> If that disk fails, both are lost. Add a target on another disk or an S3 server.</p>
+  @endif
   <p>Last good backup: ${target.lastGoodMillis().map(request.formats()::time).orElse("none yet")}</p>
   <p>All data last read back: ${target.readBackMillis().map(request.formats()::time).orElse("not yet")}</p>
   @for(var disk : target.disks())

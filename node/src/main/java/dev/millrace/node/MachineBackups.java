@@ -10,6 +10,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.home.Home;
+import dev.millrace.home.HomeDisks;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
@@ -43,6 +44,7 @@ final class MachineBackups implements AutoCloseable {
                 new LocalBackupMaster.Parts(
                     home.node(),
                     home.folder(),
+                    () -> HomeDisks.folders(home, config.disks()),
                     new SnapshotWriter.Source(
                         store.catalog(),
                         checkpoints::exportCheckpoint,

@@ -22,6 +22,7 @@ import dev.millrace.cluster.volume.Replacements;
 import dev.millrace.cluster.volume.VolumeController;
 import dev.millrace.content.ChunkRewriter;
 import dev.millrace.gateway.PeerApi;
+import dev.millrace.home.HomeDisks;
 import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.ClusterConfig;
 import dev.millrace.model.cluster.LedgerReport;
@@ -153,6 +154,7 @@ final class MasterRole implements AutoCloseable {
             new LocalBackupMaster.Parts(
                 context.home().node(),
                 context.home().folder(),
+                () -> HomeDisks.folders(context.home(), context.config().disks()),
                 store,
                 new FileRestore.Store(
                     holder.catalog(),

@@ -15,6 +15,8 @@ import dev.millrace.catalog.state.CatalogView;
 import dev.millrace.catalog.state.Table;
 import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.HealthOperations;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.home.Home;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -69,6 +71,19 @@ final class BackupTest {
       Content.put(lab.node().files(), "lab", "patients/gone", Content.random(2, 5000));
     }
     shell.init("usb");
+  }
+
+  @Test
+  void aBackupOnTheStoresDiskKeepsItsWarning() {
+    assertThat(shell.ok("health")).contains("same disk as the store");
+    shell.ok("backup run");
+    assertThat(shell.ok("health")).contains("same disk as the store");
+    assertThat(shell.ok("backup status")).contains("same disk as the store");
+    try (var node = EmbeddedNode.open(temp.resolve("home"))) {
+      var last = node.call(HealthOperations.LAST_BACKUP, Operation.NONE);
+      assertThat(last.onStoreDisk()).isTrue();
+      assertThat(last.separateMillis()).isEmpty();
+    }
   }
 
   @Test

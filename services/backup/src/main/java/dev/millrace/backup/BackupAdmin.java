@@ -144,7 +144,8 @@ public final class BackupAdmin {
         target.failure(),
         all.stream().flatMap(it -> it.readBackMillis().stream()).max(Long::compare),
         all.size() > 1 ? all : List.of(),
-        disks.unerased(target.address()));
+        disks.unerased(target.address()),
+        disks.onStoreDisk(target.address()));
   }
 
   private AddedTarget add(Caller caller, AddTarget request) {

@@ -29,11 +29,14 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.service.backup.BackupRecords;
 import dev.millrace.service.backup.DiskRecords;
+import dev.millrace.service.backup.StoredDisk;
 import dev.millrace.wire.FeatureFormat;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The backups at one master, or at a machine without a cluster. It has a thread only while a task
@@ -42,16 +45,31 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
 
   /// What the master works with. It closes none of them.
   ///
+  /// @param volumeFolders gives the folders in which this machine stores volumes
   /// @param format gives the feature format in force
   /// @param filling absent unless this master leads a cluster
   public record Parts(
       NodeId node,
       Path home,
+      Supplier<List<Path>> volumeFolders,
       SnapshotWriter.Source store,
       FileRestore.Store files,
       IntSupplier format,
       Supplier<Optional<VolumeFilling>> filling,
-      Duties duties) {}
+      Duties duties) {
+    /// Whether a target shares a disk with this machine's home or volumes; empty if unknown.
+    Optional<Boolean> onStoreDisk(String target) {
+      return BlockDevices.OF_THIS_MACHINE.shareDisk(
+          target, Stream.concat(Stream.of(home), volumeFolders.get().stream()).toList());
+    }
+
+    /// Adds that to the record of a disk, once all nodes can read it.
+    StoredDisk withPlacement(StoredDisk disk) {
+      return format.getAsInt() >= FeatureFormat.RELEASE_06
+          ? disk.withOnStoreDisk(onStoreDisk(disk.target()))
+          : disk;
+    }
+  }
 
   private final Parts parts;
   private final BackupRecords records;
@@ -83,8 +101,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
           "backup: the upgrade of the cluster is not finished: run 'millrace upgrade finish'");
     }
     requireResumed();
-    return DiskThreads.call(() ->
-        new TargetSetup(parts.store(), parts.home()).add(addition.request(), addition.mayCreate()));
+    return DiskThreads.call(
+        () -> new TargetSetup(parts).add(addition.request(), addition.mayCreate()));
   }
 
   @Override

@@ -40,19 +40,22 @@ import java.util.stream.Stream;
 /// store.
 final class TargetSetup {
 
+  private static final String SAME_DISK =
+      "the target is on the same disk as the store, so it can fill that disk, and is lost with it: if another disk should be mounted there, check that it is";
+
   private static final int MAX_TARGETS = 32;
   private static final int MAX_DISKS = 16;
   private static final int NAMED_FILES = 10;
   private static final Pattern DISK_NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,39}");
 
   private final SnapshotWriter.Source store;
-  private final Path home;
+  private final LocalBackupMaster.Parts parts;
   private final Records records;
   private final DiskRecords disks;
 
-  TargetSetup(SnapshotWriter.Source store, Path home) {
-    this.store = store;
-    this.home = home;
+  TargetSetup(LocalBackupMaster.Parts parts) {
+    this.store = parts.store();
+    this.parts = parts;
     this.records = new Records(store.catalog());
     this.disks = new DiskRecords(store.catalog(), store.clock());
   }
@@ -120,7 +123,9 @@ final class TargetSetup {
     register(
         secrets,
         marker,
-        List.of(StoredDisk.added(repository.target().address(), marker.diskName(), now, now)));
+        List.of(
+            parts.withPlacement(
+                StoredDisk.added(repository.target().address(), marker.diskName(), now, now))));
   }
 
   /// A further disk has the key and the owner of the others. It is empty, or a copy of one of them.
@@ -159,7 +164,7 @@ final class TargetSetup {
     disks.update(
         known.address(),
         name,
-        it -> it.cleaned(cleanMillis).withEarlierKey(!earlierKeys.isEmpty()));
+        it -> parts.withPlacement(it).cleaned(cleanMillis).withEarlierKey(!earlierKeys.isEmpty()));
   }
 
   /// Takes the snapshots of a copied disk out of the record of its original. A disk that has all
@@ -222,7 +227,7 @@ final class TargetSetup {
     others.remove(disk);
     List<String> held = new HeldSnapshots(store, given).find(repository, found);
     Optional<Long> lastGood = TargetDisk.lastGood(repository.snapshots().list().snapshots(), held);
-    others.add(disk.cleaned(0).with(disk.snapshots().holding(held), lastGood));
+    others.add(parts.withPlacement(disk).cleaned(0).with(disk.snapshots().holding(held), lastGood));
     repository.claim(marker);
     register(secrets, marker, others);
     return held;
@@ -300,15 +305,12 @@ final class TargetSetup {
       existing = Objects.requireNonNull(existing.getParent());
     }
     try {
-      if (existing.toRealPath().startsWith(home.toRealPath())) {
+      if (existing.toRealPath().startsWith(parts.home().toRealPath())) {
         throw target.failure(
             ErrorCode.INVALID_ARGUMENT,
             "it is inside the home, and would be lost with it: choose a folder on another disk");
       }
-      return Files.getAttribute(existing, "unix:dev").equals(Files.getAttribute(home, "unix:dev"))
-          ? List.of(
-              "the target is on the same disk as the store, so it can fill that disk, and is lost with it: if another disk should be mounted there, check that it is")
-          : List.of();
+      return parts.onStoreDisk(target.address()).orElse(false) ? List.of(SAME_DISK) : List.of();
     } catch (IOException e) {
       throw target.failure(ErrorCode.IO_ERROR, e.getMessage() + ": check the folder");
     }

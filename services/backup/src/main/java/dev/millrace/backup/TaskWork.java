@@ -187,7 +187,7 @@ final class TaskWork {
                   : ": the target can't return all of it: check the disk or the share, and run it again"));
     }
     failures.addAll(outcome.failures());
-    disk(marker).update(disk -> disk.withEarlierKey(outcome.hasEarlierKey()));
+    disk(marker).update(disk -> parts.withPlacement(disk).withEarlierKey(outcome.hasEarlierKey()));
     List<String> notes = new ArrayList<>();
     try {
       repository.target().renewLocks().ifPresent(notes::add);

@@ -202,6 +202,7 @@ final class SavedStore implements AutoCloseable {
         new LocalBackupMaster.Parts(
             new NodeId(Ids.random()),
             folder,
+            List::of,
             source,
             restoring,
             () -> format,
@@ -292,8 +293,10 @@ final class SavedStore implements AutoCloseable {
     return settings;
   }
 
+  /// Leaves out the reminder that the temporary folders of a test share one disk.
   List<Problem> problems() {
-    return new BackupHealth(catalog, clock).problems();
+    return new BackupHealth(catalog, clock)
+        .problems().stream().filter(it -> !it.what().contains("same disk")).toList();
   }
 
   @Override

@@ -56,13 +56,25 @@ public final class BackupOperations {
   /// @param disks empty unless several take turns
   /// @param unerasedDisks the names of the disks that can still give erased files back, also of an
   ///   only one
+  /// @param onStoreDisk whether it is known to share a disk with the store
   public record TargetStatus(
       String target,
       Optional<Long> lastGoodMillis,
       Optional<String> failure,
       Optional<Long> readBackMillis,
       List<DiskStatus> disks,
-      List<String> unerasedDisks) {
+      List<String> unerasedDisks,
+      boolean onStoreDisk) {
+    public TargetStatus(
+        String target,
+        Optional<Long> lastGoodMillis,
+        Optional<String> failure,
+        Optional<Long> readBackMillis,
+        List<DiskStatus> disks,
+        List<String> unerasedDisks) {
+      this(target, lastGoodMillis, failure, readBackMillis, disks, unerasedDisks, false);
+    }
+
     public TargetStatus(
         String target,
         Optional<Long> lastGoodMillis,

@@ -36,7 +36,16 @@ public final class HealthOperations {
           "Says whether the files are safe, and how many nodes answer");
 
   /// The time of the newest good backup, if there is one.
-  public record LastBackup(Optional<Long> timeMillis) {}
+  ///
+  /// @param separateMillis the time of the newest one that is known not to share a disk with the
+  ///   store
+  /// @param onStoreDisk whether there are good backups, and all of them share a disk with the store
+  public record LastBackup(
+      Optional<Long> timeMillis, Optional<Long> separateMillis, boolean onStoreDisk) {
+    public LastBackup(Optional<Long> timeMillis) {
+      this(timeMillis, Optional.empty(), false);
+    }
+  }
 
   public static final Operation<None, LastBackup> LAST_BACKUP =
       Operation.of(

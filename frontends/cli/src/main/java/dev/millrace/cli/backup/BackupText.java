@@ -111,6 +111,9 @@ public final class BackupText {
             "  %s can still give erased files back, until its next 'millrace backup run' and the end of any object lock"
                 .formatted(target.disks().isEmpty() ? "it" : "disk " + disk));
       }
+      if (target.onStoreDisk()) {
+        lines.add("  it is on the same disk as the store, and would be lost with it");
+      }
       target.failure().ifPresent(why -> lines.add("  " + why));
     }
     status

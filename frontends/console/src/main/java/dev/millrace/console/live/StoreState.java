@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.client.operation.HealthOperations.Health;
+import dev.millrace.client.operation.HealthOperations.LastBackup;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.console.admin.Machine;
 import dev.millrace.console.admin.MachinePages;
@@ -22,14 +23,14 @@ import java.util.stream.Stream;
 /// What a viewer may know of the machines at one moment. A user gets only the first three parts.
 ///
 /// @param singleCopyBuckets the viewer's buckets that keep one copy of each file
-/// @param backupMillis when the last good backup was made. It is read only for one machine
+/// @param backup when the last good backup was made. It is read only for one machine
 /// @param cluster absent on one machine
 /// @param ledger of a cluster or of one machine
 /// @param samples of the last seconds, oldest first
 public record StoreState(
     Health health,
     List<String> singleCopyBuckets,
-    Optional<Long> backupMillis,
+    LastBackup backup,
     Optional<ClusterStatus> cluster,
     Optional<LedgerReport> ledger,
     List<Machine> machines,
@@ -49,10 +50,10 @@ public record StoreState(
             .map(Bucket::name)
             .map(Object::toString)
             .toList();
-    Optional<Long> backup =
+    LastBackup backup =
         health.domains() < 2
-            ? millrace.call(HealthOperations.LAST_BACKUP, Operation.NONE).timeMillis()
-            : Optional.empty();
+            ? millrace.call(HealthOperations.LAST_BACKUP, Operation.NONE)
+            : new LastBackup(Optional.empty());
     if (!administrator) {
       return new StoreState(
           health, singleCopy, backup, Optional.empty(), Optional.empty(), List.of(), List.of());
@@ -72,6 +73,11 @@ public record StoreState(
         cluster.map(ClusterStatus::report).orElseGet(() -> millrace.admin().ledger(false));
     return new StoreState(
         health, singleCopy, backup, cluster, Optional.of(ledger), machines, samples);
+  }
+
+  /// The time of the backup that would be used after a disk failure, or else of the newest one.
+  public Optional<Long> backupMillis() {
+    return backup.separateMillis().or(backup::timeMillis);
   }
 
   /// How fast the stored bytes grow, all copies counted. Absent until there are two samples.
@@ -120,7 +126,7 @@ public record StoreState(
     return List.of(
             health,
             singleCopyBuckets,
-            backupMillis,
+            backup,
             ledger.map(it -> List.of(it.problems(), shown(it.redundancy()))),
             machines.stream().map(StoreState::shown).toList(),
             growthBytesPerSecond())

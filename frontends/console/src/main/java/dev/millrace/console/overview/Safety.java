@@ -93,7 +93,7 @@ public record Safety(String tone, String sentence, String rest, String detail) {
   private static Safety complete(StoreState state, boolean healthy) {
     if (state.health().domains() < 2) {
       return new Safety(
-          healthy ? "plain" : "warn",
+          healthy && !state.backup().onStoreDisk() ? "plain" : "warn",
           "Your files are on one machine,",
           healthy ? "as one copy each." : "and it needs a look.",
           "No damage is known. If its disk fails, " + afterFailure(state));
@@ -116,6 +116,13 @@ public record Safety(String tone, String sentence, String rest, String detail) {
   }
 
   private static String afterFailure(StoreState state) {
+    if (state.backup().onStoreDisk()) {
+      return "the files are lost, because the backup is on the same disk. "
+          + (state.ledger().isPresent() ? "Back up to another disk." : "Ask your administrator.");
+    }
+    if (state.backupMillis().isPresent() && state.backup().separateMillis().isEmpty()) {
+      return "the files can be restored only if the backup is on another disk, which Millrace hasn’t been able to confirm.";
+    }
     if (state.backupMillis().isPresent()) {
       return "the files come back from the backup, without the changes since then.";
     }

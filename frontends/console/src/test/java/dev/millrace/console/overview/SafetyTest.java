@@ -3,12 +3,14 @@ package dev.millrace.console.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.operation.HealthOperations.Health;
+import dev.millrace.client.operation.HealthOperations.LastBackup;
 import dev.millrace.console.live.StoreState;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Redundancy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,16 +64,24 @@ class SafetyTest {
   @Test
   void oneMachineLosesEverythingOnlyWithoutABackup() {
     var health = new Health(true, false, 1, 1, 1);
-    var backedUp =
-        new StoreState(
-            health,
-            List.of(),
-            Optional.of(1L),
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            List.of());
-    assertThat(Safety.of(backedUp).detail())
+    Optional<Long> time = Optional.of(1L);
+    Function<LastBackup, String> detail =
+        backup ->
+            Safety.of(
+                    new StoreState(
+                        health,
+                        List.of(),
+                        backup,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of()))
+                .detail();
+    assertThat(detail.apply(new LastBackup(time, Optional.empty(), true)))
+        .contains("the files are lost", "same disk");
+    assertThat(detail.apply(new LastBackup(time)))
+        .contains("only if the backup is on another disk");
+    assertThat(detail.apply(new LastBackup(time, time, false)))
         .contains("come back from the backup")
         .doesNotContain("the files are lost");
     assertThat(of(health, List.of(), Optional.empty()).detail())
@@ -84,7 +94,7 @@ class SafetyTest {
         new StoreState(
             health,
             singleCopy,
-            Optional.empty(),
+            new LastBackup(Optional.empty()),
             cluster,
             cluster.map(ClusterStatus::report),
             List.of(),

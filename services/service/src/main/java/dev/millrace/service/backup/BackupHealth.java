@@ -10,10 +10,12 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// What `health` and the alerts say about backups. A backup that fails or is overdue makes the
 /// store unhealthy only when a schedule has promised it. Thread-safe.
@@ -33,20 +35,52 @@ public final class BackupHealth {
   }
 
   public void addTo(Handlers handlers) {
-    handlers.add(
-        HealthOperations.LAST_BACKUP,
-        (_, _) ->
-            new HealthOperations.LastBackup(
-                records.targets().stream()
-                    .flatMap(target -> target.lastGoodMillis().stream())
-                    .max(Long::compare)));
+    handlers.add(HealthOperations.LAST_BACKUP, (_, _) -> lastBackup());
+  }
+
+  private HealthOperations.LastBackup lastBackup() {
+    List<Long> all = new ArrayList<>();
+    List<Long> separate = new ArrayList<>();
+    boolean allShared = true;
+    for (BackupRecords.StoredTarget target : records.targets()) {
+      if (target.lastGoodMillis().isEmpty()) {
+        continue;
+      }
+      all.add(target.lastGoodMillis().get());
+      if (!target.address().startsWith("/")) {
+        separate.add(target.lastGoodMillis().get());
+      }
+      List<StoredDisk> good =
+          disks.of(target.address()).stream()
+              .filter(it -> it.lastGoodMillis().isPresent())
+              .toList();
+      good.stream()
+          .filter(it -> !it.onStoreDisk().orElse(true))
+          .forEach(it -> it.lastGoodMillis().ifPresent(separate::add));
+      allShared &= !good.isEmpty() && good.stream().allMatch(it -> it.onStoreDisk().orElse(false));
+    }
+    return new HealthOperations.LastBackup(
+        all.stream().max(Long::compare),
+        separate.stream().max(Long::compare),
+        allShared && !all.isEmpty());
+  }
+
+  private Stream<Problem> ofSharedDisks() {
+    return records.targets().stream()
+        .filter(it -> disks.onStoreDisk(it.address()))
+        .map(it ->
+            new Problem(
+                "the backup in %s is on the same disk as the store, and would be lost with it"
+                    .formatted(Text.printable(it.address())),
+                "add a target on another disk or an S3 server with 'millrace backup init'",
+                true));
   }
 
   public List<Problem> problems() {
     return records
         .restored()
         .map(it -> List.of(ofPause(it)))
-        .orElseGet(() -> List.copyOf(ofTargets().values()));
+        .orElseGet(() -> Stream.concat(ofTargets().values().stream(), ofSharedDisks()).toList());
   }
 
   public Map<String, String> addTo(Map<String, String> others) {

@@ -61,6 +61,11 @@ public final class DiskRecords {
     return of(address).stream().filter(disk -> disk.lacks(erased)).map(StoredDisk::name).toList();
   }
 
+  /// Whether a target is known to share a disk with the store.
+  public boolean onStoreDisk(String address) {
+    return of(address).stream().anyMatch(disk -> disk.onStoreDisk().orElse(false));
+  }
+
   /// The record of a disk, or the one with which it would begin. NO_SUCH_RECORD without the target.
   public StoredDisk get(String address, String name) {
     return among(of(address), targets.target(address), name);

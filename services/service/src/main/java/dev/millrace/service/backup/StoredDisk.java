@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 /// @param cleanMillis it holds no bytes that were deleted before this time
 /// @param earlierKey whether a recovery key that was replaced may still open it
 /// @param erasures the [ErasedList#fingerprint] of those in force on it; absent before format 11
+/// @param onStoreDisk whether it shared a disk with the store when it was last written; absent if
+///   that is unknown, and before format 12
 public record StoredDisk(
     String target,
     String name,
@@ -20,7 +22,8 @@ public record StoredDisk(
     SnapshotIds snapshots,
     ReadBack readBack,
     boolean earlierKey,
-    Optional<Long> erasures) {
+    Optional<Long> erasures,
+    Optional<Boolean> onStoreDisk) {
 
   /// A disk without a known snapshot.
   public static StoredDisk added(String target, String name, long nowMillis, long cleanMillis) {
@@ -33,6 +36,7 @@ public record StoredDisk(
         SnapshotIds.NONE,
         new ReadBack(nowMillis, 0, Optional.empty()),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -59,6 +63,10 @@ public record StoredDisk(
     return edit(it -> it.erasures = Optional.of(fingerprint));
   }
 
+  public StoredDisk withOnStoreDisk(Optional<Boolean> shared) {
+    return edit(it -> it.onStoreDisk = shared);
+  }
+
   /// Whether its snapshots may still give files that the store has erased.
   public boolean lacks(ErasedList erased) {
     return !erased.isEmpty()
@@ -80,7 +88,8 @@ public record StoredDisk(
         it.snapshots,
         it.readBack,
         it.earlierKey,
-        it.erasures);
+        it.erasures,
+        it.onStoreDisk);
   }
 
   private final class Builder {
@@ -90,5 +99,6 @@ public record StoredDisk(
     ReadBack readBack = readBack();
     boolean earlierKey = earlierKey();
     Optional<Long> erasures = erasures();
+    Optional<Boolean> onStoreDisk = onStoreDisk();
   }
 }

@@ -1,0 +1,161 @@
+package dev.millrace.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Finds the disks that hold a folder, from the mount table and sysfs. It needs no privileges.
+///
+/// For example, `/backup` may be mounted from the logical volume `dm-1`, which is built on the
+/// encrypted device `dm-0`, which is built on the partition `sda3` of the disk `sda`. A store on
+/// `sda2` has another file system and another device number, but fails together with that backup.
+///
+/// @param root the folder that contains `proc`, `sys` and `dev`
+record BlockDevices(Path root) {
+  static final BlockDevices OF_THIS_MACHINE = new BlockDevices(Path.of("/"));
+
+  private static final int MAX_LAYERS = 16;
+  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+  private static final Set<String> NETWORK_TYPES =
+      Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "lustre", "fuse.sshfs", "fuse.glusterfs");
+
+  /// A line of the mount table. See proc_pid_mountinfo(5).
+  private record Mount(String number, String point, String type, String source) {
+    static Mount parse(String line) {
+      List<String> fields = Stream.of(line.split(" ", -1)).map(Mount::unescape).toList();
+      int separator = fields.indexOf("-");
+      return new Mount(
+          fields.get(2), fields.get(4), fields.get(separator + 1), fields.get(separator + 2));
+    }
+
+    private static String unescape(String field) {
+      return ESCAPE
+          .matcher(field)
+          .replaceAll(
+              it -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(it.group(1), 8))));
+    }
+  }
+
+  /// Whether a backup target shares a disk with any of the store's folders. Returns empty if that
+  /// can't be determined, as for a container's overlay file system.
+  ///
+  /// @param target an S3 address, or a folder, which need not exist yet
+  Optional<Boolean> shareDisk(String target, List<Path> store) {
+    if (!target.startsWith("/")) {
+      return Optional.of(false);
+    }
+    var ofTarget = new Trace(List.of(Path.of(target)));
+    var ofStore = new Trace(store);
+    boolean shared = !Collections.disjoint(ofTarget.layers, ofStore.layers);
+    return shared || ofTarget.remote || (ofTarget.complete && ofStore.complete)
+        ? Optional.of(shared)
+        : Optional.empty();
+  }
+
+  /// Every file system, pool and device on which some folders depend.
+  private final class Trace {
+    final Set<String> layers = new HashSet<>();
+    boolean complete = true;
+    boolean remote;
+
+    Trace(List<Path> folders) {
+      for (Path folder : folders) {
+        try {
+          addFile(folder.toAbsolutePath(), 0);
+        } catch (IOException | InvalidPathException _) {
+          complete = false;
+        }
+      }
+    }
+
+    private void addFile(Path path, int depth) throws IOException {
+      Mount mount = mountOf(path);
+      layers.add("file system " + mount.number());
+      Path byNumber = root.resolve("sys/dev/block").resolve(mount.number());
+      if (NETWORK_TYPES.contains(mount.type())) {
+        remote = true;
+      } else if (mount.type().equals("zfs")) {
+        layers.add("pool " + mount.source().split("/", 2)[0]);
+        complete = false; // sysfs doesn't list the disks of a pool.
+      } else if (Files.exists(byNumber)) {
+        addDevice(byNumber, depth);
+      } else if (mount.source().startsWith("/dev/")) {
+        // btrfs reports a device number of its own, and only one of its devices as the source.
+        String name = kernelName(mount.source());
+        addDevice(root.resolve("sys/class/block").resolve(name), depth);
+        for (Path fileSystem : children(root.resolve("sys/fs/btrfs"))) {
+          if (Files.exists(fileSystem.resolve("devices").resolve(name))) {
+            addDevices(fileSystem.resolve("devices"), depth);
+          }
+        }
+      } else {
+        complete = false;
+      }
+    }
+
+    private void addDevices(Path folder, int depth) throws IOException {
+      for (Path link : children(folder)) {
+        addDevice(link, depth + 1);
+      }
+    }
+
+    private void addDevice(Path link, int depth) throws IOException {
+      if (depth > MAX_LAYERS) {
+        throw new IOException("too many layers below " + link);
+      }
+      Path device = link.toRealPath();
+      layers.add(device.toString());
+      addDevices(device.resolve("slaves"), depth);
+      if (Files.exists(device.resolve("partition"))) {
+        addDevice(device.resolve(".."), depth + 1);
+      }
+      Path image = device.resolve("loop/backing_file");
+      if (Files.exists(image)) {
+        addFile(Path.of(Files.readString(image).strip()).toAbsolutePath(), depth + 1);
+      }
+    }
+  }
+
+  /// Resolves a name such as `/dev/mapper/root` to `dm-0`. A container may lack the device file.
+  private String kernelName(String source) throws IOException {
+    Path file = root.resolve(source.substring(1));
+    return String.valueOf((Files.exists(file) ? file.toRealPath() : file).getFileName());
+  }
+
+  /// The mount with the longest matching path. Of several at one path, the last hides the others.
+  private Mount mountOf(Path path) throws IOException {
+    Path existing = path;
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    String real = existing.toRealPath() + "/";
+    return new String(Files.readAllBytes(root.resolve("proc/self/mountinfo")), UTF_8)
+        .transform(Pattern.compile("\n")::splitAsStream)
+        .filter(line -> line.contains(" - "))
+        .map(Mount::parse)
+        .filter(it -> it.point().equals("/") || real.startsWith(it.point() + "/"))
+        .reduce((best, next) -> next.point().length() >= best.point().length() ? next : best)
+        .orElseThrow(() -> new IOException("no mount contains " + path));
+  }
+
+  private static List<Path> children(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.toList();
+    }
+  }
+}
