@@ -6,7 +6,7 @@ import java.util.Optional;
 /// The current progress of a job, for people.
 ///
 /// @param job without the versions of its `--with` files if there are more than 1,000, because
-///   progress is polled and listed. The job's [Explanation] has them all
+///   progress is polled and listed. The job's `Explanation` has them all
 /// @param revision grows with every change; pass it to wait for the next change
 /// @param stage the stage that runs, 0 for the pieces of the input. Bytes and pieces are those of
 ///   this stage

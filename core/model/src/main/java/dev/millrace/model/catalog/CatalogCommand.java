@@ -339,7 +339,7 @@ public sealed interface CatalogCommand<R>
   /// file whose key would be too long.
   ///
   /// @param id of the new job
-  /// @param versionId of its answer; those of files follow from it ([JobVersions#ofGivenFile])
+  /// @param versionId of its answer; those of files follow from it (`JobVersions.ofGivenFile`)
   /// @param key of its answer. For files this is the prefix of their keys, without the `/` after it
   /// @param owner of the new job
   record ReuseResult(

@@ -43,7 +43,9 @@ final class JobAnswers {
   private byte[] counts() {
     long words = lines.stream().mapToLong(line -> line.split(" ", -1).length).sum();
     int bytes = JobInput.bytes().length;
-    String row = "%8d %8d %8d %s\n".formatted(lines.size(), words, bytes, JobShape.LABEL);
+    // As in wc, each column is as wide as the file size.
+    String column = "%" + Integer.toString(bytes).length() + "d ";
+    String row = (column.repeat(3) + "%s\n").formatted(lines.size(), words, bytes, JobShape.LABEL);
     return row.getBytes(US_ASCII);
   }
 
