@@ -79,6 +79,9 @@ final class LaunchedStart implements ProgramStart {
     RealPaths paths = new RealPaths(request, folder.path(), folder.scratch(), undo);
     Map<String, String> environment = paths.environment();
     environment.putIfAbsent("TZ", "UTC"); // as in a namespace, which hides /etc/localtime
+    if (level() == SandboxLevel.RESTRICTED) {
+      avoidDeniedPaths(request, paths, environment);
+    }
     Path orders =
         folder.write(
             "orders",
@@ -95,6 +98,19 @@ final class LaunchedStart implements ProgramStart {
     return resources.watch(
         new Attempt.Parts(
             process, group, request.limits(), () -> true, () -> {}, undo, Optional.empty()));
+  }
+
+  /// Git fails if `/etc/gitconfig` exists but is unreadable, and Java ignores `TMPDIR`.
+  private static void avoidDeniedPaths(
+      SandboxRequest request, RealPaths paths, Map<String, String> environment) {
+    environment.putIfAbsent("GIT_CONFIG_NOSYSTEM", "1");
+    // Millrace's own JVMs don't need the option, and would echo it into their error messages.
+    if (!request.command().contains("/program/java/bin/java")) {
+      environment.merge(
+          "JAVA_TOOL_OPTIONS",
+          "-Djava.io.tmpdir=" + paths.scratch(),
+          (given, added) -> added + " " + given);
+    }
   }
 
   private static void join(ControlGroup cgroup, Process process) {

@@ -27,6 +27,12 @@ public final class RealPaths {
       "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))(?<!\\$\\w{1,64}\")(?<![})]\")";
 
   private static final String AFTER = "(?![\\p{L}\\p{N}_.-])";
+
+  /// The uses of the folder itself that can't be a search pattern: `cd /program`, and an unquoted
+  /// glob such as `/program/*.R`.
+  private static final String PROGRAM_FOLDER =
+      "(?<=\\bcd )/program(?=/?(?:[\\s;&|)]|$))|(?<=\\s)/program(?=/[\\w.-]*\\*)";
+
   private static final String INPUT_LABEL = "MILLRACE_INPUT";
 
   private final SandboxRequest request;
@@ -59,6 +65,9 @@ public final class RealPaths {
   private static Pattern ownFile(SandboxRequest request) {
     StringJoiner paths = new StringJoiner("|", BEFORE + "(?:", ")" + AFTER).setEmptyValue("(?!)");
     request.files().forEach(file -> paths.add(Pattern.quote(file.inside())));
+    if (!request.files().isEmpty()) {
+      paths.add(PROGRAM_FOLDER);
+    }
     for (ReadOnlyFolder view : request.folders()) {
       if (Stream.concat(request.command().stream(), request.environment().values().stream())
           .anyMatch(text -> text.contains(view.inside() + "/"))) {
@@ -85,6 +94,10 @@ public final class RealPaths {
             .map(Map.Entry::getValue);
     return Stream.concat(request.command().stream(), variables)
         .anyMatch(text -> folders.stream().anyMatch(text::contains));
+  }
+
+  Path scratch() {
+    return scratch;
   }
 
   List<String> command() {

@@ -37,12 +37,15 @@ final class Remedies {
       ln -s /opt/bubblewrap/bin/bwrap /usr/local/bin/bwrap\
       """;
 
+  private static final String CONTAINER_OPTIONS =
+      "--security-opt seccomp=unconfined --security-opt systempaths=unconfined --security-opt apparmor=unconfined";
+
   private static final String CONTAINER =
       """
       this is probably a container, which hides parts of /proc or forbids namespaces:
-      run the node outside, or docker run --security-opt seccomp=unconfined \
-      --security-opt systempaths=unconfined --security-opt apparmor=unconfined …\
-      """;
+      run the node outside, or docker run %s …\
+      """
+          .formatted(CONTAINER_OPTIONS);
 
   static final String LANDLOCK =
       "install bubblewrap, or use Linux 5.13 or later with 'landlock' in the boot parameter lsm=";
@@ -91,7 +94,8 @@ final class Remedies {
     }
     if (why.contains("No permissions to creat")
         || why.contains("does not support user namespaces")) {
-      return "the kernel or a container forbids user namespaces to this user: as root: sysctl -w kernel.unprivileged_userns_clone=1; in a container, run the node outside";
+      return "the kernel or a container forbids user namespaces to this user: as root: sysctl -w kernel.unprivileged_userns_clone=1\nif the node runs in a container, start that with "
+          + CONTAINER_OPTIONS;
     }
     return denied || why.contains("mount proc") ? CONTAINER : REPORT;
   }

@@ -77,6 +77,38 @@ final class LandlockTest {
   }
 
   @Test
+  @Tag("needs:debian-java")
+  void javaAndGitWorkAndTheProgramFolderIsFound() throws IOException {
+    var file =
+        new ReadOnlyFile(
+            Runs.file(temp.resolve("a"), "rw-------", "shipped\n"), "/program/a.txt", false);
+    String command =
+        """
+        java -XshowSettings:properties -version 2>&1 | grep -cF -e "java.io.tmpdir = $TMPDIR" -e 'given = 1'
+        echo "$GIT_CONFIG_NOSYSTEM" /program '/program/*'
+        cat /program/*.txt; cd /program && cat a.txt
+        """;
+    var request =
+        new SandboxRequest(
+            List.of("sh", "-c", command),
+            Map.of("JAVA_TOOL_OPTIONS", "-Dgiven=1 -XX:ActiveProcessorCount=1"),
+            List.of(file),
+            new SandboxLimits(512L << 20, 64, 1, 1 << 20, 60_000),
+            false,
+            List.of(),
+            Optional.empty());
+    try (var sandbox =
+        Sandboxes.of(
+            temp.resolve("sandbox"),
+            Clock.system(),
+            Facts.container(Integer.MAX_VALUE),
+            Facts.UNCHANGED)) {
+      assertThat(Runs.run(sandbox, request).out().lines())
+          .containsExactly("2", "1 /program /program/*", "shipped", "shipped");
+    }
+  }
+
+  @Test
   void aSecretInsideTheSystemFoldersIsFound() {
     Path key = Path.of("/usr/local/etc/https.key");
     assertThat(new SharedFolders(List.of(), List.of(temp, key)).exposedSecret()).contains(key);

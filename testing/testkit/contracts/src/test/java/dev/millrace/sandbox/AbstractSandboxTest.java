@@ -111,7 +111,10 @@ abstract class AbstractSandboxTest {
   @Test
   void aProgramFindsTheStandardVariablesAndItsOwnAndNoOthers() {
     Set<String> ofShells =
-        Set.of("PWD", "OLDPWD", "SHLVL", "_", level().hasNamespaces() ? "" : "TZ");
+        level() == SandboxLevel.RESTRICTED
+            ? Set.of(
+                "PWD", "OLDPWD", "SHLVL", "_", "TZ", "GIT_CONFIG_NOSYSTEM", "JAVA_TOOL_OPTIONS")
+            : Set.of("PWD", "OLDPWD", "SHLVL", "_", level().hasNamespaces() ? "" : "TZ");
     SandboxRequest request =
         request(Map.of("MINE", "1"), List.of(), "sh", "-c", "env | cut -d = -f 1");
     assertThat(run(request).out().lines().filter(name -> !ofShells.contains(name)))
