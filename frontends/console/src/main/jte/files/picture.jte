@@ -15,6 +15,9 @@
   @if(picture.morePages() && page == picture.pages())
     <p class="small muted">This file has more pages, which can’t be previewed.</p>
   @endif
+  @if(picture.hiddenChannels() > 0)
+    <p class="small muted">This image has ${request.formats().count(picture.hiddenChannels(), "more channel")}, which the preview doesn’t show.</p>
+  @endif
   @if(picture.contrast().isPresent())
     <p class="small muted">Contrast is stretched${picture.pages() > 1 ? " separately for each page" : ""}: ${picture.contrast().get().describe()}.</p>
   @endif

@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReadParam;
 import javax.imageio.ImageReader;
+import javax.imageio.stream.ImageInputStream;
 
 /// The program that decodes users' images. It ends with its standard input, or with its parent.
 ///
@@ -49,6 +50,9 @@ final class DecoderMain {
 
   /// This also bounds the memory of the JPEG decoder, which is outside the heap.
   private static final long MAX_PIXELS = 80_000_000;
+
+  private static final long PNG_SIGNATURE = 0x89504e470d0a1a0aL;
+  private static final int MAX_EXIF_BYTES = 1 << 20;
 
   private DecoderMain() {}
 
@@ -110,7 +114,14 @@ final class DecoderMain {
       }
       BufferedImage image = reader.read(0, part);
       Optional<Picture.Contrast> contrast = Optional.empty();
-      if (Samples.needStretching(image, encoding)) {
+      boolean stretch = Samples.needStretching(image, encoding);
+      ColorModel model = image.getColorModel();
+      int shownChannels = model.getNumColorComponents() + (model.hasAlpha() && !stretch ? 1 : 0);
+      int hiddenChannels =
+          tiff.isPresent()
+              ? Math.max(0, number(tags, TIFF.TAG_SAMPLES_PER_PIXEL) - shownChannels)
+              : 0;
+      if (stretch) {
         var samples = new Samples(image, encoding);
         contrast = Optional.of(samples.contrast());
         image = samples.stretched(contrast.get());
@@ -124,7 +135,8 @@ final class DecoderMain {
               ? !tiff.get().complete() || (pages == 1 && isImageJStack(tags))
               : hasSecondFrame(reader);
       out.writeByte(PICTURE);
-      new Picture(Bytes.copyOf(jpeg.toByteArray()), pages, more, contrast).writeTo(out);
+      new Picture(Bytes.copyOf(jpeg.toByteArray()), pages, more, hiddenChannels, contrast)
+          .writeTo(out);
     } finally {
       reader.dispose();
     }
@@ -182,11 +194,15 @@ final class DecoderMain {
         || (bits == Short.SIZE && model.getTransferType() == DataBuffer.TYPE_USHORT);
   }
 
-  /// The tags of a TIFF page, or the Exif tags of a JPEG. Empty for any other file.
+  /// The tags of a TIFF page, or the Exif tags of a JPEG or PNG. Empty for any other file.
   private static Optional<Directory> tags(PipedFile file, boolean tiff) {
     try {
       if (tiff) {
         return Optional.of(new TIFFReader().read(file.open()));
+      }
+      ImageInputStream in = file.open();
+      if (in.readLong() == PNG_SIGNATURE) {
+        return pngTags(in);
       }
       List<JPEGSegment> exif = JPEGSegmentUtil.readSegments(file.open(), JPEG.APP1, "Exif");
       byte[] padded = exif.getFirst().data().readAllBytes();
@@ -194,6 +210,26 @@ final class DecoderMain {
           new TIFFReader().read(new ByteArrayImageInputStream(padded, 1, padded.length - 1)));
     } catch (IOException | RuntimeException _) {
       return Optional.empty();
+    }
+  }
+
+  /// Reads a PNG's Exif chunk, if there is one before the pixel data.
+  private static Optional<Directory> pngTags(ImageInputStream in) throws IOException {
+    while (true) {
+      long length = in.readUnsignedInt();
+      byte[] type = new byte[4];
+      in.readFully(type);
+      switch (new String(type, UTF_8)) {
+        case "IDAT" -> {
+          return Optional.empty();
+        }
+        case "eXIf" -> {
+          byte[] exif = new byte[(int) Math.min(length, MAX_EXIF_BYTES)];
+          in.readFully(exif);
+          return Optional.of(new TIFFReader().read(new ByteArrayImageInputStream(exif)));
+        }
+        default -> in.skipBytes(length + Integer.BYTES); // The data and its checksum.
+      }
     }
   }
 

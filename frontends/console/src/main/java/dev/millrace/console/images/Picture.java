@@ -12,8 +12,10 @@ import java.util.Optional;
 ///
 /// @param pages the number of pages that were found in the file
 /// @param morePages whether the file may have further pages, which weren't counted or can't be read
+/// @param hiddenChannels the number of channels of this page that the JPEG leaves out
 /// @param contrast present if the contrast was stretched
-public record Picture(Bytes jpeg, int pages, boolean morePages, Optional<Contrast> contrast) {
+public record Picture(
+    Bytes jpeg, int pages, boolean morePages, int hiddenChannels, Optional<Contrast> contrast) {
   private static final int MAX_JPEG_BYTES = 8 << 20;
 
   /// The pixel values that are shown as black and as white.
@@ -32,6 +34,7 @@ public record Picture(Bytes jpeg, int pages, boolean morePages, Optional<Contras
   void writeTo(DataOutput out) throws IOException {
     out.writeInt(pages);
     out.writeBoolean(morePages);
+    out.writeShort(hiddenChannels);
     out.writeDouble(contrast.map(Contrast::black).orElse(Double.NaN));
     out.writeDouble(contrast.map(Contrast::white).orElse(Double.NaN));
     byte[] bytes = jpeg.toArray();
@@ -43,6 +46,7 @@ public record Picture(Bytes jpeg, int pages, boolean morePages, Optional<Contras
   static Picture readFrom(DataInput in) throws IOException {
     int pages = in.readInt();
     boolean morePages = in.readBoolean();
+    int hiddenChannels = in.readUnsignedShort();
     var contrast = new Contrast(in.readDouble(), in.readDouble());
     int length = in.readInt();
     if (pages < 1 || length < 1 || length > MAX_JPEG_BYTES) {
@@ -54,6 +58,7 @@ public record Picture(Bytes jpeg, int pages, boolean morePages, Optional<Contras
         Bytes.copyOf(jpeg),
         pages,
         morePages,
+        hiddenChannels,
         Optional.of(contrast)
             .filter(it -> Double.isFinite(it.black()) && Double.isFinite(it.white())));
   }

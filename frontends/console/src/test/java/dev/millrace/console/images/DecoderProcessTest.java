@@ -79,18 +79,11 @@ final class DecoderProcessTest {
     int[] tags = {
       256, 2400, 257, 1, 258, bits, 259, 1, 262, 1, 273, 128, 279, bytes, 339, sampleFormat
     };
-    ByteBuffer tiff =
-        ByteBuffer.allocate(128 + bytes)
-            .putInt(0x4d4d002a)
-            .putInt(8)
-            .putShort((short) (tags.length / 2));
-    for (int i = 0; i < tags.length; i += 2) {
-      tiff.putShort((short) tags[i]).putShort((short) 3).putInt(1).putInt(tags[i + 1] << 16);
-    }
+    byte[] tiff = tiff(tags, bytes);
     // As floating-point numbers, the two halves are about 3 and 49.
-    Arrays.fill(tiff.array(), 128, 128 + bytes, (byte) (bits == 32 ? 0x40 : 0x11));
-    Arrays.fill(tiff.array(), 128 + bytes / 2, 128 + bytes, (byte) (bits == 32 ? 0x42 : 0x22));
-    BufferedImage small = convert(tiff.array());
+    Arrays.fill(tiff, 128, 128 + bytes, (byte) (bits == 32 ? 0x40 : 0x11));
+    Arrays.fill(tiff, 128 + bytes / 2, 128 + bytes, (byte) (bits == 32 ? 0x42 : 0x22));
+    BufferedImage small = convert(tiff);
     assertThat(small.getRGB(30, 0) & 255).isLessThan(15);
     assertThat(small.getRGB(70, 0) & 255).isGreaterThan(240);
   }
@@ -203,6 +196,60 @@ final class DecoderProcessTest {
                 .array());
     assertThat(turned.getWidth()).isEqualTo(32);
     assertThat(turned.getRGB(26, 6) & 255).isGreaterThan(240);
+  }
+
+  @Test
+  void aPngFollowsItsExifOrientation() throws IOException {
+    byte[] png = encode(new BufferedImage(64, 32, BufferedImage.TYPE_USHORT_GRAY), "png");
+    byte[] clockwise =
+        HexFormat.of()
+            .parseHex(
+                "0000001a655849664d4d002a00000008000101120003000000010006000000000000d6674b69");
+    ByteBuffer file = ByteBuffer.allocate(png.length + clockwise.length);
+    file.put(png, 0, 33).put(clockwise).put(png, 33, png.length - 33);
+    assertThat(convert(file.array()).getWidth()).isEqualTo(32);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"16, 1, 1, 0", "16, 1, 2, 1", "8, 1, 2, 1", "16, 2, 3, 0", "16, 2, 4, 1"})
+  void channelsThatAreLeftOutAreCounted(int bits, int photometric, int channels, int hidden) {
+    int bytes = 8 * channels * bits / 8;
+    int[] tags = {
+      256,
+      8,
+      257,
+      1,
+      258,
+      bits,
+      259,
+      1,
+      262,
+      photometric,
+      273,
+      128,
+      277,
+      channels,
+      279,
+      bytes,
+      338,
+      0
+    };
+    // The last tag marks the extra channel as data rather than transparency.
+    byte[] tiff = tiff(hidden > 0 ? tags : Arrays.copyOf(tags, tags.length - 2), bytes);
+    assertThat(page(tiff, 0).hiddenChannels()).isEqualTo(hidden);
+  }
+
+  /// A TIFF with these pairs of tag and value, and space for its pixels at offset 128.
+  private static byte[] tiff(int[] tags, int bytes) {
+    ByteBuffer tiff =
+        ByteBuffer.allocate(128 + bytes)
+            .putInt(0x4d4d002a)
+            .putInt(8)
+            .putShort((short) (tags.length / 2));
+    for (int i = 0; i < tags.length; i += 2) {
+      tiff.putShort((short) tags[i]).putShort((short) 3).putInt(1).putInt(tags[i + 1] << 16);
+    }
+    return tiff.array();
   }
 
   @Test
