@@ -41,7 +41,7 @@ final class OldRulesTest {
   @TempDir Path work;
 
   @ParameterizedTest
-  @ValueSource(strings = "0.5.0")
+  @ValueSource(strings = {"0.4.0", "0.5.0"})
   void greenIsWithdrawnFirstAndOnlyWorseFindingsAreReported(String release) throws IOException {
     try (EmbeddedNode node = EmbeddedNode.open(new OldHome("rules/" + release).unpack(work))) {
       assertThat(cohort(node)).contains("nothing_stands_out");
