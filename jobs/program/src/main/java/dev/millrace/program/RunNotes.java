@@ -171,7 +171,7 @@ public final class RunNotes {
                     + "): if they had more to write, the result is incomplete, so end the command with 'wait'"));
     if (sum(all, REAL_PATHS) > 0) {
       notes.add(
-          "the command ran without bubblewrap, so paths such as /program and /with were replaced by real ones: inside scripts, use $MILLRACE_PROGRAM and $MILLRACE_WITH");
+          "the command ran without bubblewrap, where /program and /with don't exist, so the paths of its own files were replaced by real ones: anywhere else, and inside scripts, use $MILLRACE_PROGRAM and $MILLRACE_WITH");
     }
     return notes;
   }

@@ -82,10 +82,11 @@ public final class RealPaths {
   /// Whether the command or a variable of the user mentions one of the run's fixed folders, and so
   /// may behave differently without namespaces.
   public static boolean affects(SandboxRequest request) {
-    List<String> folders =
+    List<Pattern> folders =
         Stream.concat(
-                request.files().stream().limit(1).map(_ -> ReadOnlyFile.FOLDER),
-                request.folders().stream().map(view -> view.inside() + "/"))
+                request.files().stream().limit(1).map(_ -> "/program"),
+                request.folders().stream().map(ReadOnlyFolder::inside))
+            .map(folder -> Pattern.compile(BEFORE + folder + AFTER))
             .toList();
     Stream<String> variables =
         request.environment().entrySet().stream()
@@ -93,7 +94,7 @@ public final class RealPaths {
                 !variable.getKey().equals("PATH") && !variable.getKey().startsWith("MILLRACE_"))
             .map(Map.Entry::getValue);
     return Stream.concat(request.command().stream(), variables)
-        .anyMatch(text -> folders.stream().anyMatch(text::contains));
+        .anyMatch(text -> folders.stream().anyMatch(folder -> folder.matcher(text).find()));
   }
 
   Path scratch() {
