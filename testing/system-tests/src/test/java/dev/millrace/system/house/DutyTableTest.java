@@ -18,7 +18,7 @@ final class DutyTableTest {
 
   @Test
   void theTableIsThatOfTheCode() throws IOException {
-    Path page = Repository.here().root().resolve("ARCHITECTURE.md");
+    Path page = Repository.here().root().resolve("docs/design/background-tasks.md");
     String table =
         Stream.of(Duty.values())
             .map(DutyTableTest::row)
