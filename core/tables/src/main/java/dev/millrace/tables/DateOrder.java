@@ -6,10 +6,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides the order of day, month and year for a column of dates. Not thread-safe.
+/// Infers the order of day, month and year in a column of dates. Not thread-safe.
 ///
-/// A date that is valid in only one order decides. So does a recording that passes midnight: in the
-/// wrong order it would jump by a month or a year.
+/// A date that is valid in only one order, such as `25/04/2024`, settles it. So does a recording
+/// that passes midnight. For example, `05/04/2024 23:59` and `06/04/2024 00:00` are a minute apart
+/// if the day comes first, but a month apart otherwise, so the day comes first. If every row is
+/// dated `05/04/2024`, nothing shows the order, and [#decide] throws [OpenDoubts] to ask the user.
 public final class DateOrder {
   private static final List<TimeFormat> ORDERS =
       List.of(TimeFormat.DAY_FIRST, TimeFormat.MONTH_FIRST, TimeFormat.YEAR_FIRST);

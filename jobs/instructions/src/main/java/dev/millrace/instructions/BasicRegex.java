@@ -9,6 +9,11 @@ import java.util.Optional;
 /// Back-references are refused. RE2 does not have them, because it guarantees a time that is linear
 /// in the input. `\<` and `\>` are not translated: [EdgeLinePattern] matches such expressions
 /// instead of RE2.
+///
+/// For example, `^id\(ab\)*+` becomes `\Aid(?:(?:ab))*\x{2b}`. The leading `^` is an anchor, the
+/// group becomes non-capturing, and the repetition wraps it in another group. The `+` is escaped,
+/// because it is an ordinary character in a basic expression. The translation also reports `id` as
+/// a literal that every matching line must contain.
 final class BasicRegex {
   private static final int MAX_REPEATS = PatternCost.MAX_REPEATS;
 

@@ -9,8 +9,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Rewrites a statement so that `*` leaves out the column `filename` of stored tables. DuckDB's
-/// readers hide that column, but a view can't. Used once.
+/// Rewrites a statement so that `*` leaves out the `filename` column of stored tables. DuckDB's
+/// readers hide that column, but a view can't. Each instance rewrites one statement.
+///
+/// For example, if `visits` is a stored table, the first statement becomes the second:
+///
+/// ```
+/// SELECT * FROM visits v
+/// SELECT * EXCLUDE ("v".filename) FROM visits v
+/// ```
+///
+/// Stars and table aliases are collected separately for each SELECT, so a subquery excludes only
+/// the columns of its own tables. An existing EXCLUDE list is extended, and `count(*)` and
+/// multiplications are left alone.
 final class HiddenFilename {
   /// The words that can follow a table, and are not its alias.
   private static final Set<String> NO_ALIAS =

@@ -15,9 +15,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The clock that decides when data in a home expires: the earlier of the node's clock and the
-/// [SettledTime]. The home's file `tidied` stores it, together with the time of the last daily
-/// round:
+/// The clock that decides when data in a home expires. It returns the earlier of the node's clock
+/// and the [SettledTime], and saves its state so that a restart can't hide a clock jump.
+///
+/// For example, a machine is shut down on 1 March and boots with its clock at 8 March. Either a
+/// week has passed or the clock is wrong, so this clock resumes from 1 March. After running for a
+/// day, it accepts the jump and shows 9 March. Only then does data that was due on 5 March expire.
+///
+/// The state is stored in the home's `tidied` file, with the time of the last daily cleanup:
 ///
 /// ```
 /// daily MILLIS
@@ -26,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// seen CLOCK JUMP LASTED ORIGIN UPTIME
 /// ```
 ///
-/// The last line is there from format 11 on. The first versions wrote an empty file, whose own time
-/// is that of the last daily round. Thread-safe.
+/// The last line was added in format 11. The first releases wrote an empty file, whose
+/// modification time is the time of the last daily cleanup. Thread-safe.
 public final class HomeTime implements Clock {
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 

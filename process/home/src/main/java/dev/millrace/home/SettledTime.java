@@ -4,9 +4,21 @@ import dev.millrace.base.Clock;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/// A time that advances with the time that really passes. It follows a jump of the clock only when
-/// the jump has lasted as long as it is large, or for a day. The time in which a machine was off is
-/// such a jump, because nothing has measured it. Pure.
+/// Tracks a time that is protected from jumps of the system clock, so that a wrong clock doesn't
+/// expire data early. The settled time advances by the measured elapsed time, and accepts a jump
+/// only after a wait equal to the size of the jump, up to one day. Time during which the machine
+/// was off counts as a jump, because nothing measured it. Pure.
+///
+/// For example, the clock jumps two hours forward at 10:00:
+///
+/// ```
+/// elapsed  clock  settled
+/// 0 h      12:00  10:00
+/// 1 h      13:00  11:00
+/// 2 h      14:00  14:00   the jump is accepted
+/// ```
+///
+/// If the clock is corrected during the wait, the jump never affects the settled time.
 ///
 /// @param settledMillis the time, since 1970
 /// @param clockMillis what the clock showed at that moment

@@ -11,17 +11,21 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings one segment file into order after whatever ended the last process.
+/// Recovers a segment file after a shutdown or crash, telling unfinished writes from damaged data.
 ///
-/// Every header says through which offset the file was durable when it was written; the highest of
-/// these divides the file. **Below**, everything was durable: what is wrong there is damage, is
-/// reported, and stays as it is. **Above** lies what was being written: a record counts only if
-/// every byte of it is right; it is then written once more and synced, since an earlier sync may
-/// have failed and left it in memory only. All else there was never acknowledged: it is wiped, so
-/// that no later scan takes it for a record, and the file is cut after the last record.
+/// Each record header stores the offset up to which the file was durable when it was written. The
+/// highest such offset divides the file. Any error below it is damage, which is reported and left
+/// in place. Above it, a record is kept only if it is fully intact. It is then rewritten and
+/// synced, because a failed sync may have left it only in memory. Everything else there is wiped,
+/// so that no later scan mistakes it for a record, and the file is truncated after the last
+/// record.
 ///
-/// (One acknowledged record may be among those above when rot meets a crash: the last ones before
-/// it, of which no later header tells. It is then wiped as unfinished; the log names it.)
+/// For example, a file has records A, B and C, and the headers of B and C show that it was durable
+/// through A. A crash left C half written. Recovery accepts A, verifies and rewrites B, and
+/// truncates the file after B.
+///
+/// If bit rot coincides with a crash, an acknowledged record can be wiped as unfinished, because
+/// no later header shows that it was durable. The log identifies the record.
 final class SegmentRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
 

@@ -25,7 +25,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// All background duties. The table in `ARCHITECTURE.md` is made from this one.
+/// All background tasks. The table in `docs/design/background-tasks.md` is generated from this
+/// enum.
 public enum Duty {
   CATALOG_COPY(LEADER, ofSeconds(1), "copies the catalog into the volumes when that is due"),
   EXPIRY(LEADER, ofMinutes(1), "deletes files whose time is over", WAITS_IN_PAUSE),

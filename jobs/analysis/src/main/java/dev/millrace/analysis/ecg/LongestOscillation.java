@@ -6,10 +6,13 @@ import dev.millrace.analysis.report.Report;
 import java.util.Optional;
 import java.util.function.DoubleFunction;
 
-/// Measures an oscillation until ordinary beats are back. Not thread-safe.
+/// Finds the longest oscillation in an ECG, joining its fragments until ordinary beats return.
+/// Ventricular fibrillation oscillates regularly only part of the time. In between, it looks like
+/// noise, or like beats that are too fast or have an unfamiliar shape. Not thread-safe.
 ///
-/// Ventricular fibrillation is even only now and then. Between those times it looks like noise, or
-/// like beats that are too fast or resemble no other.
+/// For example, an oscillation from 100 s to 104 s is followed by a few beats 0.25 s apart, and
+/// then by no beats from 106 s to 112 s. This is reported as one episode of 12 seconds. Five
+/// consecutive ordinary beats end the episode, and any later oscillation is measured separately.
 final class LongestOscillation {
   private static final double FASTEST_SECONDS = 0.33;
 

@@ -16,14 +16,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where a clock was set back. Not thread-safe.
+/// Finds where a recording's clock was set back, so that sorting by time doesn't mix the rows from
+/// before and after the change. Not thread-safe.
 ///
-/// A series that rises, steps back and rises again is one of three things. If no earlier row has
-/// the times after the step, parts of the file are out of order. If earlier rows have them with the
-/// same values, two exports overlap. Otherwise the clock was set back, and a new stretch begins.
+/// For example, a series has one row per minute up to 02:59, and then continues from 02:00. The
+/// first 32 rows after this step are compared with the rows that came earlier in the file:
 ///
-/// Rows that lie between earlier ones do not have their times: a database exports them in any
-/// order. Only the samples of a wave are never dealt out in that way.
+/// - If no earlier rows cover those times, parts of the file are merely out of order.
+/// - If earlier rows have the same times and values, two exports overlap.
+/// - If they have the same times but other values, the clock was set back. A new stretch begins.
+///
+/// Rows that fall between earlier ones (02:00:30, 02:01:30 and so on) are simply sorted, because a
+/// database can export rows in any order. Waveform samples are never interleaved like that, so in
+/// a waveform, new values at such times also begin a new stretch.
 final class ClockSteps {
   private static final int MIN_RUN = 5;
   private static final int MIN_PROBES = 3;

@@ -18,10 +18,20 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides among sorted readings which are kept. Not thread-safe.
+/// Removes duplicate and conflicting rows from sorted readings, while keeping rows that complement
+/// each other. Not thread-safe.
 ///
-/// Of the rows with one key, a row that contradicts a kept value is a conflict. A row that adds
-/// nothing is a duplicate. Any other row is kept, with the cells that it adds.
+/// For example, these rows have the same key (series and time):
+///
+/// ```
+/// pulse  SpO2
+/// 72           kept
+/// 72           a duplicate, because it adds nothing
+/// 72     97    kept, but only with the SpO2 value that it adds
+/// 80     97    a conflict, because it contradicts a kept value
+/// ```
+///
+/// Depending on the template, a conflict is either reported and set aside, or fails the recording.
 final class Duplicates implements ExternalSort.Sink {
   private static final int MAX_TEXTS = 1000;
 

@@ -10,13 +10,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Distinguishes duplicates from equal samples in a fast table whose times may be rounded. Not
-/// thread-safe. See decision 64.
+/// Tells duplicate rows from samples that happen to be equal, in a high-rate table whose
+/// timestamps may be rounded. Not thread-safe. See decision 64.
 ///
-/// Each time stands for the interval from halfway to the time before to halfway to the next, and
-/// the rate says how many samples fit into it. The surplus of rows over those that fit stays under
-/// one in a table without duplicates. A row with the time and values of another therefore waits: it
-/// is a duplicate when the surplus passes one, and a sample when the surplus is gone.
+/// Each timestamp covers the interval between the midpoints to its neighbours, and the sampling
+/// rate determines how many samples fit in it. Without duplicates, the running surplus of rows
+/// over that number stays below one. A row that repeats another's time and values is therefore
+/// held back: it is a duplicate if the surplus exceeds one, and a sample if the surplus returns to
+/// zero.
+///
+/// For example, at 250 Hz with times rounded to 10 ms, 2.5 samples fit in each timestamp. The rows
+/// `7, 7, 8` at one timestamp leave a surplus of 0.5. If the next timestamp has two rows, the
+/// surplus returns to zero and both 7s are kept. The rows `7, 7, 8, 9` would leave a surplus of
+/// 1.5, so the second 7 would be dropped.
 final class RoundedTimes implements ExternalSort.Sink {
   private static final long MAX_WAITING_BYTES = 4 << 20;
 

@@ -2,12 +2,16 @@ package dev.millrace.analysis.vitals;
 
 import java.util.Arrays;
 
-/// Counts the falls of an SpO2 by 3 and by 4 points that last 10 seconds or more. Not thread-safe.
+/// Counts SpO2 desaturations of at least 3 and at least 4 points that last 10 seconds or more. The
+/// baseline is the mean of the preceding 120 seconds, rounded to a whole percent. Not thread-safe.
 ///
-/// The baseline is the mean of the 120 seconds before a fall, rounded to a whole percent. Deep
-/// swings that follow each other pull that mean down until none of them counts. From the third in a
-/// row, the baseline is therefore at least the lowest of the last three peaks. A peak or a trough
-/// must hold for as long as a fall, so that single samples move nothing. See decision 203.
+/// For example, after two minutes at 96%, 15 seconds at 93% count as one 3-point desaturation. At
+/// 92%, they would count in both totals. A dip of only 8 seconds counts in neither.
+///
+/// Repeated deep swings would pull the mean down until none of them counted. From the third
+/// consecutive swing, the baseline is therefore at least the lowest of the last three peaks. A
+/// peak or trough must also last 10 seconds, so that a single sample has no effect. See decision
+/// 203.
 final class Desaturations {
   static final long MIN_MICROS = 10_000_000;
   private static final long SECOND_MICROS = 1_000_000;

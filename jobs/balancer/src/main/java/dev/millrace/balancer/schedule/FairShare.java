@@ -8,20 +8,24 @@ import java.util.SequencedCollection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Decides which job gets a worker's next place. This is the job with the fewest running tasks on
-/// all workers for its priority; if several are equal, the oldest.
+/// Decides which job may start the next task on a worker. Each job's score is its number of
+/// running tasks on all workers, plus one, multiplied by a weight: 1 for high priority, 4 for
+/// normal and 16 for low. The lowest score wins, and the oldest job wins a tie.
 ///
-/// A worker has more places than slots; tasks beyond the slots take turns there. While a slot is
-/// free, any job may begin a task. Of the places beyond
+/// For example, a normal job with one running task scores 8. A high-priority job with six running
+/// tasks scores 7, so it gets the next free slot. After that both score 8, and the older one wins.
 ///
-/// - the last, as many as slots, are kept for young, small jobs: these never wait for the end of
-///   another job's task;
-/// - the others are for them too, for urgent jobs, and for jobs that have nothing running: those
-///   are not held up by long tasks that can't be cut.
+/// A worker accepts more tasks (places) than it runs at once (slots), and the tasks then take
+/// turns. Any job may use a free slot, but the extra places are restricted:
 ///
-/// So no job has more tasks than there are slots, and no job can use all the memory of a worker.
-/// The exception is a job in a cluster whose tasks take less time than their messages. It may fill
-/// the places, so that the slots don't wait for the network.
+/// - The last places, as many as there are slots, are reserved for small jobs that started
+///   recently, so that these never wait for another job's task to finish.
+/// - The rest are also open to high-priority jobs and to jobs with nothing running, so that these
+///   aren't held up by long tasks that can't be split.
+///
+/// As a result, no job has more tasks than the worker has slots, or can use all of its memory. The
+/// exception is a cluster job whose tasks take less time than their messages. It may fill all
+/// places, so that the slots don't wait for the network.
 ///
 /// @param allSlots of all workers
 record FairShare(WorkerLoad worker, int allSlots, long now) {

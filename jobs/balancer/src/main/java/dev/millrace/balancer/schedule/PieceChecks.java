@@ -16,13 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides which results of volunteers count in one job, and who may compute a piece next. Not
+/// Decides which volunteer results a job accepts, and who may compute a piece next. Not
 /// thread-safe. See decision 55.
 ///
-/// A result that needs a check is kept only as its digest, a *vote*, and the piece waits again. It
-/// is settled by one of the cluster's own workers, or by two votes that agree, if they come from
-/// different tokens of which at least one is trusted. After a difference or a failure, only own
-/// workers get the piece. So volunteers can delay a piece at most twice.
+/// When a result needs checking, only its digest is kept, as a *vote*, and the piece is queued
+/// again. It is settled by one of the cluster's own workers, or by two matching votes from
+/// different tokens, at least one of them trusted. After a mismatch or a failure, only the
+/// cluster's own workers get the piece, so volunteers can delay it at most twice.
+///
+/// For example, a new volunteer A returns digest X, and the piece then goes to a trusted volunteer
+/// B. If B also returns X, its result is accepted. If B returns Y, one of the cluster's workers
+/// computes the piece. If that gives Y too, B is recorded as having agreed, and A as wrong.
 final class PieceChecks {
   private record Vote(VolunteerId volunteer, Sha256 digest) {}
 

@@ -4,6 +4,10 @@ package dev.millrace.instructions.sort;
 /// empty string between a non-blank and a blank. In the second case the blanks before a field
 /// belong to the field. (POSIX, `sort`.)
 ///
+/// For example, `-t, -k2.2,2.3` sets `lastBytes` to 3, and `firstField`, `firstByte` and
+/// `lastField` to 1. In the line `x,abcd` it selects `bc`. Without `-t`, the same key selects `ab`
+/// in `x abcd`, because the blank is the first byte of the second field.
+///
 /// @param separator the byte between fields; negative for blanks
 /// @param firstField from 0
 /// @param firstByte of that field, from 0

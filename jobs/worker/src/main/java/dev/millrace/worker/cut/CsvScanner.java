@@ -7,6 +7,10 @@ package dev.millrace.worker.cut;
 /// after its own separator, so it need not be known which one that is. A quote in the middle of a
 /// cell is an ordinary character, as in Python's `csv`. Spaces may stand before an opening quote,
 /// as with its `skipinitialspace`. Not thread-safe.
+///
+/// For example, in `1,"a\nb"\n` the first line feed is inside quotes, so only the second ends the
+/// row. In `1,5" disk\n` the quote is in the middle of a cell and opens nothing, so the line feed
+/// ends the row.
 final class CsvScanner {
   private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 

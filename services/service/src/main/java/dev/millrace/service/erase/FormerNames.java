@@ -19,8 +19,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Decides from the catalog's [FormerName] records which files belong to the target of an erasure,
-/// and which have only had one of their names. The versions need not exist. Not thread-safe.
+/// Works out which versions belong to the target of an erasure when files have been moved. A path
+/// alone can't decide this, because several files may have used it in turn. This class follows
+/// version IDs through the catalog's [FormerName] records, so it works even if the versions no
+/// longer exist. Not thread-safe.
+///
+/// For example, `ann/` is erased after these moves, each of which took a file's whole history:
+///
+/// ```
+/// v1  inbox/scan → ann/scan
+/// v2  inbox/scan → bob/scan   (a later file that reused the path)
+/// v3  ann/note   → bob/note
+/// ```
+///
+/// Only v1 belongs to the target ([#own]), and `inbox/scan` counts as its former name up to the
+/// time of the first move. The other two are [#foreign]: v2 merely used the same path, and v3 was
+/// moved out. A version that is moved into `ann/` after the cutoff time is foreign too.
 final class FormerNames {
   /// A move that has brought some versions nearer to the target.
   ///

@@ -14,10 +14,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Follows the history of a named file across renames that took only the current version along.
-/// Earlier versions are under the former name, and later ones under the next. The catalog records
-/// the renames of `mv` and the mount. Those of S3 clients and of release 0.3 are guessed. Not
-/// thread-safe.
+/// Finds the rest of an erased file's history when a rename moved only its current version. Such a
+/// rename leaves earlier versions under the old name, and later ones are stored under the new
+/// name. The catalog records renames by `mv` and the mount; renames by S3 clients and by release
+/// 0.3 have to be inferred. Not thread-safe.
+///
+/// For example, `draft` has versions v1 and v2. An S3 client copies v2 to `final` and deletes
+/// `draft` five seconds later. When `final` is erased, this counts as a rename, because the source
+/// was deleted within a minute of the copy. So v1 belongs to the erased file too. If a copy of v1
+/// is the current version of another file, however, v1 is only listed as a possible match. The
+/// search stops at a delete marker, beyond which the name belonged to a different file.
 final class RenameTrace {
   /// A copy is a rename when its source is deleted within this time.
   private static final long RENAME_MILLIS = 60_000;

@@ -23,9 +23,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Lets links and shares follow their files. A link to a file changes in the commit of that file,
-/// and a link to a folder before its first file. So no link ever leads to a name that has become
-/// free. Thread-safe.
+/// Keeps links and shares pointing at their files during a move. A file link is updated in the
+/// same commit as its file, and a folder link before the first file moves, so a link never points
+/// at a path that has been vacated. Thread-safe.
+///
+/// For example, `drafts/` has a link and is moved to `final/`. If `final/` is unused, the link
+/// follows. If it already contains files, the link is suspended, because following would expose
+/// those files too. An existing download link to `final/` stays in place, and the plan warns that
+/// it will give access to the moved files.
 public final class LinkMoves implements MoveParticipant {
   private final Links links;
   private final FileLinks fileLinks;

@@ -6,7 +6,14 @@ import dev.millrace.wire.FeatureFormat;
 import java.time.Instant;
 import java.util.OptionalLong;
 
-/// The time of a log entry. See decision 191.
+/// The time of a catalog log entry. It has two values, so that a clock jump can't release a lock
+/// early: one dates the entry's changes, and the other decides whether locks have expired. See
+/// decision 191.
+///
+/// For example, after an unconfirmed jump from 10:00 to 12:00, an entry is dated 12:00 but checks
+/// locks against 10:00. If the next entry's time is 11:59:59, it is raised to 12:00 to keep dates
+/// in order. If it is 10:01 because the clock was corrected, the difference exceeds
+/// [Clock#TOLERANCE], and the date is allowed to go back.
 ///
 /// @param millis the date of its changes
 /// @param earliestMillis the earliest that the true time can be; absent before format 11

@@ -23,12 +23,16 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Counts what buckets and accounts hold, and enforces their quotas, during one log entry. See
-/// decision 106.
+/// Tracks the storage used by buckets and accounts, and enforces their quotas, while one log entry
+/// is applied. See decision 106.
 ///
-/// Rows from before format 9 are counted in steps: first those of `versions`, then those of
-/// `objects`. The cursor is the number of the table and the last counted key. A change at or before
-/// it is counted at once, and one after it by a later step. Without a cursor nothing is counted.
+/// Rows from before format 9 are counted in batches while writes continue: first the `versions`
+/// table, then `objects`. A cursor, made of the table number and the last counted key, ensures
+/// that each row is counted exactly once. Nothing is counted until the cursor exists.
+///
+/// For example, the cursor has reached `m.csv` in `versions`. A new version of `a.csv` in the same
+/// bucket is counted immediately, because the scan has already passed it. A new version of `z.csv`
+/// is not, because a later batch will find it.
 final class UsageCounter {
   /// The most rows in one step, which delays the commands after it.
   static final int STEP_ROWS = 5000;

@@ -22,18 +22,17 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Examines the Raft log before Ratis opens it.
+/// Checks the Raft log before Ratis opens it, to tell a torn final write from corruption. On its
+/// own, Ratis either refuses to start at any bad checksum, or discards everything from the first
+/// bad entry on, including acknowledged entries.
 ///
-/// Ratis by itself either refuses to start at any bad checksum, even of a torn last entry, or keeps
-/// what comes before the first bad one and forgets the rest, acknowledged or not. Here:
+/// For example, the open segment has entries 10 to 12. If a power failure left entry 12 half
+/// written and nothing intact follows, it was never acknowledged and is removed. If entry 11 is
+/// bad but 12 is intact, the check fails with CORRUPT_LOG, giving the file, offset, entry and
+/// remedy. So does any other bad checksum or missing entry.
 ///
-/// - the end of the open segment was being written when the machine stopped, and nothing intact
-///   comes after it: it was never acknowledged, and is cut;
-/// - anything else that does not fit its checksum, or is missing: CORRUPT_LOG with the file, the
-///   offset, the entry, and what to do.
-///
-/// What is kept of an open segment is written again and synced: bytes that a process left in the
-/// page cache, or whose `fdatasync` failed, may be readable and still not on the disk.
+/// When an open segment is trimmed, the rest is rewritten and synced. Bytes that a process left in
+/// the page cache, or whose `fdatasync` failed, may be readable without being on disk.
 final class LogExaminer {
   private static final Logger LOG = LoggerFactory.getLogger(LogExaminer.class);
   private static final Pattern CLOSED = Pattern.compile("log_(\\d{1,19})-(\\d{1,19})");

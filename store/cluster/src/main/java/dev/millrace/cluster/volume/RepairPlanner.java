@@ -16,19 +16,20 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Plans repairs, drains and rebalancing from the facts of one moment. It keeps nothing from one
-/// plan to the next, so a new leader has nothing to resume. Not thread-safe. See decision 29.
+/// Plans repairs, drains and rebalancing from a snapshot of the cluster. It keeps no state between
+/// plans, so a new leader has nothing to resume. Not thread-safe. See decision 29.
 ///
-/// The members that a volume should have are, in this order and one for each failure domain:
-/// 1. its members that can stay, including lost ones that may still come back;
-/// 2. strays, which have most of its chunks already;
-/// 3. other nodes, drawn by their free space.
+/// A volume's members are chosen in this order, one per failure domain:
 ///
-/// A member that should leave stays for as long as nothing replaces it. Example: of a, b and c, c
-/// is gone. With a fourth node d the members become a, b, d. Without one they stay, and nothing is
-/// copied when c is back.
+/// 1. current members that can stay, including lost ones that may still return;
+/// 2. strays, which are not members but already hold most of its chunks;
+/// 3. other nodes, drawn at random according to their free space.
 ///
-/// [StripePlanner] decides for striped volumes, and the moves of both take turns here.
+/// A member that should leave stays until it has a replacement. For example, a volume is on nodes
+/// A, B and C, and C is gone. If a fourth node D has space, the volume is copied to it, and the
+/// members become A, B and D. Otherwise C remains a member, and nothing is copied when it returns.
+///
+/// [StripePlanner] plans the moves of striped volumes, and this class schedules both kinds.
 final class RepairPlanner {
   /// Moves that a node sends at a time, and that it receives at a time.
   static final int MOVES_PER_NODE = 2;

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The table of duties in `ARCHITECTURE.md` is made from [Duty].
+/// The table in `docs/design/background-tasks.md` is generated from [Duty].
 final class DutyTableTest {
   private static final String HEAD =
       "| duty | where | every | while paused | what it does |\n|---|---|---|---|---|\n";
@@ -30,7 +30,8 @@ final class DutyTableTest {
           page, text.substring(0, start) + table + text.substring(text.indexOf("\n\n", start) + 2));
     }
     assertThat(Files.readString(page).contains(table))
-        .withFailMessage("ARCHITECTURE.md is outdated: run this with -Dmillrace.write-docs=true")
+        .withFailMessage(
+            "docs/design/background-tasks.md is outdated: rerun with -Dmillrace.write-docs=true")
         .isTrue();
   }
 
