@@ -24,7 +24,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the disks of a home, adds new ones, and gives up absent ones. See decision 84.
+/// Opens the disks of a home, adds new ones, and gives up absent ones. See
+/// `docs/design/membership-and-repair.md`.
 final class DiskSet {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
   private static final long SEGMENT_BYTES = 256 * ByteUnits.MIB;

@@ -17,7 +17,8 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/// Keeps one client from using up the connections of a port. Thread-safe. See decision 194.
+/// Keeps one client from using up the connections of a port. Thread-safe. See
+/// `docs/design/internals.md`.
 ///
 /// - A connection is closed when it does not finish the head of a request in time.
 /// - When most connections are taken, each further one closes one that runs no request. That is the

@@ -26,7 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 
 /// Looks up single files in the logs of a bucket's Delta tables, for a query that does not get a
-/// log. It checks no rights. Thread-safe. See decision 211.
+/// log. It checks no rights. Thread-safe. See `docs/design/programs.md`.
 public record DeltaTables(Versions versions, Files files, BucketName bucket) {
   private static final long MAX_COMMIT_BYTES = 32 * ByteUnits.MIB;
   private static final JsonFactory JSON = new JsonFactory();

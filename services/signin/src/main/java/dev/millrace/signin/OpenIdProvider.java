@@ -131,7 +131,7 @@ public final class OpenIdProvider {
 
   /// A provider checks the client before the code, so a made-up code tests the secret. An error
   /// such as `invalid_request` may be about either. It is about the code if a made-up token or a
-  /// wrong secret gets another one. See decision 195.
+  /// wrong secret gets another one. See `docs/design/access.md`.
   private void proveClient(String redirectUri) {
     Map<String, String> form = codeForm(MADE_UP, redirectUri, MADE_UP);
     Answer answer = post(TOKEN_ENDPOINT, form);

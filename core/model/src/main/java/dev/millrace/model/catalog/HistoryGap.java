@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 
 /// A time in which a key showed versions that have since been destroyed. The catalog keeps it as a
 /// general record under the id of the next newer entry. So it has no name, follows moves, and ends
-/// with the history. The value has the two times in 8 bytes each, big-endian. See decision 186.
+/// with the history. The value has the two times in 8 bytes each, big-endian. See
+/// `docs/design/files.md`.
 ///
 /// @param toMillis exclusive
 public record HistoryGap(long fromMillis, long toMillis) {

@@ -144,7 +144,8 @@ public final class Enrollment {
   }
 
   /// Refuses a member's home at another address that is a copy, or is meant to be a new machine.
-  /// The original may repeat its command at a new address. See decision 194.
+  /// The original may repeat its command at a new address. See
+  /// `docs/design/membership-and-repair.md`.
   ///
   /// @return a warning when the node goes on at another host
   private static Optional<String> refuseClone(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// What tells a home from its copy. A reboot, a new address and a new container leave it as it is.
-/// See decision 194.
+/// See `docs/design/membership-and-repair.md`.
 ///
 /// @param folder its inode and its path, which a copy of the files changes; empty when unknown
 /// @param cards the permanent addresses of the network cards, which an image of the disk lacks. A

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Decides what a restore does with each key. It changes nothing. A history is newest first, and is
-/// empty when it has moved away. See decision 186.
+/// empty when it has moved away. See `docs/design/files.md`.
 ///
 /// @param suspended whether the bucket's versioning is
 /// @param delete whether files that did not exist at that time are removed

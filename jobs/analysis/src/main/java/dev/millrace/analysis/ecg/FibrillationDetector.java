@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /// Finds atrial fibrillation in RR intervals, by the method of Petrėnas, Marozas and Sörnmo
-/// (Computers in Biology and Medicine 65, 2015). See decision 204.
+/// (Computers in Biology and Medicine 65, 2015). See `docs/design/analysis.md`.
 ///
 /// Its measure is the share of differing pairs among eight intervals, divided by the mean interval.
 /// A median filter removes single early beats first. A bigeminy passes that filter, and is known by

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// a ventricular standstill. It follows one lead from block to block. Not thread-safe.
 ///
 /// The detector adapts to the largest waves nearby, so that it follows a lead that becomes small.
-/// Each run of weak waves is therefore compared with the beats on either side. See decision 202.
+/// Each run of weak waves is therefore compared with the beats on either side. See
+/// `docs/design/analysis.md`.
 final class Standstills {
   /// A wave is weak below this share of the strength of the beats beside it.
   private static final double WEAK = 0.5;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Tells duplicate rows from samples that happen to be equal, in a high-rate table whose
-/// timestamps may be rounded. Not thread-safe. See decision 64.
+/// timestamps may be rounded. Not thread-safe. See `docs/design/analysis.md`.
 ///
 /// Each timestamp covers the interval between the midpoints to its neighbours, and the sampling
 /// rate determines how many samples fit in it. Without duplicates, the running surplus of rows

@@ -10,8 +10,8 @@ import java.util.Arrays;
 ///
 /// Repeated deep swings would pull the mean down until none of them counted. From the third
 /// consecutive swing, the baseline is therefore at least the lowest of the last three peaks. A
-/// peak or trough must also last 10 seconds, so that a single sample has no effect. See decision
-/// 203.
+/// peak or trough must also last 10 seconds, so that a single sample has no effect. See
+/// `docs/design/analysis.md`.
 final class Desaturations {
   static final long MIN_MICROS = 10_000_000;
   private static final long SECOND_MICROS = 1_000_000;

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// Judges the dropped zeros before, in and after the episodes of one limit as if each episode had
 /// gone on through them. A *run* is all that lies between two values within the limit. Not
-/// thread-safe. See decision 201.
+/// thread-safe. See `docs/design/analysis.md`.
 final class EpisodeZeros {
   /// A sensor that slips writes false values for a moment. They are not extended.
   static final long MIN_SEEN_MICROS = 10_000_000;

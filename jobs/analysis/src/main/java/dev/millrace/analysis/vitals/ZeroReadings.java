@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Tells a loose sensor from an arrest, for one person. A monitor writes 0 for both. Not
 /// thread-safe.
 ///
-/// A loose sensor is brief, and the patient is the same before, during and after it. See decision
-/// 201.
+/// A loose sensor is brief, and the patient is the same before, during and after it. See
+/// `docs/design/analysis.md`.
 final class ZeroReadings {
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Searches generated tables for breaches of the properties in decision 201. `-Dmillrace.seeds=N`
-/// tries more of them.
+/// Searches generated tables for breaches of the properties in `docs/design/analysis.md`.
+/// `-Dmillrace.seeds=N` tries more of them.
 @Tag("slow")
 final class PropertiesTest {
   private static final int GREEN = 0;

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /// Decides what connects one version with the findings. Ids, shared chunks and the inputs of jobs
 /// are proof. Equal bytes are not, because many patients can have the same form or result. See
-/// decision 209.
+/// `docs/design/access.md`.
 record Evidence(Findings findings, Origins origins, SameBytes sameBytes) {
   /// Shorter results, such as a count, are often equal by chance.
   private static final int DISTINCTIVE_RESULT_BYTES = 64;

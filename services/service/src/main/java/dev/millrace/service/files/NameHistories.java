@@ -46,7 +46,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/// Answers the [HistoryOperations] with which a restore is planned. Thread-safe. See decision 186.
+/// Answers the [HistoryOperations] with which a restore is planned. Thread-safe. See
+/// `docs/design/files.md`.
 public final class NameHistories {
   /// Lookups that are sent at the same time share a round of the catalog.
   private static final int AT_ONCE = 32;

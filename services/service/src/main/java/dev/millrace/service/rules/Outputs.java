@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whose an output is, so that a rule replaces only what it has made of the same input. It
-/// is used for one step. Thread-safe. See decision 140.
+/// is used for one step. Thread-safe. See `docs/design/programs.md`.
 final class Outputs {
   /// This folder has the outputs of the inputs that have left the rule.
   static final String LEFT = "moved/";

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds the masters whose logs contradict what this one knows to be committed. Raft rules that
-/// out, unless a master was set back to an earlier state and then voted. Thread-safe. See decision
-/// 41.
+/// out, unless a master was set back to an earlier state and then voted. Thread-safe. See
+/// `docs/design/membership-and-repair.md`.
 ///
 /// Such a master is not listened to any more. The side that has a majority goes on, and the others
 /// set their copies aside.
