@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 /// Infers whether a table uses a decimal point or a decimal comma, and raises a question for the
 /// user when the numbers are ambiguous. Not thread-safe.
 ///
-/// For example, in a file separated by semicolons, `1.250` proves nothing, because the point may
-/// be a thousands separator. If the file also contains `36,6`, the decimal mark is the comma. If
-/// no other number has a mark, [#doubt] returns a question. It also does so when each mark appears
-/// in more than a fifth of the unambiguous decimal numbers.
+/// For example, in a file separated by semicolons, `1.250` proves nothing, because the point may be
+/// a thousands separator. If the file also contains `36,6`, the decimal mark is the comma. If no
+/// other number has a mark, [#doubt] returns a question. It also does so when each mark appears in
+/// more than a fifth of the unambiguous decimal numbers.
 public final class DecimalMark {
   private static final Pattern MAY_BE_GROUPED = Pattern.compile("-?[1-9]\\d{0,2}[.,]\\d{3}");
   private static final Pattern TWO_WHOLE_NUMBERS = Pattern.compile("(?:^|,)-?\\d+,\\d+(?:,|$)");

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 
 /// Matches lines against an [EdgeLinePattern], which supports the word boundaries `\<` and `\>`.
-/// Whether a boundary matches depends on the bytes on both sides, so empty transitions are
-/// followed only once the next byte is known. Not thread-safe.
+/// Whether a boundary matches depends on the bytes on both sides, so empty transitions are followed
+/// only once the next byte is known. Not thread-safe.
 ///
-/// For example, `\<cat` is matched against `scat cat`. The `c` at offset 1 follows a letter, so
-/// the transition for `\<` is blocked. The `c` at offset 5 follows a space, so the transition is
-/// taken and `cat` matches.
+/// For example, `\<cat` is matched against `scat cat`. The `c` at offset 1 follows a letter, so the
+/// transition for `\<` is blocked. The `c` at offset 5 follows a space, so the transition is taken
+/// and `cat` matches.
 ///
 /// A lazily built DFA decides whether a line matches (Aho, Sethi and Ullman 1986, section 3.7).
-/// Each DFA state is the set of NFA states after the last byte, plus the kind of that byte. The
-/// DFA is discarded when it uses too much memory. To locate the matches within a line, the NFA is
+/// Each DFA state is the set of NFA states after the last byte, plus the kind of that byte. The DFA
+/// is discarded when it uses too much memory. To locate the matches within a line, the NFA is
 /// simulated directly: each state carries its start offset, and earlier starts are followed first.
 final class EdgeFinder implements LinePattern.Finder {
   private static final int MAX_SETS = 4_000;

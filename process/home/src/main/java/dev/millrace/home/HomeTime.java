@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// seen CLOCK JUMP LASTED ORIGIN UPTIME
 /// ```
 ///
-/// The last line was added in format 11. The first releases wrote an empty file, whose
-/// modification time is the time of the last daily cleanup. Thread-safe.
+/// The last line was added in format 11. The first releases wrote an empty file, whose modification
+/// time is the time of the last daily cleanup. Thread-safe.
 public final class HomeTime implements Clock {
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 

@@ -17,15 +17,14 @@ import org.slf4j.LoggerFactory;
 /// highest such offset divides the file. Any error below it is damage, which is reported and left
 /// in place. Above it, a record is kept only if it is fully intact. It is then rewritten and
 /// synced, because a failed sync may have left it only in memory. Everything else there is wiped,
-/// so that no later scan mistakes it for a record, and the file is truncated after the last
-/// record.
+/// so that no later scan mistakes it for a record, and the file is truncated after the last record.
 ///
 /// For example, a file has records A, B and C, and the headers of B and C show that it was durable
 /// through A. A crash left C half written. Recovery accepts A, verifies and rewrites B, and
 /// truncates the file after B.
 ///
-/// If bit rot coincides with a crash, an acknowledged record can be wiped as unfinished, because
-/// no later header shows that it was durable. The log identifies the record.
+/// If bit rot coincides with a crash, an acknowledged record can be wiped as unfinished, because no
+/// later header shows that it was durable. The log identifies the record.
 final class SegmentRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
 

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// last, or with the cluster map's leader if the map has changed since. Thread-safe.
 ///
 /// For example, leader A hangs and C is elected. The call to A times out after 3 seconds, which
-/// raises the timeout to 6 seconds. B responds with NOT_LEADER, and C accepts the call and is
-/// tried first next time. If no master had accepted it by the deadline, the error would be TIMEOUT
-/// rather than UNAVAILABLE, because A may have executed it.
+/// raises the timeout to 6 seconds. B responds with NOT_LEADER, and C accepts the call and is tried
+/// first next time. If no master had accepted it by the deadline, the error would be TIMEOUT rather
+/// than UNAVAILABLE, because A may have executed it.
 public final class LeaderSearch {
   /// The longest wait for one of several masters in the first round. A leader that is stopped or
   /// cut off is replaced in this time. It doubles after each time-out, so that a slow call still

@@ -6,11 +6,11 @@ import java.util.Arrays;
 /// Encodes a block of mostly evenly spaced samples, typically in one or two bytes each. The package
 /// documentation has the layout.
 ///
-/// For example, the values 36.5, 36.6, NaN and 36.8 are one second apart. Their times are stored
-/// as one run: a length, a start and a step. One decimal place represents all the numbers exactly,
-/// so they are scaled to 365, 366 and 368. The base is one less than the minimum, 364, which
-/// leaves the code 0 free for NaN. The samples are then the four bytes 1, 2, 0 and 4. If no scale
-/// fits, the block stores 4-byte floats instead.
+/// For example, the values 36.5, 36.6, NaN and 36.8 are one second apart. Their times are stored as
+/// one run: a length, a start and a step. One decimal place represents all the numbers exactly, so
+/// they are scaled to 365, 366 and 368. The base is one less than the minimum, 364, which leaves
+/// the code 0 free for NaN. The samples are then the four bytes 1, 2, 0 and 4. If no scale fits,
+/// the block stores 4-byte floats instead.
 final class PackedBlock {
   static final int MAX_SAMPLES = 4096;
   private static final int RUN_BYTES = Short.BYTES + 2 * Double.BYTES;

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 /// The sampling rate of an evenly sampled table, estimated from its timestamps. These may be
 /// rounded, so that several samples share one, or may record when each row arrived.
 ///
-/// For example, a 250 Hz signal is exported with times rounded to 10 ms, so the timestamps have
-/// two and three rows alternately. Counting timestamps would give 100 Hz. But rows with the same
+/// For example, a 250 Hz signal is exported with times rounded to 10 ms, so the timestamps have two
+/// and three rows alternately. Counting timestamps would give 100 Hz. But rows with the same
 /// timestamp have different values, so each row counts as a sample: `perSecond` is 250, and
 /// `stepMicros` is 10,000. A single step of 50 ms is a gap, and is left out of the estimate.
 ///

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// - If they have the same times but other values, the clock was set back. A new stretch begins.
 ///
 /// Rows that fall between earlier ones (02:00:30, 02:01:30 and so on) are simply sorted, because a
-/// database can export rows in any order. Waveform samples are never interleaved like that, so in
-/// a waveform, new values at such times also begin a new stretch.
+/// database can export rows in any order. Waveform samples are never interleaved like that, so in a
+/// waveform, new values at such times also begin a new stretch.
 final class ClockSteps {
   private static final int MIN_RUN = 5;
   private static final int MIN_PROBES = 3;

@@ -10,14 +10,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tells duplicate rows from samples that happen to be equal, in a high-rate table whose
-/// timestamps may be rounded. Not thread-safe. See `docs/design/analysis.md`.
+/// Tells duplicate rows from samples that happen to be equal, in a high-rate table whose timestamps
+/// may be rounded. Not thread-safe. See `docs/design/analysis.md`.
 ///
 /// Each timestamp covers the interval between the midpoints to its neighbours, and the sampling
-/// rate determines how many samples fit in it. Without duplicates, the running surplus of rows
-/// over that number stays below one. A row that repeats another's time and values is therefore
-/// held back: it is a duplicate if the surplus exceeds one, and a sample if the surplus returns to
-/// zero.
+/// rate determines how many samples fit in it. Without duplicates, the running surplus of rows over
+/// that number stays below one. A row that repeats another's time and values is therefore held
+/// back: it is a duplicate if the surplus exceeds one, and a sample if the surplus returns to zero.
 ///
 /// For example, at 250 Hz with times rounded to 10 ms, 2.5 samples fit in each timestamp. The rows
 /// `7, 7, 8` at one timestamp leave a surplus of 0.5. If the next timestamp has two rows, the

@@ -9,8 +9,8 @@ import java.util.Arrays;
 /// 92%, they would count in both totals. A dip of only 8 seconds counts in neither.
 ///
 /// Repeated deep swings would pull the mean down until none of them counted. From the third
-/// consecutive swing, the baseline is therefore at least the lowest of the last three peaks. A
-/// peak or trough must also last 10 seconds, so that a single sample has no effect. See
+/// consecutive swing, the baseline is therefore at least the lowest of the last three peaks. A peak
+/// or trough must also last 10 seconds, so that a single sample has no effect. See
 /// `docs/design/analysis.md`.
 final class Desaturations {
   static final long MIN_MICROS = 10_000_000;

@@ -8,9 +8,9 @@ import java.util.SequencedCollection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Decides which job may start the next task on a worker. Each job's score is its number of
-/// running tasks on all workers, plus one, multiplied by a weight: 1 for high priority, 4 for
-/// normal and 16 for low. The lowest score wins, and the oldest job wins a tie.
+/// Decides which job may start the next task on a worker. Each job's score is its number of running
+/// tasks on all workers, plus one, multiplied by a weight: 1 for high priority, 4 for normal and 16
+/// for low. The lowest score wins, and the oldest job wins a tie.
 ///
 /// For example, a normal job with one running task scores 8. A high-priority job with six running
 /// tasks scores 7, so it gets the next free slot. After that both score 8, and the older one wins.

@@ -14,9 +14,9 @@ import java.nio.charset.StandardCharsets;
 ///
 /// The goal is to order numbers exactly as GNU `sort -g` does, which a Java `double` is too coarse
 /// for. For example, 2^64 is 18446744073709551616, and the next representable number is 2^64 + 2.
-/// The text `18446744073709551617` lies halfway between them and rounds to the even significand,
-/// so it compares equal to 2^64. `18446744073709551618` compares greater. As doubles, all three
-/// would be equal.
+/// The text `18446744073709551617` lies halfway between them and rounds to the even significand, so
+/// it compares equal to 2^64. `18446744073709551618` compares greater. As doubles, all three would
+/// be equal.
 final class LongDouble {
   /// The place of a text in the order of all texts: an unsigned number, divided into the upper 63
   /// bits and the lower ones.

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Finds the rest of an erased file's history when a rename moved only its current version. Such a
-/// rename leaves earlier versions under the old name, and later ones are stored under the new
-/// name. The catalog records renames by `mv` and the mount; renames by S3 clients and by release
-/// 0.3 have to be inferred. Not thread-safe.
+/// rename leaves earlier versions under the old name, and later ones are stored under the new name.
+/// The catalog records renames by `mv` and the mount; renames by S3 clients and by release 0.3 have
+/// to be inferred. Not thread-safe.
 ///
 /// For example, `draft` has versions v1 and v2. An S3 client copies v2 to `final` and deletes
 /// `draft` five seconds later. When `final` is erased, this counts as a rename, because the source

@@ -23,9 +23,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Keeps links and shares pointing at their files during a move. A file link is updated in the
-/// same commit as its file, and a folder link before the first file moves, so a link never points
-/// at a path that has been vacated. Thread-safe.
+/// Keeps links and shares pointing at their files during a move. A file link is updated in the same
+/// commit as its file, and a folder link before the first file moves, so a link never points at a
+/// path that has been vacated. Thread-safe.
 ///
 /// For example, `drafts/` has a link and is moved to `final/`. If `final/` is unused, the link
 /// follows. If it already contains files, the link is suspended, because following would expose

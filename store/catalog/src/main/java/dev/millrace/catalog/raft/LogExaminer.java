@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
 /// bad entry on, including acknowledged entries.
 ///
 /// For example, the open segment has entries 10 to 12. If a power failure left entry 12 half
-/// written and nothing intact follows, it was never acknowledged and is removed. If entry 11 is
-/// bad but 12 is intact, the check fails with CORRUPT_LOG, giving the file, offset, entry and
-/// remedy. So does any other bad checksum or missing entry.
+/// written and nothing intact follows, it was never acknowledged and is removed. If entry 11 is bad
+/// but 12 is intact, the check fails with CORRUPT_LOG, giving the file, offset, entry and remedy.
+/// So does any other bad checksum or missing entry.
 ///
 /// When an open segment is trimmed, the rest is rewritten and synced. Bytes that a process left in
 /// the page cache, or whose `fdatasync` failed, may be readable without being on disk.

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The time on which a majority of a cluster's clocks agree, within [Clock#TOLERANCE]. It keeps
-/// one wrong clock from changing the cluster's time. Pure.
+/// The time on which a majority of a cluster's clocks agree, within [Clock#TOLERANCE]. It keeps one
+/// wrong clock from changing the cluster's time. Pure.
 ///
-/// For example, voters on three machines report 10:00:00, 10:00:01 and 15:00:00. The first two
-/// form a majority, so the earlier of their readings, 10:00:00, is the confirmed result. Those two
-/// keep using their own clocks, and the third uses the result instead. Without a majority, the
-/// reading closest to the expected time wins, but is not confirmed.
+/// For example, voters on three machines report 10:00:00, 10:00:01 and 15:00:00. The first two form
+/// a majority, so the earlier of their readings, 10:00:00, is the confirmed result. Those two keep
+/// using their own clocks, and the third uses the result instead. Without a majority, the reading
+/// closest to the expected time wins, but is not confirmed.
 ///
 /// @param millis that time at `atNanos` of this node's monotonic clock
 /// @param confirmed whether it is the time of a majority, on at least two machines

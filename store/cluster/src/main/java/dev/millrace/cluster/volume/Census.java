@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
 /// references. A volume is due for a count when it may have changed, or after a day. Thread-safe.
 ///
 /// For example, the catalog references chunks 1, 2 and 3 of a volume. Node A holds 1, 2, 3 and 4,
-/// and node B holds 1 and 3. The count records that B lacks chunk 2, for [RepairPlanner] to act
-/// on, and reports chunk 4 as unreferenced.
+/// and node B holds 1 and 3. The count records that B lacks chunk 2, for [RepairPlanner] to act on,
+/// and reports chunk 4 as unreferenced.
 ///
-/// Routine counts of large volumes are throttled: after one that took 200 ms, the next waits for
-/// 10 seconds. A count that may reveal a new loss doesn't wait.
+/// Routine counts of large volumes are throttled: after one that took 200 ms, the next waits for 10
+/// seconds. A count that may reveal a new loss doesn't wait.
 final class Census {
   private static final Logger LOG = LoggerFactory.getLogger(Census.class);
   private static final Duration AT_LEAST_EVERY = Duration.ofDays(1);
