@@ -46,7 +46,7 @@ final class GoldenCallsTest {
               + Pattern.quote("details=" + ObjectDetails.NONE)
               + "|"
               + Pattern.quote("settings=" + BucketSettings.VERSIONED)
-              + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence|origin)=Optional.empty)");
+              + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence|origin|sandbox)=Optional.empty)");
 
   /// @param text the value as text, so that the test detects two exchanged fields of the same type
   private record Golden(String hex, String text) {
