@@ -50,10 +50,11 @@ final class Remedies {
   static final String LANDLOCK =
       "install bubblewrap, or use Linux 5.13 or later with 'landlock' in the boot parameter lsm=";
 
-  /// The steps at which bubblewrap fails if the machine forbids namespaces or mounts.
+  /// How bubblewrap fails if the machine forbids namespaces, or a container's seccomp filter
+  /// refuses any step of their set-up.
   private static final Pattern SET_UP_STEP =
       Pattern.compile(
-          "bwrap: .*(namespace|[ug]id map|setgroups|loopback|/ slave|mount (proc|tmpfs|devpts)|pivot_root|Unknown option).*");
+          "bwrap: .*(namespace|[ug]id map|setgroups|loopback|/ slave|mount (proc|tmpfs|devpts)|pivot_root|Operation not permitted|Unknown option).*");
 
   private Remedies() {}
 

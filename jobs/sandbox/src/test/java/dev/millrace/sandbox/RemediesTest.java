@@ -2,10 +2,21 @@ package dev.millrace.sandbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RemediesTest {
   private static final String UID_MAP = "bwrap: setting up uid map: Permission denied";
+
+  @Test
+  void onlyAForbiddenFacilityLowersTheLevel() {
+    Facts facts = new Facts();
+    assertThat(List.of(UID_MAP, "bwrap: Can't set hostname to sandbox: Operation not permitted"))
+        .allMatch(why -> Remedies.lacksNamespaces(why, facts));
+    assertThat(
+            Remedies.lacksNamespaces("bwrap: Can't find source path /x: Permission denied", facts))
+        .isFalse();
+  }
 
   @Test
   void theSettingThatForbidsIsNamed() {
