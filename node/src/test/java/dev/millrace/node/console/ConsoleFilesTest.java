@@ -320,7 +320,8 @@ final class ConsoleFilesTest {
     assertThat(guest.get("/files").html().select(".roots a").eachText())
         .containsExactly("guest", "ward/guests/");
     assertThat(guest.get(Folder.urlOf(open.ref())).html().select("main button").eachText())
-        .containsExactly("List", "Grid", "ZIP", "Run", "Copy", "Run a program", "Copy");
+        .containsExactly(
+            "List", "Grid", "ZIP", "Run", "Copy", "Download as ZIP", "Run a program", "Copy");
     var details = guest.get(Folder.urlOf(secret.ref()));
     assertThat(details.status()).isEqualTo(404);
     assertThat(details.body()).contains("private/secret.png” is not there");
