@@ -92,7 +92,7 @@ run_maven() {
   maven_opts="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m ${MAVEN_OPTS:--XX:+UseParallelGC}"
   # The status of a pipeline is that of its last command, so a failure removes a file.
   (cd "$root" && JAVA_HOME=$jdk MAVEN_OPTS=$maven_opts mvn -B -ntp -Dstyle.color=never -Dfast -Dmaven.test.skip=true \
-    -pl node -am package || rm -f "$built/started") 2>&1 < /dev/null | tee "$built/build.log" | show_progress >&2
+    --threads 1C -pl node -am package || rm -f "$built/started") 2>&1 < /dev/null | tee "$built/build.log" | show_progress >&2
   if [ ! -e "$built/started" ]; then
     rm -f "$built/stamp"
     # Leave out Maven's colours and progress, and its advice for people who know Maven.
@@ -107,11 +107,13 @@ run_maven() {
 
 # Reads the output of Maven, and counts the modules as they begin. On a terminal each line replaces the last.
 show_progress() {
+  progress_started=0
   while IFS= read -r maven_line; do
     case $maven_line in
       '[INFO] Building '*' ['*/*']')
         progress_count=${maven_line##*\[}
-        progress="  module ${progress_count%/*} of ${progress_count#*/}"
+        progress_started=$((progress_started + 1)) # In a parallel build, Maven's own numbers are out of order.
+        progress="  module $progress_started of ${progress_count#*/}"
         progress=${progress%]}
         if [ -t 1 ]; then printf '%s\033[K\r' "$progress"; else printf '%s\n' "$progress"; fi
         ;;

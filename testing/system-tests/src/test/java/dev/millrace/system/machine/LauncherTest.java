@@ -89,7 +89,7 @@ final class LauncherTest {
     assertThat(build.status()).isEqualTo(1);
     assertThat(build.err())
         .containsSubsequence(
-            "first use", "  module 2 of 29\n", "cannot find symbol", "build: failed")
+            "first use", "  module 1 of 29\n", "cannot find symbol", "build: failed")
         .doesNotContain("[INFO]");
   }
 
