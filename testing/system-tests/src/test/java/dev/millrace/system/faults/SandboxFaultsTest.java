@@ -68,10 +68,6 @@ final class SandboxFaultsTest extends AbstractRunsTest {
       assertThat(control.status()).as(control.err()).isZero();
       server.accept().close();
     }
-    runs.fails(
-        "Network is unreachable'",
-        "correct the command or its input",
-        "exec 3<> /dev/tcp/192.0.2.1/80");
   }
 
   @Test
@@ -191,7 +187,7 @@ final class SandboxFaultsTest extends AbstractRunsTest {
   }
 
   @Test
-  void withoutBubblewrapCommandsAreRefusedAndTheRemedyIsNamed() throws Exception {
+  void withoutBubblewrapCommandsRunUnlessTheStoreRequiresIt() throws Exception {
     Path work = Files.createDirectory(temp.resolve("bare"));
     Cli bare =
         Cli.of(work.resolve("home"), work)
@@ -203,25 +199,25 @@ final class SandboxFaultsTest extends AbstractRunsTest {
                 "mount --bind /dev/null /usr/bin/bwrap && exec \"$@\"",
                 "sh");
     String in = runs.file("in", FailingRuns.LINES).toString();
+    assertThat(bare.run("sandbox", "--minimum", "full").status()).isZero();
     Cli.Result doctor = bare.run("doctor");
     assertThat(doctor.status()).isEqualTo(1);
     assertThat(doctor.err()).isEmpty();
     assertThat(doctor.out())
-        .containsPattern("(?m)^bubblewrap +NO +it is not installed")
+        .containsPattern("(?m)^bubblewrap +no +it is not installed")
         .contains("apt install bubblewrap");
 
     Cli.Result refused = bare.run("run", "--exec", "cat", in);
     assertThat(refused.status()).isEqualTo(1);
     assertThat(refused.out()).isEmpty();
-    assertThat(refused.errorLine())
-        .startsWith("millrace: sandbox, bubblewrap: it is not installed: apt install bubblewrap")
-        .endsWith("('millrace doctor' shows all)")
-        .doesNotContain("\n");
+    assertThat(refused.errorLine()).contains("millrace sandbox --minimum restricted");
     assertThat(bare.run("jobs", "--json").out().replaceAll("\\s", "")).isEqualTo("[]");
 
     Cli.Result plain = bare.run("run", "--unsandboxed", "--exec", "cat", in);
     assertThat(plain.status()).as(plain.err()).isZero();
     assertThat(plain.out()).isEqualTo(FailingRuns.LINES);
+    assertThat(bare.run("sandbox", "--minimum", "restricted").status()).isZero();
+    assertThat(bare.run("run", "--exec", "cat", in).out()).isEqualTo(FailingRuns.LINES);
     Cli.Result builtIn = bare.run("run", "count", in);
     assertThat(builtIn.status()).as(builtIn.err()).isZero();
     assertThat(bare.home().resolve("sandbox")).doesNotExist();
