@@ -8,7 +8,7 @@
   @endif
 `, content = @`
   <div class="page__body">
-    <p class="voice job-text">Who can read, write or delete ${place.isEmpty() ? "your files" : request.formats().name(place)}.</p>
+    <p class="status-line job-text">Who can read, write or delete ${place.isEmpty() ? "your files" : request.formats().name(place)}.</p>
     <form class="filters" method="get" action="/access" role="search">
       <label class="field">Bucket, folder or file<input class="input" type="search" name="place" value="${place}" placeholder="bucket/folder/"></label>
       <button class="button" type="submit">@template.frame.icon("search")Show</button>

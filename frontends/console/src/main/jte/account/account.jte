@@ -5,7 +5,7 @@
   <button class="button" type="button" hx-post="/sign-out">@template.frame.icon("power")Sign out</button>
 `, content = @`
 <div class="page__body">
-  <p class="voice">You are ${view.user().fullName().map(it -> it + " (" + caller.name() + ")").orElse(caller.name())}. <span>${caller.administrator() ? "As an administrator, you can do everything." : caller.mayRunCommands() ? "You may run programs and commands." : "You may run programs."}</span></p>
+  <p class="status-line">You are ${view.user().fullName().map(it -> it + " (" + caller.name() + ")").orElse(caller.name())}. <span>${caller.administrator() ? "As an administrator, you can do everything." : caller.mayRunCommands() ? "You may run programs and commands." : "You may run programs."}</span></p>
   <div class="split">
     <div class="stack stack--loose">
       @if(!caller.administrator() && !caller.grants().isEmpty())

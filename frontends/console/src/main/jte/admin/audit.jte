@@ -9,7 +9,7 @@
   <a class="button" href="${view.url("/audit/export", "")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
 `, content = @`
 <div class="page__body">
-  <p class="voice job-text">${!file.isEmpty() ? "Who read or changed " + formats.name(file) + "." : user.isEmpty() ? "Who signed in, and who changed or downloaded what." : "What " + formats.name(user) + " did."} <span>The newest comes first.</span></p>
+  <p class="status-line job-text">${!file.isEmpty() ? "Who read or changed " + formats.name(file) + "." : user.isEmpty() ? "Who signed in, and who changed or downloaded what." : "What " + formats.name(user) + " did."} <span>The newest comes first.</span></p>
     <form class="filters" method="get" action="/audit" role="search">
       <label class="field">File or folder<input class="input" type="search" name="file" value="${file}" placeholder="bucket/folder/"></label>
       <label class="field">Only this account<input class="input" type="search" name="user" value="${user}"></label>

@@ -8,7 +8,7 @@
   <button class="button" type="button" hx-get="${url}/remove">@template.frame.icon("delete")Remove</button>
 `, content = @`
 <div class="page__body">
-  <p class="voice">The group ${group.name()} has ${request.formats().count(group.members().size(), "member")}. <span>Each has these rights, besides its own.</span></p>
+  <p class="status-line">The group ${group.name()} has ${request.formats().count(group.members().size(), "member")}. <span>Each has these rights, besides its own.</span></p>
   <div class="split">
     <div class="stack stack--loose">
       @template.admin.grants(request = request, grants = group.grants(), url = url)

@@ -8,7 +8,7 @@
   <button class="button button--primary" type="button" hx-post="/machines/add">@template.frame.icon("plus")Add a machine</button>
 `, content = @`
 <div class="page__body">
-  <p class="voice">Millrace has ${formats.count(view.machines().size(), "machine")}. <span>${off > 0 ? off + (off == 1 ? " is off." : " are off.") : view.machines().size() == 1 ? "A second one would keep a second copy of each file." : "None is off."}</span></p>
+  <p class="status-line">Millrace has ${formats.count(view.machines().size(), "machine")}. <span>${off > 0 ? off + (off == 1 ? " is off." : " are off.") : view.machines().size() == 1 ? "A second one would keep a second copy of each file." : "None is off."}</span></p>
   @if(view.scrub().isPresent())
     @template.admin.scrub(request = request, view = view.scrub().get())
   @endif

@@ -12,7 +12,7 @@
   <button class="button button--primary" type="button" hx-get="/people/new-user">@template.frame.icon("plus")New account</button>
 `, content = @`
 <div class="page__body">
-  <p class="voice">${formats.count(enabled, "account")} ${enabled == 1 ? "has" : "have"} access. <span>A user sees only its own bucket and what you give it.</span></p>
+  <p class="status-line">${formats.count(enabled, "account")} ${enabled == 1 ? "has" : "have"} access. <span>A user sees only its own bucket and what you give it.</span></p>
   <section class="card" aria-labelledby="accounts">
     <div class="card__head"><h2 id="accounts">Accounts</h2></div>
     <div class="scroll" tabindex="0" role="group" aria-label="Accounts">

@@ -20,7 +20,7 @@
   @endif
 `, content = @`
 <div class="page__body">
-  <p class="voice">
+  <p class="status-line">
     @if(!user.enabled())
       ${user.name()} is disabled. <span>The account can’t sign in, and its tokens and links don’t work.</span>
     @elseif(!user.active())

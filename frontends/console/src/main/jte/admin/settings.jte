@@ -9,7 +9,7 @@
   <button class="button button--primary" type="button" hx-get="/new-bucket">@template.frame.icon("plus")New bucket</button>
 `, content = @`
 <div class="page__body">
-  <p class="voice">Each bucket says how many copies its files have, and how long they stay.@if(view.domains().isEmpty()) <span>With one machine there is one copy.</span>@endif</p>
+  <p class="status-line">Each bucket says how many copies its files have, and how long they stay.@if(view.domains().isEmpty()) <span>With one machine there is one copy.</span>@endif</p>
   <section class="card" aria-labelledby="buckets">
     <div class="card__head"><h2 id="buckets">Buckets</h2></div>
     <div class="scroll" tabindex="0" role="group" aria-label="Buckets">

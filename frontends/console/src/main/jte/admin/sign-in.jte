@@ -5,7 +5,7 @@
 !{var openId = changed.contains("oidc.issuer");}
 @template.frame.layout(request = request, title = "Sign-in", above = java.util.List.of(new dev.millrace.console.frame.Breadcrumb("People", "/people")), content = @`
 <div class="page__body sign-in-settings">
-  <p class="voice">${ldap || openId ? "People sign in with their company accounts." : "People sign in with passwords that Millrace keeps."} <span>Local accounts work even while the company’s servers are down.</span></p>
+  <p class="status-line">${ldap || openId ? "People sign in with their company accounts." : "People sign in with passwords that Millrace keeps."} <span>Local accounts work even while the company’s servers are down.</span></p>
   @if(!view.problems().isEmpty())
     <div class="notice notice--warn">
       <span class="notice__mark">@template.frame.icon("warning")</span>

@@ -3,7 +3,7 @@
 @param dev.millrace.console.admin.VolunteerPages.View view
 @template.frame.layout(request = request, title = "Invite a volunteer", above = java.util.List.of(new Breadcrumb("Machines", "/machines")), content = @`
 <div class="page__body">
-  <p class="voice">A volunteer lends the spare time of a PC. <span>Its owner sets the limits, and Millrace checks the results.</span></p>
+  <p class="status-line">A volunteer lends the spare time of a PC. <span>Its owner sets the limits, and Millrace checks the results.</span></p>
   <form class="card card--padded stack" method="post" action="/machines/volunteers">
     @template.frame.field(label = "Name of the PC", name = "name", hint = "Up to 40 small letters, digits, hyphens and dots.")
     <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("plus")Make the invitation</button></div>

@@ -14,7 +14,7 @@
   @template.files.selected(view.selection())
   <div class="status status--${!failures.isEmpty() ? "bad" : open > 0 ? "warn" : "ok"}">
     <span class="status__mark">@template.frame.icon(!failures.isEmpty() ? "warning" : open > 0 ? "question" : "check")</span>
-    <p class="voice">${formats.count(plan.items().size(), "recording")} to analyse. <span>${failures.isEmpty() ? "" : failures.size() + " will fail. "}${open == 0 ? "No question is open." : formats.count(open, "question") + (open == 1 ? " is open." : " are open.")}</span></p>
+    <p class="status-line">${formats.count(plan.items().size(), "recording")} to analyse. <span>${failures.isEmpty() ? "" : failures.size() + " will fail. "}${open == 0 ? "No question is open." : formats.count(open, "question") + (open == 1 ? " is open." : " are open.")}</span></p>
     <p class="status__detail">Check how each table is read. Your files are never changed.</p>
   </div>
   <div class="split">

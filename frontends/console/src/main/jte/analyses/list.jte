@@ -13,7 +13,7 @@
 `, content = @`
 <div class="browser">
   <section class="browser__list" aria-labelledby="progress">
-    <h2 class="voice" id="progress">${view.summary(formats)}</h2>
+    <h2 class="status-line" id="progress">${view.summary(formats)}</h2>
     @if(view.roots().size() > 1)
       <nav class="row small" aria-label="Buckets">
         @for(var root : view.roots())

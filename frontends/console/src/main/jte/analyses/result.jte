@@ -28,9 +28,9 @@
   <div class="status status--${outcome.tone()}">
     <span class="status__mark">@template.frame.icon(outcome.icon())</span>
     @if(failed && !view.replaced())
-      <p class="voice">This recording could not be analysed. <span>Your file is unchanged.</span></p>
+      <p class="status-line">This recording could not be analysed. <span>Your file is unchanged.</span></p>
     @else
-      <p class="voice job-text">${Prose.sentence(assessment.headline())}</p>
+      <p class="status-line job-text">${Prose.sentence(assessment.headline())}</p>
     @endif
     <div class="status__detail">
       <p>@template.analyses.badge(outcome) <b class="result__path">${view.fullName(formats)}</b></p>

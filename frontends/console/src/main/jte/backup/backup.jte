@@ -5,7 +5,7 @@
 @template.frame.layout(request = request, title = "Backup", content = @`
 <div class="page__body">
   <div class="stack" id="backup-state">
-    <p class="voice">${BackupPages.summary(view, request)} <span>${view.lastGoodMillis().isEmpty() ? "A fire, a theft or a wrong command can destroy every copy in this store." : "A target and its recovery key are all that a restore needs."}</span></p>
+    <p class="status-line">${BackupPages.summary(view, request)} <span>${view.lastGoodMillis().isEmpty() ? "A fire, a theft or a wrong command can destroy every copy in this store." : "A target and its recovery key are all that a restore needs."}</span></p>
     @if(view.paused().isPresent())
       @template.backup.paused(request = request, paused = view.paused().get())
     @endif

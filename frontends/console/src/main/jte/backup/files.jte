@@ -17,7 +17,7 @@
 <div class="browser">
   <section class="browser__list" aria-labelledby="folder">
     <div class="browser__title">
-      <h2 class="voice" id="folder">${inBucket ? title : "Buckets"} <span>in the backup (${formats.time(view.listing().snapshot().createdMillis())})</span></h2>
+      <h2 class="status-line" id="folder">${inBucket ? title : "Buckets"} <span>in the backup (${formats.time(view.listing().snapshot().createdMillis())})</span></h2>
       <form class="search" role="search" aria-label="Backup" action="/backup/files">
         <input type="hidden" name="target" value="${place.target()}">
         <input type="hidden" name="snapshot" value="${place.snapshot()}">

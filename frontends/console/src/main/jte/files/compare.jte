@@ -9,7 +9,7 @@
   <a class="button" href="${Folder.urlOf(file.ref())}">Details</a>
 `, content = @`
 <div class="page__body">
-  <p class="voice">
+  <p class="status-line">
     @if(!diff.lines().isEmpty())
       ${formats.count(diff.count("+"), "line")} added, ${formats.number(diff.count("-"))} removed.
     @elseif(file.etag().equals(diff.older().etag()))

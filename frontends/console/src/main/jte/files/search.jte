@@ -11,7 +11,7 @@
 <div class="browser">
   <section class="browser__list" aria-labelledby="folder">
     <div class="browser__title">
-      <h2 class="voice" id="folder">${search.words().isEmpty() ? "All names" : "“" + search.words() + "”"}</h2>
+      <h2 class="status-line" id="folder">${search.words().isEmpty() ? "All names" : "“" + search.words() + "”"}</h2>
       @if(!search.near().isEmpty())
         <div class="row browser__tools"><a class="button button--quiet" href="${Folder.parse(search.near()).url()}">@template.frame.icon("left")Back to the folder</a></div>
       @endif

@@ -3,7 +3,7 @@
 @param dev.millrace.console.live.JobList view
 !{var unfinished = view.unfinished().size();}
 <div class="page__body" id="jobs" data-live="/live/jobs" data-topics="jobs">
-  <h2 class="voice">${unfinished == 0 ? "No job is" : unfinished == 1 ? "One job is" : unfinished + " jobs are"} under way.</h2>
+  <h2 class="status-line">${unfinished == 0 ? "No job is" : unfinished == 1 ? "One job is" : unfinished + " jobs are"} under way.</h2>
   @if(view.jobs().isEmpty())
     @template.jobs.none()
   @else

@@ -4,7 +4,7 @@
 @param JobForm.View view
 @template.frame.layout(request = request, title = "New job", above = java.util.List.of(new Breadcrumb("Jobs", "/jobs")), content = @`
 <div class="page__body">
-  <p class="voice">Run a program on your files. <span>They stay as they are.</span></p>
+  <p class="status-line">Run a program on your files. <span>They stay as they are.</span></p>
   <form class="card card--padded stack job-form" method="post" action="/jobs">
     @template.files.picker(request = request, view = view.inputs())
     <div class="field">

@@ -15,16 +15,16 @@
   <div class="status status--${summary.tone()}" id="job-status">
     <span class="status__mark">@template.frame.icon(summary.icon())</span>
     @if(summary.analysisFailed())
-      <p class="voice">The recording could not be analysed. <span>Your file is unchanged.</span></p>
+      <p class="status-line">The recording could not be analysed. <span>Your file is unchanged.</span></p>
     @elseif(succeeded)
-      <p class="voice">The job is done. <span>${job.reusedFrom().isPresent() ? "Its result was known already." : "It took " + JobSummary.duration(job.endedMillis() - job.createdMillis()) + "."}</span></p>
+      <p class="status-line">The job is done. <span>${job.reusedFrom().isPresent() ? "Its result was known already." : "It took " + JobSummary.duration(job.endedMillis() - job.createdMillis()) + "."}</span></p>
       @for(var note : progress.notes())
         <p class="status__detail">${summary.plain(note)}.</p>
       @endfor
     @elseif(job.state() == JobState.CANCELLED)
-      <p class="voice">The job was cancelled. <span>No result was stored.</span></p>
+      <p class="status-line">The job was cancelled. <span>No result was stored.</span></p>
     @elseif(summary.ended())
-      <p class="voice">The job has failed. <span>Your input is as it was.</span></p>
+      <p class="status-line">The job has failed. <span>Your input is as it was.</span></p>
       @if(job.failures().isEmpty())
         !{var failure = job.failure().orElse("");}
         !{var plain = summary.plain(failure);}
@@ -36,14 +36,14 @@
         <details class="status__detail job-text"><summary>Details for your administrator</summary>${formats.name(job.failure().orElse(""))}</details>
       @endif
     @elseif(summary.waiting().isPresent())
-      <p class="voice">The job waits, <span>because no machine can work on it at the moment.</span></p>
+      <p class="status-line">The job waits, <span>because no machine can work on it at the moment.</span></p>
       <p class="status__detail">It resumes automatically when that changes. You can close this page.</p>
       <details class="status__detail"><summary>Details for your administrator</summary>It waits because ${summary.waiting().get()}.</details>
     @elseif(summary.remaining().isPresent())
-      <p class="voice">${summary.timeLeft()}${summary.range().isPresent() ? "," : "."} <span>${summary.range().map(range -> "likely between " + range + ".").orElse("")}</span></p>
+      <p class="status-line">${summary.timeLeft()}${summary.range().isPresent() ? "," : "."} <span>${summary.range().map(range -> "likely between " + range + ".").orElse("")}</span></p>
       <p class="status__detail">The job should finish at about ${formats.clock(request.clock().currentMillis() + summary.remaining().get().millis())}. You can close this page: the job keeps running.</p>
     @else
-      <p class="voice">The job is running. <span>There is no estimate at the moment.</span></p>
+      <p class="status-line">The job is running. <span>There is no estimate at the moment.</span></p>
       <p class="status__detail">You can close this page: the job keeps running.</p>
     @endif
     @if(job.sandboxLevel().isPresent())

@@ -11,7 +11,7 @@
   @elseif(items.isEmpty())
     <h2 id="attention-title">Nothing new waits for you.</h2>
   @else
-    <h2 class="voice" id="attention-title">${view.summary(formats)}</h2>
+    <h2 class="status-line" id="attention-title">${view.summary(formats)}</h2>
     <form method="post" action="/attention/seen" data-toasts>
       <ul class="card">
         @for(var item : items)

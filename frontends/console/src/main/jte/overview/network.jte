@@ -2,7 +2,7 @@
 @param String view
 @template.frame.layout(request = request, title = "Let other PCs in", content = @`
 <div class="page__body">
-  <p class="voice">At first Millrace answers only on its own PC. <span>One setting opens it to your network.</span></p>
+  <p class="status-line">At first Millrace answers only on its own PC. <span>One setting opens it to your network.</span></p>
   <div class="card card--padded stack job-form">
     @if(!request.caller().administrator())
       <p><b>Ask your administrator to take these steps.</b></p>

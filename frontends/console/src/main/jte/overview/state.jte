@@ -10,7 +10,7 @@
 <div class="page__body" id="overview" data-live="/live/overview" data-topics="jobs store">
   <div class="status status--${safety.tone()}" id="safety">
     <span class="status__mark">@template.frame.icon(safety.icon())</span>
-    <p class="voice" role="status">${safety.sentence()} <span>${safety.rest()}</span></p>
+    <p class="status-line" role="status">${safety.sentence()} <span>${safety.rest()}</span></p>
     <p class="status__detail">${safety.detail()}@if(view.store().backupMillis().isPresent()) Last backup: ${request.formats().time(view.store().backupMillis().get())}.@endif@if(health.nodes() > 1) ${health.nodesAnswering()} of ${health.nodes()} ${health.nodes() == health.domains() ? "machines" : "nodes"} answer.@endif</p>
   </div>
   @if(!concerns.isEmpty())

@@ -7,9 +7,9 @@
 @template.frame.layout(request = request, title = present == null ? "New rule" : "Edit the rule", above = present == null ? view.folder().crumbs(request, true) : java.util.List.of(new dev.millrace.console.frame.Breadcrumb("Rules", "/rules"), new dev.millrace.console.frame.Breadcrumb(present.name(), RulePages.url(present.name()))), content = @`
 <div class="page__body">
   @if(present == null)
-    <p class="voice">Do this for every new file. <span>Also for those that are there already.</span></p>
+    <p class="status-line">Do this for every new file. <span>Also for those that are there already.</span></p>
   @else
-    <p class="voice">Change what the rule does. <span>It then checks all its files again.</span></p>
+    <p class="status-line">Change what the rule does. <span>It then checks all its files again.</span></p>
   @endif
   <form class="card card--padded stack job-form" method="post" action="${present == null ? view.folder().url("/new-rule") : RulePages.url(present.name()) + "/edit"}">
     <input type="hidden" name="each" value="on">

@@ -6,7 +6,7 @@
   <a class="button" href="/links">@template.frame.icon("left")Shared links</a>
 `, content = @`
 <div class="page__body">
-  <p class="voice">This link has ${request.formats().count(view.items().size(), "item")}. <span>Removing an item stops sharing it, but doesn’t delete it.</span></p>
+  <p class="status-line">This link has ${request.formats().count(view.items().size(), "item")}. <span>Removing an item stops sharing it, but doesn’t delete it.</span></p>
   <div class="card">
     <table class="table table--stacked">
       <thead>

@@ -16,7 +16,7 @@
       <a class="button button--primary" href="/files">Go to Files</a>
     </div>
   @else
-    <p class="voice">Anyone who has a working link can use it. <span>Revoking a link stops new downloads at once.</span></p>
+    <p class="status-line">Anyone who has a working link can use it. <span>Revoking a link stops new downloads at once.</span></p>
     <div class="card">
       <div class="scroll" tabindex="0" role="group" aria-label="Links">
         <table class="table table--stacked">

@@ -151,7 +151,7 @@ final class ConsoleAttentionTest {
     assertThat(list.one("tbody tr").text()).contains("Needs a look", "lowest 61");
     Answer panel = doctor.get("/files/ben?folder=in/smith/&file=in/smith/night.csv");
     Answer report = doctor.get(panel.one("a:contains(Open the report)").attr("href"));
-    assertThat(report.one(".voice").text())
+    assertThat(report.one(".status-line").text())
         .isEqualTo("SpO2 under 90 for 12 min; lowest 61 at 03:14.");
     String chart = report.one("[data-chart]").attr("data-chart") + "&from=0&to=3600";
     assertThat(doctor.get(chart).body()).contains("61.0");
@@ -502,13 +502,15 @@ final class ConsoleAttentionTest {
             new ObjectKey("copy/report.json"));
     Erasing.move(console.node(), "olga/in/", "olga/bed/");
     console.put("olga", "bed/a.csv", night(96));
-    assertThat(olga.get("/analyses/olga/result?path=old/a").one(".voice").text())
+    assertThat(olga.get("/analyses/olga/result?path=old/a").one(".status-line").text())
         .startsWith("Nothing stands out");
 
     console.put("olga", "bed/a.csv", night(61));
     for (String path : List.of("old/a", "copy")) {
       assertThat(
-              olga.get("/analyses/olga/result?path=" + path).one(".status--unknown .voice").text())
+              olga.get("/analyses/olga/result?path=" + path)
+                  .one(".status--unknown .status-line")
+                  .text())
           .startsWith("Outdated");
     }
     assertThat(olga.get("/analyses/olga?folder=old/").one(".cohort__result").text())
@@ -547,7 +549,7 @@ final class ConsoleAttentionTest {
         .hasSize(1);
     assertThat(pia.get("/analyses/pia/result?path=out").text()).doesNotContain("Outdated");
     console.put("pia", "in/last.dat", night(61));
-    assertThat(pia.get("/analyses/pia/result?path=out").one(".voice").text())
+    assertThat(pia.get("/analyses/pia/result?path=out").one(".status-line").text())
         .startsWith("Outdated");
     assertThat(
             Erasing.erase(console.node(), "pia/in/last.dat", EraseOperations.Group.MIXED).items())

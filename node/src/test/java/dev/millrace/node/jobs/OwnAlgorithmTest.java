@@ -123,7 +123,7 @@ final class OwnAlgorithmTest {
   @Test
   void aFailureIsNeverGreenAndHidesNoBuiltInFinding() {
     ConsoleUser ben = user("ben", "s.sh", "echo 'no numpy' >&2; exit 3");
-    assertThat(analyse(ben, "ben", "calm.csv", recording(70)).one(".voice").text())
+    assertThat(analyse(ben, "ben", "calm.csv", recording(70)).one(".status-line").text())
         .isEqualTo("Could not be judged: the lab's script failed: exit code 3, 'no numpy'.");
     assertThat(analyse(ben, "ben", "fast.csv", recording(160)).one(".status").text())
         .contains("Needs a look", "HR");
@@ -134,7 +134,7 @@ final class OwnAlgorithmTest {
     ConsoleUser cem = user("cem", "s.sh", COUNT);
     Answer page = analyse(cem, "cem", "a.csv", "Time,Patient,HR\n" + rows("P1", 2, 70));
     assertThat(page.one(".script").text()).contains("rows 2");
-    assertThat(page.one(".voice").text()).startsWith("Could not be judged");
+    assertThat(page.one(".status-line").text()).startsWith("Could not be judged");
   }
 
   @Test
@@ -151,12 +151,12 @@ final class OwnAlgorithmTest {
   @Test
   void aChangedScriptMakesItsAnalysisStaleUntilItIsRepeated() {
     ConsoleUser eva = user("eva", "s.sh", COUNT);
-    assertThat(analyse(eva, "eva", "a.csv", recording(70)).one(".voice").text())
+    assertThat(analyse(eva, "eva", "a.csv", recording(70)).one(".status-line").text())
         .startsWith("Nothing stands out");
     console.put("eva", "s.sh", COUNT.replace("rows", "lines"));
     assertThat(eva.get("/analyses/eva").one(".cohort__result").text()).contains("has changed");
     Answer stale = page(eva, "eva", "a.csv");
-    assertThat(stale.one(".voice").text()).contains("Could not be judged", "has changed");
+    assertThat(stale.one(".status-line").text()).contains("Could not be judged", "has changed");
     assertThat(
             eva.submit(stale.one("form:contains(Analyse again)"))
                 .one("#template [selected]")
