@@ -296,6 +296,11 @@ final class Attempt implements RunningProgram {
   }
 
   @Override
+  public synchronized long memoryBytes() {
+    return over ? 0 : parts.group().memoryBytes();
+  }
+
+  @Override
   public synchronized long memoryPeakBytes() {
     return over ? memoryPeakBytes : parts.group().memoryPeakBytes();
   }

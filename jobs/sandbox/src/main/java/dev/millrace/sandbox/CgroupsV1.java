@@ -191,9 +191,16 @@ final class CgroupsV1 implements ControlGroups {
     }
 
     @Override
+    public long memoryBytes() {
+      return has(Controller.MEMORY)
+          ? ControlFiles.withoutPageCache(file(Controller.MEMORY, "memory.usage_in_bytes"))
+          : 0;
+    }
+
+    @Override
     public long memoryPeakBytes() {
       return has(Controller.MEMORY)
-          ? ControlFiles.number(file(Controller.MEMORY, "memory.max_usage_in_bytes"))
+          ? ControlFiles.withoutPageCache(file(Controller.MEMORY, "memory.max_usage_in_bytes"))
           : 0;
     }
 

@@ -184,8 +184,13 @@ final class CgroupsV2 implements ControlGroups {
     }
 
     @Override
+    public long memoryBytes() {
+      return ControlFiles.withoutPageCache(file("memory.current"));
+    }
+
+    @Override
     public long memoryPeakBytes() {
-      return ControlFiles.number(file("memory.peak")); // from Linux 5.19 on
+      return ControlFiles.withoutPageCache(file("memory.peak")); // from Linux 5.19 on
     }
 
     @Override

@@ -24,6 +24,9 @@ final class ControlFiles {
   private static final int SETTLE_LOOKS = 1_000;
   private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /// Below this usage, the page cache isn't worth the cost of reading the statistics.
+  private static final long SMALL_USAGE_BYTES = 16L << 20;
+
   private ControlFiles() {}
 
   static void write(Path file, Object value) throws IOException {
@@ -61,6 +64,17 @@ final class ControlFiles {
         .mapToLong(line -> parse(line.substring(name.length() + 1)))
         .findFirst()
         .orElse(0);
+  }
+
+  /// The memory usage in a file, less the group's current page cache. The kernel reclaims the cache
+  /// before it enforces a limit, so a program that only reads a large file needs little memory.
+  static long withoutPageCache(Path usage) {
+    long bytes = number(usage);
+    if (bytes < SMALL_USAGE_BYTES) {
+      return bytes;
+    }
+    Path stat = usage.resolveSibling("memory.stat");
+    return Math.max(0, bytes - number(stat, "active_file") - number(stat, "inactive_file"));
   }
 
   private static long parse(String text) {

@@ -41,6 +41,11 @@ interface ControlGroup {
   /// Processor time used so far.
   long cpuNanos();
 
+  /// The memory in use now, without the page cache.
+  default long memoryBytes() {
+    return 0;
+  }
+
   long memoryPeakBytes();
 
   /// Whether a process was killed because the group had used all its memory.

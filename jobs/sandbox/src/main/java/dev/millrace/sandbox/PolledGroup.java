@@ -39,6 +39,7 @@ final class PolledGroup implements ControlGroup {
   @GuardedBy("this")
   private long cpuNanos;
 
+  private volatile long polledMemoryBytes;
   private final AtomicLong memoryPeakBytes = new AtomicLong();
   private final AtomicLong polls = new AtomicLong();
 
@@ -124,6 +125,7 @@ final class PolledGroup implements ControlGroup {
       memoryBytes =
           Math.min(memoryBytes(members, fileBytes, true), memoryBytes(members, fileBytes, true));
     }
+    polledMemoryBytes = memoryBytes;
     memoryPeakBytes.accumulateAndGet(memoryBytes, Math::max);
     if (memoryBytes > limits.memoryBytes()) {
       return Cause.OUT_OF_MEMORY;
@@ -214,6 +216,11 @@ final class PolledGroup implements ControlGroup {
   public synchronized long cpuNanos() {
     var _ = members();
     return Math.max(cpuNanos, cgroup.cpuNanos());
+  }
+
+  @Override
+  public long memoryBytes() {
+    return Math.max(polledMemoryBytes, cgroup.memoryBytes());
   }
 
   @Override

@@ -285,6 +285,11 @@ final class ReusableSandbox implements AutoCloseable {
     }
 
     @Override
+    public long memoryBytes() {
+      return attempt.memoryBytes();
+    }
+
+    @Override
     public long memoryPeakBytes() {
       return attempt.memoryPeakBytes();
     }

@@ -66,6 +66,12 @@ public interface RunningProgram extends AutoCloseable {
   /// The processor time of all its processes so far, including children that have ended.
   long cpuNanos();
 
+  /// The memory that it uses now, including scratch files but not the page cache. It is 0 after the
+  /// end, and when the machine doesn't report it.
+  default long memoryBytes() {
+    return 0;
+  }
+
   /// The most memory that it used at the same time, including scratch files; 0 when the machine
   /// doesn't report it. Earlier runs in the same sandbox count too.
   long memoryPeakBytes();

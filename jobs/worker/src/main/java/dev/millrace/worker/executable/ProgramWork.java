@@ -14,6 +14,16 @@ record ProgramWork(RunningProgram running) implements ExternalWork {
   }
 
   @Override
+  public long memoryBytes() {
+    return running.memoryBytes();
+  }
+
+  @Override
+  public long memoryPeakBytes() {
+    return running.memoryPeakBytes();
+  }
+
+  @Override
   public void suspend() {
     Failures.tolerating(ErrorCode.UNAVAILABLE, running::pause);
   }
