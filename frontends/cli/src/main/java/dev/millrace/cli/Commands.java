@@ -94,122 +94,122 @@ final class Commands {
               "Files",
               List.of(
                   new Summary(
-                      "put", "FILE… BUCKET/KEY", "Store files, folders or standard input (-)"),
-                  new Summary(
-                      "get",
-                      "BUCKET/KEY",
-                      "Download an object, or everything under BUCKET/PREFIX/"),
-                  new Summary("cat", "BUCKET/KEY…", "Write objects to standard output"),
-                  new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets, or objects"),
+                      "put", "FILE… BUCKET/KEY", "Upload files, folders or standard input (-)"),
+                  new Summary("get", "BUCKET/KEY", "Download files or folders"),
+                  new Summary("cat", "BUCKET/KEY…", "Print stored files to standard output"),
+                  new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets or files"),
                   new Summary("find", "WORD…", "Find files and folders by name"),
-                  new Summary("stat", "BUCKET/KEY", "Show one object"),
+                  new Summary("stat", "BUCKET/KEY", "Show a file's details"),
                   new Summary("du", "[BUCKET[/PREFIX]…]", "Show the total size of each folder"),
-                  new Summary("cp", "SOURCE… TARGET", "Copy objects by reference"),
-                  new Summary("mv", "SOURCE… TARGET", "Rename or move objects"),
-                  new Summary("rm", "BUCKET/KEY…", "Remove objects; permanently if unversioned"),
-                  new Summary("versions", "BUCKET/KEY", "List all versions of one object"),
                   new Summary(
-                      "restore", "BUCKET/KEY", "Bring back an earlier version, or a whole folder"),
-                  new Summary("erase", "BUCKET/KEY", "Destroy a file with its copies and results"),
-                  new Summary("sync", "SOURCE TARGET", "Copy the differences between two folders"),
+                      "cp", "SOURCE… TARGET", "Copy stored files without duplicating their data"),
+                  new Summary("mv", "SOURCE… TARGET", "Move or rename stored files"),
+                  new Summary(
+                      "rm", "BUCKET/KEY…", "Delete files (permanently, if versioning is off)"),
+                  new Summary("versions", "BUCKET/KEY", "List a file's versions"),
+                  new Summary(
+                      "restore", "BUCKET/KEY", "Restore an earlier version of a file or folder"),
+                  new Summary(
+                      "erase",
+                      "BUCKET/KEY",
+                      "Permanently delete a file, its copies and its results"),
+                  new Summary("sync", "SOURCE TARGET", "Sync a local folder to or from a bucket"),
                   new Summary(
                       "import", "s3 URL", "Copy buckets from an S3 server, or users from MinIO"),
-                  new Summary(
-                      "mount", "BUCKET[/PREFIX] DIR", "Show a bucket as a folder, until stopped"),
-                  new Summary(
-                      "share",
-                      "BUCKET/KEY",
-                      "Create, list or revoke links for people without accounts"))),
+                  new Summary("mount", "BUCKET[/PREFIX] DIR", "Mount a bucket as a local folder"),
+                  new Summary("share", "BUCKET/KEY", "Create, list or revoke share links"))),
           new Subject(
               "Buckets",
               List.of(
                   new Summary("mb", "BUCKET…", "Create buckets"),
                   new Summary("rb", "BUCKET…", "Remove empty buckets"),
                   new Summary(
-                      "policy", "BUCKET [POLICY]", "Show or change how many copies a bucket keeps"),
-                  new Summary("quota", "BUCKET", "Show or change how much a bucket may hold"),
-                  new Summary("keep", "BUCKET", "Show or change how long a bucket keeps versions"),
-                  new Summary("why", "BUCKET/KEY", "Show how long an object is kept, and why"))),
+                      "policy",
+                      "BUCKET [POLICY]",
+                      "Show or set a bucket's replication or erasure coding"),
+                  new Summary("quota", "BUCKET", "Show or set a bucket's quota"),
+                  new Summary("keep", "BUCKET", "Show or set how long a bucket keeps versions"),
+                  new Summary("why", "BUCKET/KEY", "Explain when a file expires, and why"))),
           new Subject(
               "Jobs",
               List.of(
-                  new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
-                  new Summary("rules", "[add|show …]", "Run a program for every file that arrives"),
-                  new Summary("sql", "QUERY", "Run an SQL query over stored tables"),
+                  new Summary("run", "PROGRAM INPUT…", "Run a program on local or stored files"),
                   new Summary(
-                      "events", "[add|rm …]", "List or change the webhooks for bucket events"),
+                      "rules",
+                      "[add|show …]",
+                      "Run a program automatically on new and changed files"),
+                  new Summary("sql", "QUERY", "Query stored tables with SQL"),
+                  new Summary("events", "[add|rm …]", "Manage webhooks for bucket events"),
                   new Summary("jobs", "", "List jobs, newest first"),
-                  new Summary("job", "ID", "Show one job"),
-                  new Summary("logs", "ID", "Show the standard error of a job's program"),
-                  new Summary("retry", "ID", "Run a job again, or its failed tasks"),
+                  new Summary("job", "ID", "Show a job's status and details"),
+                  new Summary("logs", "ID", "Show a job's log (standard error)"),
+                  new Summary("retry", "ID", "Rerun a job or its failed tasks"),
                   new Summary("cancel", "ID…", "Cancel jobs"),
-                  new Summary("explain", "BUCKET/KEY", "Show where a job's result comes from"),
-                  new Summary("verify", "BUCKET/KEY", "Run a result's job again and compare"),
                   new Summary(
-                      "environments",
-                      "[add|rm …]",
-                      "List or change the conda environments and venvs of commands"),
+                      "explain", "BUCKET/KEY", "Show which job and inputs produced a result"),
+                  new Summary("verify", "BUCKET/KEY", "Check a result by recomputing it"),
                   new Summary(
-                      "inputs",
-                      "[free]",
-                      "List or delete the copies of local files that jobs read"))),
+                      "environments", "[add|rm …]", "Manage conda environments and venvs for jobs"),
+                  new Summary(
+                      "inputs", "[free]", "List or delete local files uploaded as job inputs"))),
           new Subject(
               "Patient-monitor data",
               List.of(
                   new Summary(
                       "analyse", "INPUT… -o DIR", "Clean and analyse data from patient monitors"),
-                  new Summary("analyze", "INPUT… -o DIR", "The same as analyse"),
-                  new Summary(
-                      "templates", "[propose|add …]", "List or change the templates of analyses"))),
+                  new Summary("analyze", "INPUT… -o DIR", "Alias for analyse"),
+                  new Summary("templates", "[propose|add …]", "Manage analysis templates"))),
           new Subject(
               "Accounts",
               List.of(
-                  new Summary("login", "URL", "Send all commands to a server, as one of its users"),
+                  new Summary("login", "URL", "Log in to a server and send later commands to it"),
                   new Summary("logout", "", "Log out of a server"),
                   new Summary(
-                      "users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
+                      "users", "[add|grant|token …]", "Manage accounts, permissions and tokens"),
                   new Summary(
                       "sign-in",
                       "[set|test|ls …]",
-                      "Set up LDAP, OpenID Connect or a second factor"),
-                  new Summary("groups", "[add|join|grant …]", "List or change groups of accounts"),
+                      "Set up LDAP, OpenID Connect or two-factor sign-in"),
+                  new Summary("groups", "[add|join|grant …]", "Manage groups of accounts"),
+                  new Summary("policies", "[show|set|dialect …]", "Manage S3 access policies"),
                   new Summary(
-                      "policies",
-                      "[show|set|dialect …]",
-                      "List or change the S3 policies of accounts"),
-                  new Summary("access", "[BUCKET[/KEY]]", "Show who can read, write or delete"),
+                      "access", "[BUCKET[/KEY]]", "Show who can read, write or delete files"),
                   new Summary(
-                      "audit", "[verify]", "Show who signed in, changed or downloaded what"),
+                      "audit", "[verify]", "Show the audit log of sign-ins, changes and downloads"),
                   new Summary(
                       "records", "export KIND", "Export accounts, links or the audit log"))),
           new Subject(
               "Running a node",
               List.of(
-                  new Summary("up", "[--detach]", "Run the node until stopped"),
+                  new Summary("up", "[--detach]", "Start the node"),
                   new Summary("down", "", "Stop the node"),
                   new Summary("status", "", "Show whether the node is running"),
                   new Summary(
                       "setup",
                       "[--cluster|--join]",
-                      "Run the node as a service that starts with the PC"),
-                  new Summary("monitor", "[HOME…]", "Keep this machine's nodes running"),
+                      "Install the node as a service that starts at boot"),
+                  new Summary(
+                      "monitor",
+                      "[HOME…]",
+                      "Run this machine's nodes and restart them if they fail"),
                   new Summary("monitors", "", "List monitors and their processes"),
-                  new Summary("sandbox", "", "Show or change who may use which sandbox level"),
-                  new Summary("doctor", "", "Check this machine's sandbox, or the network"))),
+                  new Summary("sandbox", "", "Show or set the sandbox level that jobs require"),
+                  new Summary("doctor", "", "Diagnose sandbox or network problems"))),
           new Subject(
               "Health and recovery",
               List.of(
-                  new Summary("health", "", "Show what is lost or at risk, and what to do"),
-                  new Summary("duties", "", "List the background duties, and their status"),
+                  new Summary("health", "", "Report problems with the store and how to fix them"),
+                  new Summary("duties", "", "Show the status of background tasks"),
                   new Summary("alerts", "test", "Send a test alert"),
-                  new Summary("nodes", "", "List nodes, their disks and damage"),
+                  new Summary("nodes", "", "Show the status of nodes and their disks"),
                   new Summary("disks", "[add|remove PATH]", "List, add or remove disks"),
-                  new Summary("scrub", "", "Read and verify all stored data"),
+                  new Summary("scrub", "", "Verify the integrity of all stored data"),
+                  new Summary("key", "rotate", "Rotate the master encryption key"),
+                  new Summary("backup", "[ACTION]", "Back up or restore the store"),
                   new Summary(
-                      "key", "rotate", "Create a new master key and wrap all data keys with it"),
-                  new Summary("backup", "[ACTION]", "Back up the whole store, or restore it"),
-                  new Summary(
-                      "catalog", "restore|rebuild|undo", "Restore or rebuild the catalog"))),
+                      "catalog",
+                      "restore|rebuild|undo",
+                      "Restore or rebuild the catalog (metadata database)"))),
           new Subject(
               "Cluster",
               List.of(
@@ -219,26 +219,28 @@ final class Commands {
                       "[ls|revoke ID]",
                       "Create a token that lets a node join the cluster"),
                   new Summary(
-                      "masters", "[add|remove NODE]", "List or change the masters of the cluster"),
-                  new Summary("balancers", "", "Show the primary and the auxiliary balancer"),
+                      "masters",
+                      "[add|remove NODE]",
+                      "Manage the masters (nodes that store the catalog)"),
+                  new Summary("balancers", "", "Show the primary and standby job schedulers"),
                   new Summary("drain", "NODE", "Move all data off a node"),
-                  new Summary("remove", "NODE", "Take a node out of the cluster"),
-                  new Summary("upgrade", "finish", "Use new formats once all nodes are upgraded"))),
+                  new Summary("remove", "NODE", "Remove a node from the cluster"),
+                  new Summary(
+                      "upgrade", "finish", "Finish an upgrade by enabling the new data format"))),
           new Subject(
-              "Outside computers",
+              "Volunteers and clients",
               List.of(
                   new Summary(
-                      "volunteers", "[add|allow …]", "List or invite PCs that help with jobs"),
-                  new Summary("volunteer", "URL", "Lend this PC to a cluster"),
+                      "volunteers", "[add|allow …]", "Manage PCs that contribute spare CPU time"),
                   new Summary(
-                      "clients", "[add|revoke …]", "List or change the keys of ZeroMQ programs"))),
+                      "volunteer", "URL", "Contribute this PC's spare CPU time to a cluster"),
+                  new Summary("clients", "[add|revoke …]", "Manage keys for ZeroMQ clients"))),
           new Subject(
               "Help",
               List.of(
-                  new Summary("help", "[COMMAND|PROGRAM]", "Explain a command or a program"),
-                  new Summary("version", "", "Show the program's version"),
-                  new Summary(
-                      "completion", "bash|zsh", "Print a script that completes command lines"))));
+                  new Summary("help", "[COMMAND|PROGRAM]", "Show help for a command or program"),
+                  new Summary("version", "", "Show the Millrace version"),
+                  new Summary("completion", "bash|zsh", "Print a shell completion script"))));
 
   private Commands() {}
 

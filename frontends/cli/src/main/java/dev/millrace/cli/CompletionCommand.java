@@ -37,7 +37,7 @@ final class CompletionCommand implements Command {
             "bash|zsh",
             1,
             2,
-            "The shell. (The scripts themselves call names BEGINNING and jobs BEGINNING)")
+            "The shell to generate the script for. (The scripts use 'names PREFIX' and 'jobs PREFIX' internally)")
         .example("source <(millrace completion bash)");
   }
 

@@ -25,12 +25,12 @@ final class HelpCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("The manual page, in roff: millrace help --man | man -l -", "--man")
+        .flag("Print the man page. To read it, run: millrace help --man | man -l -", "--man")
         .words(
             "[COMMAND|PROGRAM]",
             0,
             2,
-            "A command or program, such as get, sort, 'run sort' or 'run --exec' (default: a list of all)")
+            "A command or program, such as get, sort, 'run sort' or 'run --exec'. Omit it to list all commands")
         .example("millrace help run sort");
   }
 
@@ -71,7 +71,7 @@ final class HelpCommand implements Command {
   private static String overview() {
     StringBuilder text =
         new StringBuilder(
-            "Millrace stores files and runs programs over them on the machine that holds them.\n");
+            "Millrace stores files and runs programs on the machines where the data is.\n");
     for (Commands.Subject subject : Commands.SUBJECTS) {
       text.append('\n').append(subject.title()).append(":\n");
       for (Commands.Summary summary : subject.commands()) {
@@ -82,7 +82,7 @@ final class HelpCommand implements Command {
     return text.append("\nOptions for all commands:\n")
         .append(PageText.of(Syntax.common()))
         .append(
-            "\n'millrace help COMMAND' explains a command, 'millrace run' lists the programs. You can also write a name as\nmr://BUCKET/KEY.")
+            "\nRun 'millrace help COMMAND' for help with a command, or 'millrace run' to list the programs.\nYou can write the name of a stored file as BUCKET/KEY or mr://BUCKET/KEY.")
         .toString();
   }
 

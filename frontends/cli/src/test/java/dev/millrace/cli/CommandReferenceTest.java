@@ -16,12 +16,12 @@ final class CommandReferenceTest {
       """
       # Commands
 
-      This page is generated from the code. `millrace help COMMAND` prints the same for one command. \
-      [programs.md](../programs.md) describes the programs of `run`, and [names.md](../names.md) the names \
-      of files and objects.
+      This page is generated from the code. To see the same help in a terminal, run \
+      `millrace help COMMAND`. See [Programs](../programs.md) for the programs that you can pass to `run`, \
+      and [Names](../names.md) for how to refer to local and stored files.
 
-      The exit status is 0 for success, 1 for a failure, 2 for a wrong command line, and 128 plus the \
-      number of a signal that stopped the command.
+      The exit status is 0 on success, 1 on failure and 2 if the command line is invalid. If a signal \
+      stops the command, the status is 128 plus the signal number.
 
       | subject | commands |
       |---|---|

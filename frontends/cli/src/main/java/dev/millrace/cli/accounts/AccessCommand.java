@@ -27,14 +27,17 @@ public final class AccessCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("NAME", "Only for this account", "--user")
-        .value("ID", "End the access that a policy, an ACL or a link gives there", "--end")
+        .value("NAME", "Show or change access for this account only", "--user")
+        .value(
+            "ID",
+            "Revoke the access that a policy, ACL or link grants to this location. The listing shows each ID",
+            "--end")
         .value(
             "WHAT",
-            "Withhold one or more of buckets,owning,public,destroy from all accounts, or from --user",
+            "Deny these abilities to all accounts, or only to --user: one or more of buckets,owning,public,destroy",
             "--withhold")
-        .value("WHAT", "Allow them again", "--allow")
-        .words("[BUCKET[/KEY]]", 0, 1, "A bucket, a folder or a file (default: all buckets)")
+        .value("WHAT", "Restore abilities that were denied with --withhold", "--allow")
+        .words("[BUCKET[/KEY]]", 0, 1, "The bucket, folder or file to check (default: all buckets)")
         .example("millrace access ward/bed-1/ecg.csv")
         .example("millrace access --user anna")
         .example("millrace access --withhold public");

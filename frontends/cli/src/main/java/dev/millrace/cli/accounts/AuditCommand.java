@@ -32,25 +32,28 @@ public final class AuditCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("NAME", "Only what this account did", "--user")
+        .value("NAME", "Show only actions by this account", "--user")
         .value(
             "BUCKET/KEY",
-            "Only what was done with this file or folder, its copies and its results",
+            "Show only actions on this file or folder, its copies and results derived from it",
             "--file")
         .value(
             "TIME",
-            "Only entries from this time on: 2026-11-21T08:30:00, or an age such as 2h",
+            "Show only entries since this time, such as 2026-11-21T08:30:00, or 2h for the last two hours",
             "--since")
-        .value("TIME", "Only entries before this time, or up to the end of this day", "--until")
-        .flag("Write CSV", "--csv")
         .value(
             "TIME",
-            "Delete the entries before this time, instead of showing any",
-            "--delete-before")
+            "Show only entries before this time. A date without a time includes that whole day",
+            "--until")
+        .flag("Print the entries as CSV", "--csv")
+        .value("TIME", "Delete all entries older than this time", "--delete-before")
         .value("TIME", "Set how long entries are kept, such as 365d, or forever", "--keep")
-        .value("HEAD", "verify: the head that an earlier verification printed", "--head")
+        .value(
+            "HEAD",
+            "verify: check the log against the head (latest hash) printed by an earlier verification",
+            "--head")
         .actions("--user --file --since --until --csv --delete-before --keep", "verify --head")
-        .words("[verify]", 0, 1, "Look for changed and missing entries")
+        .words("[verify]", 0, 1, "Use 'verify' to check the log for altered or missing entries")
         .example("millrace audit --user anna --since 7d")
         .example("millrace audit --file ward/bed-1/ --since 2026-01-01 --csv > bed-1.csv")
         .example("millrace audit verify");

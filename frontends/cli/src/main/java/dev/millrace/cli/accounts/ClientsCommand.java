@@ -20,9 +20,12 @@ public final class ClientsCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("RIGHTS", "One or more of read,write,work; default: read", "--rights")
+        .value(
+            "RIGHTS",
+            "Permissions for the new key: one or more of read,write,work (default: read)",
+            "--rights")
         .actions("", "add NAME --*", "revoke ID")
-        .words("[add NAME|revoke ID]", 0, 2, "What to do instead of listing the keys")
+        .words("[add NAME|revoke ID]", 0, 2, "The action to perform. Omit it to list the keys")
         .example("millrace clients add camera --rights write > camera.key");
   }
 

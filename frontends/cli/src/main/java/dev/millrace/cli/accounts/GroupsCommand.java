@@ -29,7 +29,7 @@ public final class GroupsCommand implements Command {
         "attach GROUP POLICY",
         "detach GROUP POLICY");
     syntax
-        .actionWords("RIGHTS are one or more of read,write,delete,share")
+        .actionWords("RIGHTS is a comma-separated list of permissions: read,write,delete,share")
         .example("millrace groups add nurses")
         .example("millrace groups join nurses anna")
         .example("millrace groups grant nurses ward-3 read,write");

@@ -34,13 +34,16 @@ public final class ShareCommand implements Command {
     syntax
         .value(
             "TIME",
-            "How long the link works, such as 12h or 30d, or 'never' (default: 7d)",
+            "How long the link stays valid, such as 12h, 30d or 'never' (default: 7d)",
             "--expires")
         .value("N", "The maximum number of downloads", "--limit")
-        .flag("Protect the link with the password on standard input", "--password-stdin")
+        .flag("Protect the link with a password, read from standard input", "--password-stdin")
         .value("VERSION", "Share this version instead of the newest one", "--version")
-        .flag("ls: the links of all accounts, without their URLs (administrators)", "--all")
-        .value("ID", "ls: the files in this link, each with an ID that 'revoke' accepts", "--files")
+        .flag("ls: list every account's links, without their URLs (administrators only)", "--all")
+        .value(
+            "ID",
+            "ls: list the files in this link, with IDs that you can pass to 'revoke'",
+            "--files")
         .actions(
             "BUCKET/KEY --expires --limit --password-stdin --version",
             "ls --all --files",
@@ -49,7 +52,7 @@ public final class ShareCommand implements Command {
             "BUCKET/KEY|ls|revoke ID",
             1,
             2,
-            "A file, or a folder with a trailing '/'; or an action")
+            "The file or folder to share (end a folder name with '/'), or an action")
         .example("millrace share lab/report.pdf --expires 2d --limit 3")
         .example("millrace share lab/2026/ --password-stdin < password.txt")
         .example("millrace share revoke 3f9c0a17b2d45e68");

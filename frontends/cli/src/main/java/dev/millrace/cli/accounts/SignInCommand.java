@@ -50,9 +50,9 @@ public final class SignInCommand implements Command {
         "unlink NAME",
         "move-issuer OLD-ISSUER");
     syntax
-        .value("NAME", "test: look this person up in the directory", "--user")
+        .value("NAME", "test: look up this user in the LDAP directory", "--user")
         .actionWords(
-            "An empty VALUE is the default, @FILE is read from a file, and @- from standard input. Repeat a KEY for a list")
+            "An empty VALUE restores the default. Use @FILE to read a value from a file, or @- to read it from standard input. Repeat a KEY to set a list of values")
         .example(
             "millrace sign-in set ldap.url=ldaps://dc1.example.org ldap.bind-password=@secret.txt")
         .example("millrace sign-in test --user anna")

@@ -63,23 +63,36 @@ public final class UsersCommand implements Command {
         .value("ROLE", "add, set: administrator or user (default: user)", "--role")
         .value(
             "yes|no",
-            "add, set: whether its jobs may run shell commands (default: no)",
+            "add, set: whether the account may run shell commands in jobs (default: no)",
             "--commands")
-        .value("TEXT", "add, set: the full name of the person", "--full-name")
-        .value("ADDRESS", "add, set: an e-mail address, which also works for signing in", "--email")
-        .value("SIZE|none", "set: the maximum total size of its buckets and results", "--quota")
-        .value("N|none", "set: the maximum number of tasks that its jobs run at once", "--slots")
+        .value("TEXT", "add, set: the user's full name", "--full-name")
+        .value(
+            "ADDRESS",
+            "add, set: the user's e-mail address, which they can also use to sign in",
+            "--email")
+        .value(
+            "SIZE|none",
+            "set: limit the total size of the account's buckets and job results",
+            "--quota")
+        .value(
+            "N|none", "set: limit how many tasks the account can run at the same time", "--slots")
         .flag("add, password: read the password from standard input", "--password-stdin")
-        .value("TEXT", "token, key: what it is for", "--label")
+        .value("TEXT", "token, key: a description of its purpose", "--label")
         .value(
             "TIME",
-            "token, key: how long it works, such as 90d (default: until it is revoked)",
+            "token, key: how long it stays valid, such as 90d (default: until revoked)",
             "--expires")
-        .value("BUCKET[/PREFIX]", "token, key: limit it to a bucket or a folder", "--only")
-        .value("RIGHTS", "token, key: limit it to one or more of read,write,delete", "--rights")
-        .value("ID", "key: choose its id, together with --secret-stdin", "--access-key")
-        .flag("key: read its secret from standard input", "--secret-stdin")
-        .actionWords("RIGHTS are one or more of read,write,delete,share")
+        .value("BUCKET[/PREFIX]", "token, key: restrict it to this bucket or folder", "--only")
+        .value(
+            "RIGHTS",
+            "token, key: restrict it to these permissions: one or more of read,write,delete",
+            "--rights")
+        .value(
+            "ID",
+            "key: use this access key ID instead of generating one (requires --secret-stdin)",
+            "--access-key")
+        .flag("key: read the secret key from standard input", "--secret-stdin")
+        .actionWords("RIGHTS is a comma-separated list of permissions: read,write,delete,share")
         .example("millrace users add anna --password-stdin < password.txt")
         .example("millrace users grant anna lab/scans read,write")
         .example("millrace users token anna --label backup")

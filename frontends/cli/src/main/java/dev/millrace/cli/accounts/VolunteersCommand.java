@@ -31,7 +31,7 @@ public final class VolunteersCommand implements Command {
             "[ls|add NAME|revoke NAME|allow BUCKET|deny BUCKET]",
             0,
             2,
-            "What to do. 'allow' lets jobs send the files of a bucket to volunteers")
+            "The action to perform. 'allow' lets jobs send a bucket's files to volunteers")
         .example("millrace volunteers add ada-laptop")
         .example("millrace volunteers allow lab");
   }

@@ -68,13 +68,17 @@ public final class AnalyseCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     VolunteerOptions.define(AnalysisArguments.defineTemplate(syntax))
-        .value("DIR", "The folder for the results: local, or mr://BUCKET/PREFIX/", "-o", "--output")
-        .flag("Omit cleaned.csv, which is the largest result", "--no-cleaned")
+        .value(
+            "DIR",
+            "Where to write the results: a local folder or mr://BUCKET/PREFIX/",
+            "-o",
+            "--output")
+        .flag("Don't write cleaned.csv, the largest output file", "--no-cleaned")
         .words(
             "INPUT…",
             1,
             Syntax.ANY,
-            "Files, folders or mr:// names: CSV, TSV, xlsx, WFDB headers, EDF, BDF")
+            "The recordings to analyse, as local files, folders or mr:// names. The supported formats are CSV, TSV, xlsx, WFDB (give the header file), EDF and BDF")
         .example("millrace analyse exports/ -o results")
         .example(
             "millrace analyse mr://ward/beds/ --answer clock.format=day-first -o mr://ward/analyses/");

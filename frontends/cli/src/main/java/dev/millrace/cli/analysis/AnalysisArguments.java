@@ -47,12 +47,12 @@ final class AnalysisArguments {
     return syntax
         .value(
             "NAME|FILE",
-            "The template (default: standard). Settings that it omits are detected in each file",
+            "The analysis template to use (default: standard). Any settings that it omits are detected from each file",
             "-t",
             "--template")
         .values(
             "SETTING=VALUE",
-            "Answer an open question, or change one setting of the template. FILE:SETTING=VALUE does it for some files",
+            "Answer a question about how to read the files, or override a template setting. Use FILE:SETTING=VALUE to apply it only to matching files",
             "--answer");
   }
 

@@ -26,7 +26,7 @@ public final class TemplatesCommand implements Command {
     syntax.actions(
         "ls", "propose FILE --template --answer --name", "add FILE --name", "show NAME", "rm NAME");
     AnalysisArguments.defineTemplate(syntax)
-        .value("NAME", "The name of the proposed or added template", "--name")
+        .value("NAME", "propose, add: the name of the new template", "--name")
         .actionWords("")
         .example("millrace templates propose bed-1.csv --name ward")
         .example("millrace templates add ward.json");

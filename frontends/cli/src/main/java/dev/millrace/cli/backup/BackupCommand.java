@@ -30,60 +30,64 @@ public final class BackupCommand implements Command {
         "resume --restore-access --dry-run");
     syntax
         .flag(
-            "Read the recovery key from standard input. ls, verify and get then need no store; init takes over a target that has backups",
+            "Read the recovery key from standard input. This lets ls, verify and get work without the original store, and lets init take over a target that already contains backups",
             TargetArguments.KEY_OPTION)
         .value("ID", "restore, get, ls: use this snapshot (default: the newest)", "--snapshot")
         .value(
-            "TIME", "get, ls: use the last snapshot up to this time: 2026-11-21T08:30:00", "--at")
+            "TIME",
+            "get, ls: use the latest snapshot taken at or before this time, such as 2026-11-21T08:30:00",
+            "--at")
         .value(
             "PATH",
-            "get: the file or folder to write, mr://BUCKET/PREFIX/ for the store, or - for standard output",
+            "get: where to write the files: a local path, mr://BUCKET/PREFIX/, or - for standard output",
             "-o",
             "--output")
-        .flag("get into the store: also restore the earlier versions", "--versions")
+        .flag("get -o mr://…: also restore earlier versions", "--versions")
         .value(
             "skip|replace|rename",
-            "get into the store: what to do where the store has another file (default: replace). skip and rename leave out files that have moved",
+            "get -o mr://…: what to do if a different file already has the same name (default: replace). With skip or rename, files that were moved since the backup are not restored",
             "--conflicts")
         .flag(
-            "get into the store: permanently replace other files, in a bucket without versions",
+            "get -o mr://…: allow existing files to be permanently overwritten in an unversioned bucket",
             "--replace")
         .value(
             "RULE",
-            "schedule, prune: keep the newest snapshot of this many hours, days, weeks, months and years (initially 7d,4w,12m)",
+            "schedule, prune: how many hourly, daily, weekly, monthly and yearly snapshots to keep. The initial rule, 7d,4w,12m, keeps 7 daily, 4 weekly and 12 monthly snapshots",
             "--keep")
         .value(
             "TIME",
-            "With the recovery key: read a bucket with versions as it was at this time, such as 2026-11-21T08:30:00",
+            "Read a versioned S3 target as it was at this time, such as 2026-11-21T08:30:00 (requires the recovery key)",
             "--as-of")
         .value(
             "SHARE",
             "verify: read this percentage of the data, such as 10% (default: all)",
             "--read")
         .flag(
-            "restore: for a new cluster, whose files 'fill' copies when its machines have joined",
+            "restore: restore only the catalog, to start a new cluster. After the other machines have joined, run 'backup fill' to copy the files",
             "--cluster")
         .flag(
-            "resume: let the accounts and bucket policies of the snapshot work again",
+            "resume: re-enable the accounts and bucket policies restored from the snapshot",
             "--restore-access")
         .value(
             "NAME",
-            "init, rm: one of several disks that are used in rotation at the path TARGET",
+            "init, rm: the name of this disk, if you rotate several disks at the path TARGET",
             "--disk")
         .flag(
-            "init: take over a target even though it records the erasure of files that this store has",
+            "init: take over the target even if this store contains files that the target records as erased",
             "--keep-files")
         .flag(
-            "forget: treat unreadable parts as lost. Use it only for a bad sector: after a temporary fault they are intact",
+            "forget: treat unreadable data as lost. Use this only for permanent damage such as a bad sector, never for a temporary read error",
             "--force")
-        .flag("prune, resume, get into the store: only say what would be done", "--dry-run")
+        .flag(
+            "prune, resume, get -o mr://…: show what would happen without changing anything",
+            "--dry-run")
         .flag("Show progress even when standard error is not a terminal", "--progress")
         .words(
             "[ACTION ...]",
             0,
             3,
             syntax.usages()
-                + ". A TARGET is a folder, or http[s]://HOST[:PORT]/BUCKET[/PREFIX] with its key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without one, an action applies to all targets")
+                + ". TARGET is a folder or an S3 location, http[s]://HOST[:PORT]/BUCKET[/PREFIX]. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If you omit TARGET, the action applies to all targets")
         .example("millrace backup init /mnt/usb/millrace")
         .example("millrace backup schedule daily --keep 7d,4w,12m")
         .example(

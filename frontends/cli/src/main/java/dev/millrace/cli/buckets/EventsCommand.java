@@ -24,8 +24,8 @@ public final class EventsCommand implements Command {
     syntax.actions(
         "ls", "add NAME URL --token-stdin", "test NAME", "acknowledge NAME", "rm NAME --force");
     syntax
-        .flag("With add: read the receiver's token from standard input", "--token-stdin")
-        .flag("With rm: also remove the notifications that use the target", "--force")
+        .flag("add: read the webhook's authentication token from standard input", "--token-stdin")
+        .flag("rm: also remove the bucket notifications that use this target", "--force")
         .actionWords("")
         .example("millrace events add lims https://lims.example.org/hook")
         .example("millrace events test lims");

@@ -26,17 +26,23 @@ public final class ImportCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("BUCKET", "Store in this bucket (default: the name at the source)", "--to")
-        .flag("Only count what would be imported", "-n", "--dry-run")
-        .flag("Only compare both sides, and name each key that differs", "--check")
-        .flag("Also remove imported versions that the source does not have any more", "--mirror")
-        .flag("Verify by reading twice, for a server whose ETags are not MD5s", "--ignore-etags")
+        .value("BUCKET", "Import into this bucket (default: the source bucket's name)", "--to")
+        .flag("Count what would be imported without copying anything", "-n", "--dry-run")
+        .flag(
+            "Compare the source with the store and list the keys that differ, without copying anything",
+            "--check")
+        .flag(
+            "Also delete previously imported versions that no longer exist at the source",
+            "--mirror")
+        .flag(
+            "Verify each object by reading it twice. Use this if the server's ETags are not MD5 checksums",
+            "--ignore-etags")
         .actions("s3 URL --to --dry-run --ignore-etags --check --mirror", "minio-users FILE")
         .words(
             "s3 URL | minio-users FILE",
             2,
             2,
-            "http[s]://HOST[:PORT] for all buckets; append /BUCKET or /BUCKET/PREFIX to import only that part. The key is in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Versions, delete markers, dates, ids, metadata, tags, locks and the settings of buckets are copied, and both sides are compared. Run it again to continue, or to copy what is new. FILE is the archive of 'mc admin cluster iam export', with users, groups, keys and policies")
+            "URL is http[s]://HOST[:PORT] to import all buckets. Append /BUCKET or /BUCKET/PREFIX to import less. Set the credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The import copies versions, delete markers, dates, version IDs, metadata, tags, locks and bucket settings, and then compares the result with the source. Run it again to resume or to copy new objects. FILE is an archive of users, groups, keys and policies created by 'mc admin cluster iam export'")
         .example("millrace import s3 http://minio:9000")
         .example("millrace import s3 http://minio:9000/photos/2024/ --to archive")
         .example("millrace import minio-users old-iam-info.zip");

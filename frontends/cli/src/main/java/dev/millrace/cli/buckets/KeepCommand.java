@@ -33,13 +33,16 @@ public final class KeepCommand implements Command {
     syntax
         .value(
             "TIME",
-            "Destroy a version this long after it was replaced or deleted: 30d, or 'always' to keep it",
+            "How long to keep a version after it is replaced or deleted, such as 30d, or 'always'. After that, it is permanently deleted",
             "--old-versions")
         .value(
             "RULE",
-            "'by-requests': destroy each version unless downloads prolong its life, as with results; or 'always'",
+            "How long to keep files: 'always', or 'by-requests' to let each version expire unless downloads extend its lifetime, as job results do",
             "--files")
-        .flag("Show what the rule would destroy, and change nothing", "-n", "--dry-run")
+        .flag(
+            "Show what the rule would permanently delete without changing anything",
+            "-n",
+            "--dry-run")
         .words("BUCKET", 1, 1, "The bucket")
         .example("millrace keep backup --old-versions 30d")
         .example("millrace keep outbox --files by-requests --dry-run");

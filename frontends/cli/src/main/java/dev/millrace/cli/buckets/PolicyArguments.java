@@ -16,8 +16,9 @@ import java.util.Optional;
 /// Reads the storage policy that `mb` and `policy` are given, and explains policies.
 public final class PolicyArguments {
   static final String FORMS =
-      "replicated(COPIES); erasure(DATA,PARITY); or auto: a copy on each machine, up to three";
-  static final String FORCE = "Accept more copies than there are machines now";
+      "The storage policy: replicated(COPIES), erasure(DATA,PARITY), or auto, which keeps one copy per machine, up to three";
+  static final String FORCE =
+      "Accept a policy that needs more machines than the cluster currently has";
 
   private PolicyArguments() {}
 

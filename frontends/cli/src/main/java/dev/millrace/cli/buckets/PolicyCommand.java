@@ -22,7 +22,7 @@ public final class PolicyCommand implements Command {
     syntax
         .value(
             "WHEN",
-            "always: refuse a put that can't have all copies; or if-possible",
+            "'always' rejects an upload unless all of its copies can be written; 'if-possible' accepts it with fewer copies",
             "--full-writes")
         .flag(PolicyArguments.FORCE, "--force")
         .words("BUCKET [POLICY]", 1, 2, PolicyArguments.FORMS)

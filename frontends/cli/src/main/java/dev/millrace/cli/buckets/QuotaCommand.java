@@ -20,9 +20,9 @@ public final class QuotaCommand implements Command {
         .words("BUCKET", 1, 1, "The bucket")
         .value(
             "SIZE|none",
-            "The maximum total size of its files, old versions and unfinished uploads",
+            "Limit the bucket's total size, including old versions and incomplete uploads",
             "--size")
-        .value("N|none", "The maximum number of files, including old versions", "--files")
+        .value("N|none", "Limit the number of files, including old versions", "--files")
         .example("millrace quota lab --size 500GiB")
         .example("millrace quota lab --files none");
   }

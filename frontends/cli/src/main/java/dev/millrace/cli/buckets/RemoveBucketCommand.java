@@ -17,7 +17,7 @@ public final class RemoveBucketCommand implements Command {
         "BUCKET…",
         1,
         Syntax.ANY,
-        "The buckets to remove; 'millrace rm --recursive --versions BUCKET' empties a bucket");
+        "The buckets to remove. To empty a bucket first, run 'millrace rm --recursive --versions BUCKET'");
   }
 
   @Override

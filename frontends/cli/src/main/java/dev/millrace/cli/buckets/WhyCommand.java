@@ -20,7 +20,7 @@ public final class WhyCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("VERSION", "Use this version instead of the current one", "--version")
-        .words("BUCKET/KEY", 1, 1, "The object")
+        .words("BUCKET/KEY", 1, 1, "The file to check")
         .example("millrace why lab/report.pdf");
   }
 

@@ -15,7 +15,7 @@ public final class AlertsCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .actions("test")
-        .words("test", 1, 1, "Send a test notice to the webhook and by mail")
+        .words("test", 1, 1, "Send a test alert to the configured webhook and e-mail recipients")
         .example("millrace alerts test");
   }
 

@@ -22,19 +22,20 @@ public final class CatalogRepairCommand implements Command {
     syntax
         .value(
             "TIME",
-            "restore: the state at this time, such as 2026-11-21T08:30:00 or 2026-11-21T07:30:00Z",
+            "restore: return to the state at this time, such as 2026-11-21T08:30:00 or 2026-11-21T07:30:00Z",
             "--to")
         .flag(
-            "restore: at a master of a cluster, from all nodes, which must be running", "--cluster")
+            "restore: collect the catalog copies from all nodes in a cluster. Run this on a master while the other nodes are running",
+            "--cluster")
         .flag(
-            "rebuild: even if the catalog is complete, or there is a copy of it; restore --cluster: even if nodes or disks are missing",
+            "rebuild: proceed even if the catalog is intact or a copy of it exists. restore --cluster: proceed even if nodes or disks are missing",
             "--force")
         .actions("restore --to --cluster --force", "rebuild --force", "undo [NAME]")
         .words(
             "restore|rebuild|undo [NAME]",
             1,
             2,
-            "restore: use the copies in the volumes; rebuild: use only the chunks, without small files and deletions; undo: put back the catalog that was replaced last, or the one in the folder NAME (catalog.replaced-…)");
+            "'restore' recovers the catalog from the copies saved on the data disks. 'rebuild' reconstructs it from the stored chunks, which loses small files and the record of deletions. 'undo' returns to the most recently replaced catalog, or to the one in the folder NAME (catalog.replaced-…)");
   }
 
   @Override

@@ -29,7 +29,7 @@ public final class DisksCommand implements Command {
             "[add PATH… | remove PATH…]",
             0,
             Syntax.ANY,
-            "Folders to add, each on its own disk, or absent disks to remove")
+            "The folders to add, each on a separate disk, or the paths of missing disks to remove")
         .example("millrace disks add /mnt/second")
         .example("millrace disks remove /mnt/dead");
   }

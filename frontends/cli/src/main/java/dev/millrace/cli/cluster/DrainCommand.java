@@ -16,12 +16,14 @@ public final class DrainCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Return at once; 'millrace nodes' shows when it is drained", "--detach")
+        .flag(
+            "Return immediately. Use 'millrace nodes' to see when draining has finished",
+            "--detach")
         .words(
             "NODE",
             1,
             1,
-            "The name of its machine, or its id from 'millrace nodes', or a prefix of that id")
+            "The node's machine name, or its ID from 'millrace nodes'. A prefix of the ID is enough")
         .example("millrace drain 8c11");
   }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class HealthCommand implements Command {
   @Override
   public void define(Syntax syntax) {
-    syntax.flag("List every version that can't be read, and nothing else", "--lost");
+    syntax.flag("List only the file versions that can't be read", "--lost");
   }
 
   @Override

@@ -16,10 +16,10 @@ public final class KeyCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .flag(
-            "After a theft: also end all sessions, tokens, access keys and links",
+            "Also revoke all sessions, tokens, access keys and share links, for example after a machine is stolen",
             "--end-credentials")
         .actions("rotate --*")
-        .words("rotate", 1, 1, "What to do");
+        .words("rotate", 1, 1, "The action to perform");
   }
 
   @Override

@@ -22,9 +22,13 @@ public final class MastersCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("For recover: the other masters are gone for good", "--only-me")
+        .flag("recover: confirm that the other masters are permanently lost", "--only-me")
         .actions("", "add NODE…", "remove NODE", "recover --*")
-        .words("[add NODE…|remove NODE|recover]", 0, Syntax.ANY, "What to change")
+        .words(
+            "[add NODE…|remove NODE|recover]",
+            0,
+            Syntax.ANY,
+            "The action to perform. Omit it to list the masters")
         .example("millrace masters add 8c11 f3a0");
   }
 

@@ -18,13 +18,17 @@ public final class RemoveNodeCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("It will not come back: rebuild its copies from the other nodes", "--lost")
-        .flag("Even if it runs or has the only copy of a file, as after a theft", "--force")
+        .flag(
+            "Remove a node that is permanently lost, and rebuild its data from the other nodes",
+            "--lost")
+        .flag(
+            "Remove the node even if it is running or holds the only copy of a file, for example after it is stolen",
+            "--force")
         .words(
             "NODE",
             1,
             1,
-            "The name of its machine, or its id from 'millrace nodes', or a prefix of that id")
+            "The node's machine name, or its ID from 'millrace nodes'. A prefix of the ID is enough")
         .example("millrace remove 8c11 --lost");
   }
 

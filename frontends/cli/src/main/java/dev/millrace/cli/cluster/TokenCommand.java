@@ -21,11 +21,11 @@ public final class TokenCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("ROLES", "The roles that the nodes may take; default: " + ROLES, "--roles")
-        .value("N", "How many nodes may join with it; default: 1", "--uses")
-        .value("TIME", "How long it can be used; default: 1h", "--expires")
+        .value("ROLES", "The roles that joining nodes may have (default: " + ROLES + ")", "--roles")
+        .value("N", "How many nodes can join with this token (default: 1)", "--uses")
+        .value("TIME", "How long the token stays valid (default: 1h)", "--expires")
         .actions("--*", "ls", "revoke ID")
-        .words("[ls|revoke ID]", 0, 2, "What to do instead of creating a token")
+        .words("[ls|revoke ID]", 0, 2, "The action to perform. Omit it to create a token")
         .example("millrace token --roles storage --uses 3 --expires 10min");
   }
 

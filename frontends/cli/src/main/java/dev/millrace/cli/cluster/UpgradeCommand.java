@@ -12,7 +12,11 @@ public final class UpgradeCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .actions("finish")
-        .words("finish", 1, 1, "Use the new formats. After this, older versions can't be started");
+        .words(
+            "finish",
+            1,
+            1,
+            "Switch to the new data format. After this, you can't go back to an older release");
   }
 
   @Override

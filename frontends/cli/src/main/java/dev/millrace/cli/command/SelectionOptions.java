@@ -23,9 +23,9 @@ public record SelectionOptions(Reach reach, KeyFilter filter) {
     return syntax
         .values(
             "PATTERN",
-            "Select only what matches: '*.log', or 'raw/*' for files in a folder",
+            "Include only files that match this pattern, such as '*.log' or 'raw/*'",
             INCLUDE)
-        .values("PATTERN", "Exclude what matches", EXCLUDE);
+        .values("PATTERN", "Skip files that match this pattern", EXCLUDE);
   }
 
   public static SelectionOptions of(Arguments arguments) {

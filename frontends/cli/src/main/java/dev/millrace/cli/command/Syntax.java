@@ -50,13 +50,13 @@ public final class Syntax {
   public Syntax(String name, String summary) {
     this.name = name;
     this.summary = summary;
-    flag("Print one JSON value instead of text", "--json");
+    flag("Print the output as a single JSON value", "--json");
     flag("Show progress even if standard error is not a terminal", "--progress");
-    flag("Show no progress", "--no-progress");
-    value("DIR", "The home of the node (default: MILLRACE_HOME, or ~/.millrace)", "--home");
+    flag("Don't show progress", "--no-progress");
+    value("DIR", "The node's data directory (default: MILLRACE_HOME, or ~/.millrace)", "--home");
     value(
         "TIME",
-        "How long to wait for a home that another command has open (default: 10min; 0: don't wait)",
+        "How long to wait if another command is using the data directory (default: 10min; 0 to fail immediately)",
         "--wait");
     flag("Show help for the command", "-h", "--help");
     common.addAll(options.getOptions());

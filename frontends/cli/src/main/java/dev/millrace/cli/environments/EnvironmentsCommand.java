@@ -42,7 +42,7 @@ public final class EnvironmentsCommand implements Command {
     syntax.actions("ls [BUCKET/PREFIX/]", "add NAME SOURCE", "rm NAME");
     syntax
         .actionWords(
-            "SOURCE is the folder of a conda environment or a venv, an archive of conda-pack, or an environment.yml, which micromamba builds. NAME is yours alone; with BUCKET/KEY in its place, all who may read that file can use it")
+            "SOURCE is a conda environment folder, a venv folder, a conda-pack archive, or an environment.yml to build with micromamba. An environment with a plain NAME is private to you. To share it, use BUCKET/KEY as the name: anyone who can read that file can then use it")
         .example("millrace environments add lab environment.yml")
         .example("millrace environments add lab/envs/bio ~/miniforge3/envs/bio")
         .example("millrace environments ls");

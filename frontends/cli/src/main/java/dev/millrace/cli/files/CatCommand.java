@@ -27,7 +27,7 @@ public final class CatCommand implements Command {
             "BUCKET/KEY…",
             1,
             Syntax.ANY,
-            "The objects to write, in this order; * and ? are wildcards (put the name in quotes)")
+            "The files to print, in order. Quote names that contain the wildcards * or ?")
         .example("millrace cat lab/part-1 lab/part-2 > whole")
         .example("millrace cat 'lab/2026-*.csv'");
   }

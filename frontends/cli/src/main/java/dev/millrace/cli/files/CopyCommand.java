@@ -36,14 +36,14 @@ public final class CopyCommand implements Command {
     } else {
       WholeMove.define(syntax);
     }
-    SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
+    SelectionOptions.define(syntax, "Include everything in the folder or bucket")
         .words(
             "SOURCE… TARGET",
             2,
             Syntax.ANY,
-            "From BUCKET/KEY to BUCKET/KEY, or into BUCKET or BUCKET/FOLDER/; * and ? are wildcards (put the name in quotes). Bytes are written again only when they have too few copies for the target"
+            "SOURCE is BUCKET/KEY. TARGET is BUCKET/KEY, BUCKET or BUCKET/FOLDER/. Quote names that contain the wildcards * or ?. Data is rewritten only if the target bucket requires more copies"
                 + (move
-                    ? ". Without --whole, earlier versions, links and rights stay at the old name"
+                    ? ". Earlier versions, share links and permissions stay at the old name unless you use --whole"
                     : ""))
         .example(move ? "millrace mv lab/nci archive/" : "millrace cp lab/nci archive/")
         .example(

@@ -38,15 +38,18 @@ public final class DiskUseCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Print only the total of each name, and not of its folders", "-s", "--summarize")
+        .flag(
+            "Print only a total for each argument, without listing its subfolders",
+            "-s",
+            "--summarize")
         .flag("Print sizes in bytes", "-b", "--bytes")
-        .flag("Count all versions, not only the current ones", "--versions");
+        .flag("Include old versions in the totals", "--versions");
     SelectionOptions.defineFilter(syntax)
         .words(
             "[BUCKET[/PREFIX]…]",
             0,
             Syntax.ANY,
-            "What to add up (default: each bucket, and what jobs have left); * and ? are wildcards (put the name in quotes)")
+            "The buckets or folders to measure (default: all buckets, plus the data kept for jobs). Quote names that contain the wildcards * or ?")
         .example("millrace du lab")
         .example("millrace du -s 'lab/*/'");
   }

@@ -31,15 +31,18 @@ public final class EraseCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
+        .flag("List what would be erased and why, without erasing anything", "-n", "--dry-run")
+        .flag("Don't ask for confirmation", "-y", "--yes")
+        .flag("Also erase results that were derived partly from other files", "--mixed")
         .flag(
-            "List what would be destroyed, each with its reason, and destroy nothing",
-            "-n",
-            "--dry-run")
-        .flag("Do not ask before destroying", "-y", "--yes")
-        .flag("Also destroy results that came from other files too", "--mixed")
-        .flag("Also destroy what is listed separately, including possible copies", "--all")
-        .values("BUCKET/KEY", "Neither destroy nor follow this file or PREFIX/", "--except")
-        .words("BUCKET/KEY|PREFIX/", 1, 1, "The file, or a folder with a trailing slash")
+            "Also erase possible copies, such as identical files uploaded separately (implies --mixed)",
+            "--all")
+        .values(
+            "BUCKET/KEY",
+            "Keep this file or PREFIX/, and don't search for its copies or results",
+            "--except")
+        .words(
+            "BUCKET/KEY|PREFIX/", 1, 1, "The file or folder to erase. End a folder name with '/'")
         .example("millrace erase --dry-run ward/bed-1/")
         .example("millrace erase --yes ward/bed-1/");
   }

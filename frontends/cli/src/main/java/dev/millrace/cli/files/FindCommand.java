@@ -35,25 +35,23 @@ public final class FindCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value(
-            "BUCKET[/PREFIX]",
-            "Search only this folder (default: everything that you may read)",
-            "--in")
+            "BUCKET[/PREFIX]", "Search only this folder (default: everything you can read)", "--in")
         .value(
             "KIND",
-            "Only this kind: folder, document, table, image, recording, audio, video, archive or other",
+            "Find only this type: folder, document, table, image, recording, audio, video, archive or other",
             "--kind")
-        .value("TIME", "Only files that were stored at this time or later", "--since")
-        .value("TIME", "Only files that were stored before this time", "--before")
+        .value("TIME", "Find only files stored at or after this time", "--since")
+        .value("TIME", "Find only files stored before this time", "--before")
         .flag(
-            "Search the trash instead. --since and --before then apply to the deletion",
+            "Search the trash. With this option, --since and --before refer to the time of deletion",
             "--deleted")
-        .value("TARGET", "Search a snapshot at this target of the store's backup", "--backup")
-        .value("ID", "The snapshot for --backup (default: the newest)", "--snapshot")
+        .value("TARGET", "Search a snapshot on this backup target", "--backup")
+        .value("ID", "The snapshot to search with --backup (default: the newest)", "--snapshot")
         .words(
             "WORD…",
             1,
             Syntax.ANY,
-            "Parts of the name, in any order; * and ? are wildcards (put the word in quotes)")
+            "Words that the name must contain, in any order. Quote words that contain the wildcards * or ?")
         .example("millrace find western blot")
         .example("millrace find '*.pdf' --in lab/protocols");
   }

@@ -47,16 +47,19 @@ public final class GetCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     GetLink.define(syntax);
-    SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
+    SelectionOptions.define(syntax, "Include everything in the folder or bucket")
         .value("FILE", "Write to this file or folder (default: standard output)", "-o", "--output")
-        .value("RANGE", "Only these bytes: 0-99, 100- or -100 (the last 100)", "--range")
+        .value(
+            "RANGE",
+            "Download only this byte range, such as 0-99, 100- or -100 (the last 100 bytes)",
+            "--range")
         .value("VERSION", "Use this version instead of the current one", "--version")
-        .flag("Show which nodes delivered the bytes, on standard error", "--stats")
+        .flag("Report on standard error which nodes served the data", "--stats")
         .words(
             "BUCKET/KEY…",
             1,
             Syntax.ANY,
-            "What to download. A name that ends with /, or a bucket, means everything under it; * and ? are wildcards (put the name in quotes). Several names go into the folder that -o names. The URL of a share link needs no account")
+            "The files to download. A bucket name, or a name that ends with /, selects everything in it. Quote names that contain the wildcards * or ?. To download several files, specify a folder with -o. You can also give the URL of a share link, which doesn't require an account")
         .example("millrace get lab/nci -o nci")
         .example("millrace get lab/2026/ -o results")
         .example("millrace get 'lab/*.log' -o logs")

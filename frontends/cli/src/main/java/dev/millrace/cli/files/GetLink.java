@@ -60,9 +60,11 @@ final class GetLink {
 
   static void define(Syntax syntax) {
     syntax
-        .flag("With a URL: read the link's password from standard input", "--password-stdin")
+        .flag("For a share link, read the password from standard input", "--password-stdin")
         .value(
-            "SHA256", "With a URL: accept the certificate with this fingerprint", "--fingerprint");
+            "SHA256",
+            "For a share link, trust the server certificate that has this fingerprint",
+            "--fingerprint");
   }
 
   /// Whether the arguments name a link. Refuses the options that don't go with the answer.

@@ -18,7 +18,7 @@ final class LinkOptions {
   static void define(Syntax syntax) {
     syntax.value(
         "follow|keep|skip",
-        "Symbolic links: 'follow' stores the file or folder that they point to (default), 'keep' stores them as links, 'skip' leaves them out",
+        "How to handle symbolic links: 'follow' uploads the file or folder they point to (default), 'keep' stores them as links, and 'skip' ignores them",
         NAME);
   }
 

@@ -31,14 +31,14 @@ public final class ListCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
-    SelectionOptions.define(syntax, "List every key, instead of one line for each folder")
+    SelectionOptions.define(syntax, "List the contents of subfolders too")
         .flag("List every version and delete marker, newest first", "--versions")
-        .value("TEXT", "The text between the parts of keys (default: /)", "--delimiter")
+        .value("TEXT", "The folder separator in keys (default: /)", "--delimiter")
         .words(
             "BUCKET[/KEY]",
             0,
             1,
-            "What to list: a bucket, an object and everything under KEY/, or everything that matches the wildcards * and ? (put the name in quotes). Without a name: the buckets")
+            "The bucket, folder or file to list. Quote names that contain the wildcards * or ?. Omit the name to list all buckets")
         .example("millrace ls lab/2026/");
   }
 

@@ -36,11 +36,11 @@ public final class MountCommand implements Command {
             "BUCKET[/PREFIX] DIR",
             2,
             2,
-            "What to show, and an empty or a new folder. Ctrl-C or 'fusermount3 -u DIR' ends the mount")
-        .flag("Allow changes: a file that is written and closed becomes a new version", WRITE)
+            "The bucket or folder to mount, and an empty or new local folder to mount it on. To unmount it, press Ctrl-C or run 'fusermount3 -u DIR'")
+        .flag("Allow writing. A changed file is stored as a new version when it is closed", WRITE)
         .value(
             "TIME",
-            "How long a program waits for an unresponsive node before it gets an error (default: 30s)",
+            "How long file operations wait for an unresponsive node before failing (default: 30s)",
             TIMEOUT)
         .example("millrace mount lab ~/lab")
         .example("millrace mount --write lab/results ~/results");

@@ -28,12 +28,14 @@ public final class PutCommand implements Command {
   public void define(Syntax syntax) {
     LinkOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
-        .flag("Fail when a file can't have all its copies now", "--require-full")
+        .flag(
+            "Fail unless all of the copies that the bucket requires can be written now",
+            "--require-full")
         .words(
             "FILE… BUCKET/KEY",
             2,
             Syntax.ANY,
-            "Files, folders or - for standard input, and then the target. If the target is a bucket or ends with /, files and folders keep their own names in it. A / after a source means the contents of the folder. Files in a folder that are already stored with the same size and MD5 are not sent again")
+            "The files or folders to upload (or - for standard input), followed by the destination. If the destination is a bucket or ends with /, the sources are placed inside it under their own names. End a source folder with / to upload only its contents. When you upload a folder, files that are already stored with the same size and MD5 are skipped")
         .example("millrace put report.pdf data/ lab/2026/")
         .example("millrace put --include '*.csv' data lab/");
   }

@@ -29,17 +29,20 @@ import java.util.Set;
 public final class RemoveCommand implements Command {
   @Override
   public void define(Syntax syntax) {
-    SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
-        .flag("Show what would be removed, and remove nothing", "-n", "--dry-run")
-        .flag("With --recursive: permanently destroy every version", "--versions")
+    SelectionOptions.define(syntax, "Include everything in the folder or bucket")
+        .flag("Show what would be deleted without deleting anything", "-n", "--dry-run")
         .flag(
-            "With --recursive: permanently destroy replaced and deleted versions", "--old-versions")
-        .value("VERSION", "Permanently destroy this version", "--version")
+            "With --recursive, permanently delete all versions, including current ones",
+            "--versions")
+        .flag(
+            "With --recursive, permanently delete versions that have been replaced or deleted",
+            "--old-versions")
+        .value("VERSION", "Permanently delete this version", "--version")
         .words(
             "BUCKET/KEY…",
             1,
             Syntax.ANY,
-            "What to remove; * and ? are wildcards (put the name in quotes)")
+            "The files to delete. Quote names that contain the wildcards * or ?")
         .example("millrace rm lab/nci")
         .example("millrace rm --recursive lab/2026/")
         .example("millrace rm --recursive --old-versions lab/2026/")

@@ -19,13 +19,19 @@ import java.util.Optional;
 public final class RestoreCommand implements Command {
   @Override
   public void define(Syntax syntax) {
-    SelectionOptions.define(syntax, "Restore the deleted objects under KEY/, or in a whole bucket")
-        .value("TIME", "Restore what was current at this time: 2026-11-21T08:30:00", "--at")
-        .value("USER", "With --at: undo only the changes that this account made since then", "--by")
-        .flag("With --at: also remove objects that did not exist at that time", "--delete")
-        .flag("Show what would be restored, and change nothing", "-n", "--dry-run")
-        .value("VERSION", "The version to restore ('millrace versions' lists them)", "--version")
-        .words("BUCKET/KEY", 1, 1, "The object or folder to restore")
+    SelectionOptions.define(syntax, "Restore the deleted files in a folder or bucket")
+        .value(
+            "TIME",
+            "Restore the versions that were current at this time, such as 2026-11-21T08:30:00",
+            "--at")
+        .value(
+            "USER",
+            "With --at, undo only the changes that this account has made since then",
+            "--by")
+        .flag("With --at, also delete files that didn't exist at that time", "--delete")
+        .flag("Show what would be restored without changing anything", "-n", "--dry-run")
+        .value("VERSION", "The version to restore, as listed by 'millrace versions'", "--version")
+        .words("BUCKET/KEY", 1, 1, "The file or folder to restore")
         .example("millrace restore lab/nci --version 01a1fc49805ff7f045b9538215677b2b")
         .example("millrace restore -r lab/2026/")
         .example("millrace restore -r lab/2026/ --at 2026-11-21T08:30:00")

@@ -30,7 +30,7 @@ public final class StatCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("VERSION", "Show this version instead of the current one", "--version")
-        .words("BUCKET/KEY", 1, 1, "The object to show");
+        .words("BUCKET/KEY", 1, 1, "The file to show");
   }
 
   @Override

@@ -24,8 +24,10 @@ public final class VersionsCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Also show who stored or deleted each version, if the audit log has it", "--authors")
-        .words("BUCKET/KEY", 1, 1, "The object whose versions to list");
+        .flag(
+            "Also show who uploaded or deleted each version, if the audit log recorded it",
+            "--authors")
+        .words("BUCKET/KEY", 1, 1, "The file whose versions you want to list");
   }
 
   @Override

@@ -52,20 +52,18 @@ final class WholeMove {
   static void define(Syntax syntax) {
     syntax
         .flag(
-            "Also move earlier versions, deleted files, links and rights, and replace nothing unless told to",
+            "Also move earlier versions, deleted files, share links and permissions. Existing files are not replaced unless you use --conflicts",
             OPTION)
-        .flag("With --whole: merge a folder into an existing one", MERGE)
+        .flag("With --whole, merge the folder into an existing one", MERGE)
         .value(
             "skip|replace",
-            "With --whole: what to do where another file has the new name",
+            "With --whole, what to do if a file already exists at the destination",
             CONFLICTS)
+        .flag("With --whole, leave permissions and policy statements at the old name", LEAVE_RIGHTS)
         .flag(
-            "With --whole: leave rights and the statements of policies at the old name",
-            LEAVE_RIGHTS)
-        .flag(
-            "With --whole: move even if access changes, or something can't be moved with the files",
+            "With --whole, proceed even if the move changes who has access or leaves something behind",
             YES)
-        .flag("With --whole: only say what the move would do", DRY_RUN);
+        .flag("With --whole, show what would happen without moving anything", DRY_RUN);
   }
 
   /// Refuses the options that need `--whole`. A plain move would ignore them, and replace files.

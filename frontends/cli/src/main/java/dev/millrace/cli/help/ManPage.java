@@ -22,7 +22,8 @@ public final class ManPage {
     man.macro("SH", "COMMANDS");
     manual.commands().forEach(man::command);
     man.macro("SH", "PROGRAMS");
-    man.text("The programs of \\fBmillrace run\\fR, besides shell commands and plug-ins.");
+    man.text(
+        "These programs are built into \\fBmillrace run\\fR, which can also run shell commands and plug-ins.");
     manual.programs().forEach(man::program);
     man.tail();
     return man.page.toString();
@@ -30,14 +31,14 @@ public final class ManPage {
 
   private void head(List<OptionLine> common) {
     macro("SH", "NAME");
-    text("millrace \\- store files, and run programs over them on the machine that holds them");
+    text("millrace \\- store files and run programs on the machines where the data is");
     macro("SH", "SYNOPSIS");
     text("\\fBmillrace\\fR \\fICOMMAND\\fR [\\fIOPTION\\fR]... [\\fIWORD\\fR]...");
     macro("SH", "DESCRIPTION");
     text(
-        "Files are immutable, versioned, encrypted with AES\\-256\\-GCM and on the disk before a put is acknowledged.");
-    text("Programs process them piece by piece, on all processors.");
-    text("A stored object is named BUCKET/KEY or mr://BUCKET/KEY.");
+        "Stored files are immutable, versioned and encrypted with AES\\-256\\-GCM. They are written to disk before an upload is acknowledged.");
+    text("Jobs split them into pieces and process the pieces in parallel on all cores.");
+    text("Refer to a stored file as BUCKET/KEY or mr://BUCKET/KEY.");
     macro("SH", "OPTIONS FOR ALL COMMANDS");
     common.forEach(this::option);
   }
@@ -69,21 +70,23 @@ public final class ManPage {
   private void tail() {
     macro("SH", "EXIT STATUS");
     item("0", "The command succeeded.");
-    item("1", "Something failed. Standard error says what, why, and what to do.");
-    item("2", "The command line was wrong.");
-    item("128 and more", "A signal stopped the command: 128 plus the number of the signal.");
-    macro("SH", "ENVIRONMENT");
-    item("MILLRACE_HOME", "The home of the node, when --home is not given.");
+    item("1", "The command failed. The cause and a suggested fix are printed on standard error.");
+    item("2", "The command line was invalid.");
     item(
-        "MILLRACE_DEBUG",
-        "When it is set to anything, failures are printed with their stack traces.");
+        "128 and above",
+        "The command was stopped by a signal. The status is 128 plus the signal number.");
+    macro("SH", "ENVIRONMENT");
+    item("MILLRACE_HOME", "The node's data directory (its home), unless --home is given.");
+    item("MILLRACE_DEBUG", "If set to any value, errors are printed with stack traces.");
     item(
         "MILLRACE_ROOT_USER, MILLRACE_ROOT_PASSWORD",
-        "The S3 key of an administrator that up makes.");
-    item("MILLRACE_DEFAULT_BUCKETS", "Buckets that up makes, separated by commas.");
+        "The S3 access key and secret key of an administrator account to create when the node starts.");
+    item(
+        "MILLRACE_DEFAULT_BUCKETS",
+        "A comma-separated list of buckets to create when the node starts.");
     macro("SH", "FILES");
-    item("~/.millrace", "The home of the node, when neither is given.");
-    item("millrace.toml", "The settings, in the home.");
+    item("~/.millrace", "The default data directory.");
+    item("millrace.toml", "The configuration file, located in the data directory.");
   }
 
   private void option(OptionLine option) {

@@ -19,7 +19,7 @@ public record OptionLine(
     String group) {
   /// Returns the text of the option, with a note if it can be repeated.
   public String explanation() {
-    return text + (repeatable ? "; can be given several times" : "");
+    return text + (repeatable ? "; can be repeated" : "");
   }
 
   /// All its names, as they are typed.

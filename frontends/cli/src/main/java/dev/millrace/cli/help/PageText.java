@@ -45,9 +45,9 @@ public final class PageText {
     text.examples(command.examples());
     text.page.append('\n');
     text.paragraph(
-        "All commands also take "
+        "All commands also accept "
             + common.stream().map(OptionLine::longName).collect(Collectors.joining(", "))
-            + ": 'millrace help' explains them.");
+            + ". See 'millrace help' for details.");
     return text.page.toString();
   }
 
@@ -66,7 +66,7 @@ public final class PageText {
     text.examples(List.of("millrace run " + program.example()));
     text.page.append('\n');
     text.paragraph(
-        "INPUT is a local file, - for standard input, mr://BUCKET/KEY, or mr://BUCKET/PREFIX/ for everything under it. -o OUT and the other options in 'millrace help run' can be anywhere after the program's name.");
+        "INPUT is a local file, - for standard input, mr://BUCKET/KEY, or mr://BUCKET/PREFIX/ for a stored folder. You can put -o OUT and the other options listed by 'millrace help run' anywhere after the program name.");
     return text.page.toString();
   }
 
@@ -82,7 +82,7 @@ public final class PageText {
     PageText text = new PageText();
     List<Line> lines = new ArrayList<>();
     programs.forEach(program -> lines.add(new Line(program.name(), program.summary())));
-    lines.add(new Line("--exec CMD", "Any shell command, in a sandbox"));
+    lines.add(new Line("--exec CMD", "Run any shell command in a sandbox"));
     text.lines(lines);
     return text.page.toString();
   }

@@ -27,20 +27,22 @@ final class CutOptions {
     return syntax
         .value(
             "auto|lines|csv|fasta|fastq|records|bytes|whole",
-            "How to cut the input; whole runs once for each file (default: auto, which looks at each file)",
+            "How to split the input into pieces. 'whole' runs the command once per file (default: auto, which detects each file's format)",
             SPLIT)
-        .value("TEXT", "The beginning of a record's first line", START)
-        .value("TEXT", "The beginning of a record's last line", END)
+        .value("TEXT", "Start a new record at each line that begins with TEXT", START)
+        .value("TEXT", "End a record at each line that begins with TEXT", END)
         .value("N", "The number of lines in each record", LINES)
         .value(
             "N",
-            "Repeat the first N lines of a file at the beginning of each of its pieces",
+            "Treat the first N lines of each file as a header, and repeat them at the start of every piece",
             HEADER)
         .value(
             "TEXT",
-            "The first lines that begin with TEXT are a header: each piece gets it, and the result has it once",
+            "Treat leading lines that begin with TEXT as a header. It is passed to every piece, and appears once in the result",
             HEADER_PREFIX)
-        .flag("Each run prints the same header, and the result has it once", KEEP_HEADER);
+        .flag(
+            "If the command prints the same header for every piece, include it only once in the result",
+            KEEP_HEADER);
   }
 
   /// @param option has each run read one whole file

@@ -76,63 +76,66 @@ public final class ExecutableOptions {
     syntax
         .value("CMD", "Run this shell command on each piece of the input", EXEC)
         .flag(
-            "Give the program the decompressed bytes of gzip and zstd inputs; no input is cut",
+            "Decompress gzip and zstd inputs before passing them to the program. Inputs are not split",
             UNPACK)
         .group("Options with --exec");
     CutOptions.define(syntax)
         .flag(
-            "Run once for each input, with {} as its path. With --each, {} works without this option",
+            "Run the command once per input file, replacing {} with the file's path. With --each, {} works without this option",
             AS_FILE)
         .flag(
-            "Leave {} in the command as it is, for xargs or find. With --each, the command then reads standard input",
+            "Don't replace {} in the command, so that xargs or find can use it. With --each, the command then reads from standard input",
             KEEP_BRACES)
         .values(
             "mr://BUCKET/KEY",
-            "Show this object, or everything under a PREFIX/, to each run, at /with/BUCKET/KEY",
+            "Make this stored file or PREFIX/ available to every task, at /with/BUCKET/KEY",
             WITH)
         .values(
             "INPUT=OTHER",
-            "With --each, each input comes with a second file, as in '*_R1.fq=*_R2.fq' or '*.bam=*.bam.bai'. It is placed next to {}, and its path is $MILLRACE_COMPANION",
+            "With --each, pair each input with a second file, as in '*_R1.fq=*_R2.fq' or '*.bam=*.bam.bai'. The second file is placed next to {}, and its path is in $MILLRACE_COMPANION",
             COMPANION)
         .value(
             "CMD",
-            "Run this command over the output of --exec for all pieces, in order",
+            "Pipe the combined output of --exec, in input order, through this command",
             "--reduce")
         .flag(
-            "Sort the lines for --reduce, and run it on all workers. Each run reads all lines of its keys. A key is the text before the first tab",
+            "Sort the output lines by key and run --reduce in parallel. All lines with the same key go to the same task. The key is the text before the first tab",
             BY_KEY)
         .value(
             "CHAR",
             "With --by-key, the character that ends the key, such as ' ' or ',' (default: a tab)",
             KEY_SEPARATOR)
         .flag(
-            "The result consists of the files in the command's working folder. They become objects under -o mr://BUCKET/PREFIX/. Each name may occur only once; $MILLRACE_PIECE is the number of the piece",
+            "Collect the files that the command writes to its working directory, and store them under -o mr://BUCKET/PREFIX/. File names must be unique across tasks, so include the piece number, $MILLRACE_PIECE, in them",
             "--files")
         .values(
             "FILE",
-            "Ship a file or a folder with the command. It is placed in /program, and is on the PATH",
+            "Send a local file or folder to the workers. It is placed in /program, which is on the PATH",
             "--ship")
         .value(
-            "NAME", "Run in this conda environment or venv of 'millrace environments'", ENVIRONMENT)
-        .values("NAME=VALUE", "Set a variable for the command", "--env")
-        .value("LIST", "The exit statuses that mean success, such as 0,1 for grep", "--ok-status")
-        .value("SIZE", "Memory that is reserved for each run (default: 1GiB)", "--memory")
-        .value("N", "Limit on the processes and threads of each run (default: 64)", "--processes")
+            "NAME",
+            "Run the command in this conda environment or venv (see 'millrace environments')",
+            ENVIRONMENT)
+        .values("NAME=VALUE", "Set an environment variable for the command", "--env")
+        .value("LIST", "The exit statuses to treat as success, such as 0,1 for grep", "--ok-status")
+        .value("SIZE", "Memory to reserve for each task (default: 1GiB)", "--memory")
+        .value("N", "Maximum number of processes and threads per task (default: 64)", "--processes")
         .value(
             "N",
-            "CPU limit for each run, in cores (default: 1). A value above 1 is also reserved",
+            "CPU limit per task, in cores (default: 1). If you ask for more than one core, they are reserved for the task",
             "--cores")
         .value(
             "SIZE",
-            "Total size of the files in /tmp of each run (default: 512MiB). They count as memory; with a size above --memory they are stored encrypted on a disk",
+            "Space for each task's temporary files in /tmp (default: 512MiB). They count towards its memory, unless this size exceeds --memory, in which case they are stored encrypted on disk",
             "--scratch")
         .value(
             "SIZE",
-            "Output limit for each run (default: 4GiB; for an instruction also up to 100 times its input)",
+            "Output limit per task (default: 4GiB; built-in programs and plug-ins may write up to 100 times their input if that is more)",
             MAX_OUTPUT)
-        .value(
-            "TIME", "Time limit for each run, such as 90s, 10min or 2h (default: 10min)", "--time")
-        .flag("Run without the sandbox, with all your rights on the node", "--unsandboxed")
+        .value("TIME", "Time limit per task, such as 90s, 10min or 2h (default: 10min)", "--time")
+        .flag(
+            "Run without the sandbox. The command gets the same access to the machine as the node itself",
+            "--unsandboxed")
         .group("");
   }
 
@@ -146,7 +149,7 @@ public final class ExecutableOptions {
         "INPUT… [-o OUT]",
         1,
         Syntax.ANY,
-        "Local files, - for standard input, mr://BUCKET/KEY, or mr://BUCKET/PREFIX/ for everything under it. The command reads a piece from standard input. Its standard output, in the order of the pieces, is the result");
+        "Local files, - for standard input, mr://BUCKET/KEY, or mr://BUCKET/PREFIX/ for a stored folder. The input is split into pieces, and each task receives one piece on standard input. The result is the standard output of all tasks, joined in input order");
     syntax
         .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
         .example("millrace run --each --exec 'unzip -l {}' mr://lab/zips/ -o mr://lab/lists/")

@@ -44,7 +44,11 @@ public final class InputsCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .actions("", "free")
-        .words("[free]", 0, 1, "free: delete all copies that no running job and no rule needs")
+        .words(
+            "[free]",
+            0,
+            1,
+            "Use 'free' to delete the uploaded copies that aren't needed by a running job or a rule")
         .example("millrace inputs")
         .example("millrace inputs free");
   }

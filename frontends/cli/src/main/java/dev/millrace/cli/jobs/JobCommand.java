@@ -35,8 +35,8 @@ public final class JobCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Wait until it has ended", "--wait")
-        .flag("List every attempt: its node, slot and times, and why it ended", "--pieces")
+        .flag("Wait for the job to finish", "--wait")
+        .flag("List every task attempt with its node, slot, timing and outcome", "--pieces")
         .words("ID", 1, 1, "The job to show");
   }
 

@@ -22,7 +22,7 @@ public final class JobsCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
-    syntax.flag("List all jobs, not only the newest 1,000 and those that have not ended", "--all");
+    syntax.flag("List all jobs (default: unfinished jobs and the newest 1,000)", "--all");
   }
 
   @Override

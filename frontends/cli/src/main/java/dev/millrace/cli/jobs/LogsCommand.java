@@ -27,7 +27,7 @@ public final class LogsCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("N", "Show only this task, with its number from 'millrace job ID'", "--task")
+        .value("N", "Show only this task's log. 'millrace job ID' lists the task numbers", "--task")
         .words("ID", 1, 1, "The job to show");
   }
 

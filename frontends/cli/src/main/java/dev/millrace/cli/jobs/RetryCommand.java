@@ -23,7 +23,7 @@ public final class RetryCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Run only the failed tasks; the job keeps its id", "--failed")
+        .flag("Rerun only the failed tasks, keeping the same job ID", "--failed")
         .words("ID", 1, 1, "The job to run again");
   }
 

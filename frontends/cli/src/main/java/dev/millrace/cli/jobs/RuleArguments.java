@@ -48,25 +48,28 @@ final class RuleArguments {
 
   static Syntax define(Syntax syntax) {
     SelectionOptions.defineFilter(
-            syntax.value("mr://BUCKET/PREFIX/", "The folder for the outputs", "-o", "--output"))
+            syntax.value(
+                "mr://BUCKET/PREFIX/", "The folder to write the outputs to", "-o", "--output"))
+        .value("low|normal|high", "The priority of the rule's jobs (default: normal)", "--priority")
+        .value("NAME|FILE", "For analyse, the template to use (default: standard)", "--template")
+        .values(
+            "SETTING=VALUE",
+            "For analyse, override a template setting. For sql, specify how to read the files",
+            ANSWER)
+        .flag("For analyse, don't write cleaned.csv", "--no-cleaned")
         .value(
-            "low|normal|high",
-            "How urgent the jobs of a program are (default: normal)",
-            "--priority")
-        .value("NAME|FILE", "The template for analyse (default: standard)", "--template")
-        .values("SETTING=VALUE", "Change one setting of that template, or answer for sql", ANSWER)
-        .flag("Make analyse omit cleaned.csv", "--no-cleaned")
-        .value(
-            "TIME", "Process a file once it has not changed for this long, such as 30s", QUIET_TIME)
-        .flag("Give each version of a file an output of its own", "--each-version")
+            "TIME",
+            "Wait until a file has been unchanged for this long before processing it, such as 30s",
+            QUIET_TIME)
+        .flag("Write a separate output for each version of a file", "--each-version")
         .flag("Turn --each-version off", "--no-each-version")
         .flag("Delete an output when its input is deleted", "--prune")
         .flag("Turn --prune off", "--no-prune")
         .value(
             "none|link|details",
-            "What analyse tells the recipients of alerts (default: none)",
+            "For analyse, what to send to alert recipients when a recording needs review (default: none)",
             FINDINGS)
-        .value("USER", "Run the rule as this account; for administrators", "--owner");
+        .value("USER", "Run the rule as this account (administrators only)", "--owner");
     ExecutableOptions.define(syntax);
     return syntax.unknownOptionsAreWordsAfter(PROGRAM + 1);
   }

@@ -52,30 +52,30 @@ public final class RunCommand implements Command {
   public void define(Syntax syntax) {
     syntax.value(
         "OUT",
-        "Where to write the result: a local file or mr://BUCKET/KEY (default: standard output). A result that consists of files needs mr://BUCKET/PREFIX/, or with --each a local folder",
+        "Where to write the result: a local file or mr://BUCKET/KEY (default: standard output). If the job produces several files, use mr://BUCKET/PREFIX/. With --each, a local folder also works",
         "-o",
         "--output");
     VolunteerOptions.define(syntax);
     ExecutableOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
         .flag(
-            "Give each input an output of its own, with its relative path, in the folder OUT. Outputs that are up to date are not computed again",
+            "Process each input separately, and write its output under the same relative path in the folder OUT. Outputs that are up to date are skipped",
             RunArguments.EACH)
         .value(
             "TABLE",
-            "With --exec and without inputs, run once for each row of this CSV file, with its cells in the variables that its first row names",
+            "Run the --exec command once per row of this CSV file, instead of on input files. Each value is passed in an environment variable named after its column",
             ExecutableOptions.ROWS)
-        .flag("With --each, delete the outputs whose inputs are gone", RunArguments.PRUNE)
-        .flag("Compute the result again, even if one is recorded", "--fresh")
+        .flag("With --each, delete outputs whose inputs no longer exist", RunArguments.PRUNE)
+        .flag("Recompute the result instead of reusing an earlier one", "--fresh")
         .flag(
-            "Print the id of the job and leave it running; needs a running node",
+            "Run the job in the background and print its ID (requires a running node)",
             RunArguments.DETACH)
-        .value("low|normal|high", "How urgent the job is (default: normal)", "--priority")
+        .value("low|normal|high", "The job's priority (default: normal)", "--priority")
         .words(
             "[PROGRAM [ARGS]] INPUT…",
             0,
             Syntax.ANY,
-            "The program, its own arguments, and inputs: local files and folders, - for standard input, mr://BUCKET/KEY, mr://BUCKET/PREFIX/ for everything under it, or 'mr://BUCKET/*.log' with wildcards. Without arguments, run lists the programs; 'millrace run PROGRAM --help' explains one")
+            "The program, followed by its arguments and inputs. An input is a local file or folder, - for standard input, mr://BUCKET/KEY, mr://BUCKET/PREFIX/ for a stored folder, or a pattern such as 'mr://BUCKET/*.log'. Use 'millrace run' to list the programs, and 'millrace run PROGRAM --help' for help with one")
         .example("millrace run compress big.log -o big.log.zst")
         .example("millrace run count mr://lab/logs/")
         .example("millrace run --each compress mr://lab/raw/ -o mr://lab/packed/")
@@ -184,7 +184,7 @@ public final class RunCommand implements Command {
       session.line("Programs:");
       session.line(PageText.programs(programs).stripTrailing());
       session.line("");
-      session.line("'millrace run PROGRAM --help' explains one.");
+      session.line("Run 'millrace run PROGRAM --help' for help with a program.");
       return;
     }
     session.printJson(

@@ -36,43 +36,43 @@ public final class SqlCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("FILE", "Read the query from this file, or with - from standard input", "--file")
-        .flag("Print all rows as CSV, instead of the first rows as a table", "--csv")
+        .value("FILE", "Read the query from this file (- for standard input)", "--file")
+        .flag("Print all rows as CSV (default: show the first rows as a table)", "--csv")
         .flag(
-            "In CSV and TSV, put ' before a text that a spreadsheet would take for a formula",
+            "In CSV and TSV output, add ' before any text that a spreadsheet would treat as a formula",
             "--spreadsheet")
         .value(
             "OUT",
-            "Write the result to a local file or mr://BUCKET/KEY. Its name ends with .parquet, .csv, .tsv, .json or .jsonl",
+            "Write the result to a local file or mr://BUCKET/KEY. The extension sets the format: .parquet, .csv, .tsv, .json or .jsonl",
             "-o",
             "--output")
         .values(
             "[FILE:]NAME=VALUE",
-            "Say how files are written, when a message asks for it: dates=day-first, decimal=comma",
+            "Specify how to read ambiguous values, such as dates=day-first or decimal=comma. The query tells you when this is needed",
             "--answer")
-        .flag("Compute the result again, even if one is recorded", "--fresh")
+        .flag("Recompute the result instead of reusing an earlier one", "--fresh")
         .group("Limits")
-        .value("SIZE", "Memory that is reserved for the query (default: 1GiB)", "--memory")
+        .value("SIZE", "Memory to reserve for the query (default: 1GiB)", "--memory")
         .value(
             "N",
-            "Reserve and use this many cores (default: use up to one for each 256MiB of memory)",
+            "Number of cores to reserve (default: use up to one core per 256MiB of memory)",
             "--cores")
         .value(
             "SIZE",
-            "Encrypted space on a disk for sorts, joins and the result (default: 8GiB)",
+            "Encrypted temporary disk space for sorts, joins and the result (default: 8GiB)",
             "--scratch")
         .value(
             "SIZE",
             "Size limit for the result (default: 4GiB, or 100 times the input)",
             ExecutableOptions.MAX_OUTPUT)
         .value("TIME", "Time limit for the query, such as 90s or 2h (default: 10min)", "--time")
-        .flag("Run without the sandbox; for administrators", "--unsandboxed")
+        .flag("Run without the sandbox (administrators only)", "--unsandboxed")
         .group("")
         .words(
             "[QUERY]",
             0,
             1,
-            "A query in DuckDB's SQL. A table is 'mr://BUCKET/KEY' or a local 'PATH', also with wildcards: CSV, xlsx, Parquet or JSON")
+            "A query in DuckDB's SQL dialect. Refer to a CSV, xlsx, Parquet or JSON file as 'mr://BUCKET/KEY' or by its local 'PATH'. Wildcards are allowed")
         .example("millrace sql \"select ward, avg(hr) from 'mr://ward/in/*.csv' group by ward\"")
         .example("millrace sql \"from 'visits.csv'\"")
         .example("millrace sql --file q.sql -o mr://ward/summary.parquet");

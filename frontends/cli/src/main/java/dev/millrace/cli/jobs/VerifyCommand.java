@@ -44,7 +44,9 @@ public final class VerifyCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("VERSION", "Verify this version instead of the current one", "--version")
-        .flag("Store the new result in place of the old one, also when they are equal", "--replace")
+        .flag(
+            "Replace the stored result with the recomputed one, even if they are identical",
+            "--replace")
         .words("BUCKET/KEY", 1, 1, "The result to verify");
   }
 

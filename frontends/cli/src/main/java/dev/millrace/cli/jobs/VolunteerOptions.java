@@ -15,11 +15,10 @@ public final class VolunteerOptions {
   public static Syntax define(Syntax syntax) {
     return syntax
         .flag(
-            "Let volunteers compute pieces too. The buckets of the inputs must allow that",
-            VOLUNTEERS)
+            "Also run tasks on volunteer PCs. The input buckets must allow volunteers", VOLUNTEERS)
         .value(
             "sample|all",
-            "Which pieces of trusted volunteers are computed twice (default: sample)",
+            "Whether to check all results from trusted volunteers by recomputing them, or only a sample (default: sample)",
             VERIFY);
   }
 

@@ -29,7 +29,9 @@ public final class DoctorCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
-    syntax.flag("Measure the network links between the machines of a cluster instead", NETWORK);
+    syntax.flag(
+        "Measure the network links between the cluster's machines instead of checking the sandbox",
+        NETWORK);
   }
 
   @Override

@@ -28,14 +28,18 @@ public final class LocalCommand implements Command {
     syntax
         .value(
             "COUNT",
-            "Failure domains, each with a monitor; the default is one for each node",
+            "Number of machines (failure domains) to simulate, each with its own monitor (default: one per node)",
             "--machines")
         .value(
             "COUNT",
-            "Masters: 1, 3 or 5; the default is 3, or 1 with fewer than three nodes",
+            "Number of masters: 1, 3 or 5 (default: 3, or 1 if there are fewer than three nodes)",
             "--masters");
     MonitorCommand.defineShared(syntax)
-        .words("N", 1, 1, "The number of nodes. Their homes are local/1 to local/N in the home")
+        .words(
+            "N",
+            1,
+            1,
+            "The number of nodes. Their data is kept in local/1 to local/N inside the data directory")
         .example("millrace local 3")
         .example("millrace local 6 --machines 3 --set cluster.repair-after=10");
   }

@@ -18,7 +18,7 @@ public final class MonitorCommand implements Command {
             "[HOME…]",
             0,
             ProcessTable.MOST_PROCESSES / 2,
-            "The homes of the nodes; without any, this home")
+            "The data directories of the nodes to run (default: the current home)")
         .example("millrace monitor")
         .example("millrace monitor /srv/first /srv/second --set monitor.gateways=1..3");
   }
@@ -26,8 +26,11 @@ public final class MonitorCommand implements Command {
   /// The options that `local` has, too.
   static Syntax defineShared(Syntax syntax) {
     return syntax
-        .value("WHEN", "Restart processes that exit: always (the default) or never", "--restart")
-        .values("KEY=VALUE", "Override a setting of millrace.toml in each process", "--set");
+        .value(
+            "WHEN",
+            "Whether to restart processes that exit: always (default) or never",
+            "--restart")
+        .values("KEY=VALUE", "Override a millrace.toml setting for every node", "--set");
   }
 
   static boolean restart(Arguments arguments) {

@@ -22,12 +22,15 @@ public final class SandboxCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("LEVEL", "The weakest level allowed: full, watched, restricted or none", MINIMUM)
+        .value(
+            "LEVEL",
+            "The weakest sandbox level to allow: full, watched, restricted or none",
+            MINIMUM)
         .value(
             "on|off",
             "Let ordinary accounts and rules run commands at the restricted level",
             COMMANDS)
-        .value("LEVEL", "Accept that this node's level has dropped to LEVEL", ACCEPT)
+        .value("LEVEL", "Acknowledge that this node's sandbox level has dropped to LEVEL", ACCEPT)
         .example("millrace sandbox --minimum watched")
         .example("millrace sandbox --restricted-commands on");
   }

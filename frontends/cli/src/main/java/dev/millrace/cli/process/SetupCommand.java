@@ -45,14 +45,19 @@ public final class SetupCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Create a cluster, and print the command that joins two more PCs to it", "--cluster")
-        .value("TOKEN", "Join a cluster", "--join")
+        .flag(
+            "Create a cluster, and print a command for joining two more machines to it",
+            "--cluster")
+        .value("TOKEN", "Join a cluster using this token", "--join")
         .value(
             "ADDRESS",
-            "Address of this machine at which other nodes reach it (default: detected automatically)",
+            "The address that other nodes use to reach this machine (default: detected automatically)",
             "--listen")
-        .value("ROLES", "Take only these roles from the token, separated by commas", "--roles")
-        .values("KEY=VALUE", "Label of the node (default: machine=HOSTNAME)", "--label")
+        .value(
+            "ROLES",
+            "Use only these of the roles that the token allows (comma-separated)",
+            "--roles")
+        .values("KEY=VALUE", "Add a label to the node (default: machine=HOSTNAME)", "--label")
         .flag(
             "Install the AppArmor rules that the sandbox and its FUSE mounts need on Ubuntu 24.04 and later",
             "--apparmor")

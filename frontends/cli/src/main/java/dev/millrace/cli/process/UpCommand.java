@@ -27,17 +27,22 @@ public final class UpCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Leave the node running in the background; 'millrace down' stops it", "--detach")
-        .value("PORT", "Port of the HTTP API; 0 for any free port", "--port")
-        .values("KEY=VALUE", "Override a setting of millrace.toml", "--set")
-        .flag("Make this home the first node of a cluster, with its files", "--cluster")
-        .value("TOKEN", "Join a cluster; 'millrace token' makes the token", "--join")
-        .flag("As --join, with the token on standard input", "--join-stdin")
-        .value("ADDRESS", "Address of this machine at which other nodes reach it", "--listen")
-        .value("ROLES", "Take only these roles from the token, separated by commas", "--roles")
+        .flag("Run the node in the background. Stop it with 'millrace down'", "--detach")
+        .value("PORT", "The HTTP API port (0 picks a free port)", "--port")
+        .values("KEY=VALUE", "Override a millrace.toml setting", "--set")
+        .flag(
+            "Start a new cluster with this node as its first member, keeping its files",
+            "--cluster")
+        .value("TOKEN", "Join a cluster using a token from 'millrace token'", "--join")
+        .flag("Like --join, but read the token from standard input", "--join-stdin")
+        .value("ADDRESS", "The address that other nodes use to reach this machine", "--listen")
+        .value(
+            "ROLES",
+            "Use only these of the roles that the token allows (comma-separated)",
+            "--roles")
         .values(
             "KEY=VALUE",
-            "Label of the node; zone, rack and machine say what fails together",
+            "Add a label to the node. The labels zone, rack and machine identify nodes that could fail together",
             "--label")
         .example("millrace up --detach")
         .example("millrace up --cluster --listen 10.0.0.1 --label machine=alpha");

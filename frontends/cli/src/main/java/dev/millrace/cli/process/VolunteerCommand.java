@@ -22,18 +22,23 @@ public final class VolunteerCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .words("URL", 1, 1, "The address of a gateway, as 'millrace volunteers add' prints it")
-        .value("TOKEN", "The token of this PC (default: " + TOKEN_VARIABLE + ")", "--token")
-        .value("SHA256", "Accept the certificate with this fingerprint", "--fingerprint")
+        .words("URL", 1, 1, "The gateway address printed by 'millrace volunteers add'")
+        .value(
+            "TOKEN",
+            "This PC's volunteer token (default: the value of " + TOKEN_VARIABLE + ")",
+            "--token")
+        .value("SHA256", "Trust the server certificate that has this fingerprint", "--fingerprint")
         .value("HOST:PORT", "Connect through this HTTP proxy (default: https_proxy)", "--proxy")
         .value(
             "N",
             "The maximum number of cores to use, such as 1.5 (default: half of them)",
             "--cores")
         .value("SIZE", "The maximum amount of memory to use (default: 1GiB)", "--memory")
-        .value("FROM-TO", "Work only in these hours, such as 18-08", "--hours")
-        .flag("Pause while other programs use the processors", "--only-when-idle")
-        .flag("Enforce the limits only by measuring and pausing", "--no-control-group")
+        .value("FROM-TO", "Run tasks only during these hours, such as 18-08", "--hours")
+        .flag("Pause while other programs are using the CPU", "--only-when-idle")
+        .flag(
+            "Enforce the limits by monitoring usage and pausing, instead of with a cgroup",
+            "--no-control-group")
         .example(
             "millrace volunteer https://files.example.org --token TOKEN --cores 1.5 --hours 18-08");
   }

@@ -106,7 +106,7 @@ final class SyntaxTest {
     assertThat(page).startsWith("Usage: millrace try [OPTION]… WORD…\nTries things\n\n");
     assertThat(page)
         .contains("\n  -o, --output=OUT  Where to; a long explanation")
-        .contains("\n      --ship=FILE   Send a file along; can be given several times\n")
+        .contains("\n      --ship=FILE   Send a file along; can be repeated\n")
         .contains("\n      --with-a-long-name=SOMETHING-LONG\n                    A label that");
     assertThat(page.lines())
         .allMatch(line -> line.length() <= 100 && line.equals(line.stripTrailing()));
