@@ -1,7 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.cluster.bandwidth.LineProbe;
-import dev.millrace.cluster.bandwidth.MachineTraffic;
+import dev.millrace.cluster.bandwidth.TrafficCounter;
 import dev.millrace.cluster.member.DiskProbe;
 import dev.millrace.home.Home;
 import dev.millrace.home.log.LogSetup;
@@ -34,8 +34,9 @@ record NodeProbes(
             network.membership(),
             network.peers(),
             storage.routes()::busy,
-            MachineTraffic::read,
+            TrafficCounter.ofLink(context.listeners().addresses().host())::read,
             context.clock());
+    closer.add(line.serve(network.procedures()));
     var fuseRefusal = new AtomicReference<Optional<String>>(Optional.empty());
     closer.add(
         context

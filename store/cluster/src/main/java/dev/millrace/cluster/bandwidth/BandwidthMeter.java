@@ -63,7 +63,7 @@ public final class BandwidthMeter {
   public Registration serve(Procedures procedures) {
     return Registration.of(
         procedures.serve(DISCARD, (_, _) -> Done.DONE),
-        procedures.serve(LineProbe.PIECE, (_, _) -> Bytes.copyOf(new byte[LineProbe.PIECE_BYTES])),
+        procedures.serve(ProbeTransfers.PIECE, (_, _) -> ProbeTransfers.piece()),
         procedures.serve(MEASURE, (_, to) -> measureFromHere(to)));
   }
 

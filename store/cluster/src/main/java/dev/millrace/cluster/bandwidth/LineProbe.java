@@ -1,86 +1,95 @@
 package dev.millrace.cluster.bandwidth;
 
-import dev.millrace.base.Bytes;
+import static dev.millrace.cluster.bandwidth.ProbeTransfers.MEASURED;
+import static dev.millrace.cluster.bandwidth.ProbeTransfers.PIECE_BYTES;
+import static dev.millrace.cluster.bandwidth.ProbeTransfers.rate;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.bandwidth.ProbeTransfers.Direction;
+import dev.millrace.cluster.bandwidth.ProbeTransfers.Result;
+import dev.millrace.cluster.bandwidth.ProbeTransfers.Timing;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
 import dev.millrace.net.Slowness;
 import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.member.LocalProblems;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out whether this node's own line is slow. It measures only when requests for chunks last
-/// while little traffic moves, and then fetches bytes from two other machines at once.
+/// Detects whether this node's own network link is slow. It measures only when chunk requests take
+/// long although there is little traffic. It then downloads from two other machines at once, and
+/// uploads to them.
 ///
-/// A full line is not slow, so all traffic of the machine counts. An overloaded machine is not slow
-/// either: it also delays empty calls, and then the measurement says nothing.
+/// A saturated link is not slow, so all traffic on the link counts. An overloaded machine is not
+/// slow either: it also delays empty calls, and such a measurement is ignored.
+///
+/// Either end can slow a transfer down, so the node asks its peers to measure their side before it
+/// reports itself. For example, if A and B can each upload only 1 Mbit/s, C downloads at 2 Mbit/s.
+/// A and B turn out to be even slower, so C reports nothing. A uploads at 1 Mbit/s while B
+/// downloads quickly from C, so A reports its own link.
 ///
 /// One thread calls [#step]; the rest is thread-safe. See decision 193.
 public final class LineProbe {
   /// A line below 20 Mbit/s is reported.
   private static final long SLOW_BYTES_PER_SECOND = 2_500_000;
 
-  static final int PIECE_BYTES = 64 << 10;
-  static final Procedure<Done, Bytes> PIECE =
-      new Procedure<>(Service.LINES, "piece", Codec.NOTHING, Codec.BYTES);
+  /// Asks a peer for the bytes per second that it achieves in one direction.
+  static final Procedure<Direction, Long> CROSS_CHECK =
+      new Procedure<>(
+          Service.LINES,
+          "cross-check",
+          new Codec<>(
+              it -> it.name().getBytes(UTF_8), it -> Direction.valueOf(new String(it, UTF_8))),
+          new Codec<>(
+              it -> ByteBuffer.allocate(Long.BYTES).putLong(it).array(),
+              it -> ByteBuffer.wrap(it).getLong()));
+
+  private static final long NOT_SLOW = Long.MAX_VALUE;
 
   private static final int SOURCES = 2;
-  private static final int MAX_PIECES = 8;
+
   private static final int BUSY_STEPS = 3;
 
-  /// The line is to blame when pieces take this many times as long as empty calls.
-  private static final int CONTRAST = 3;
+  /// Ratios between two measured rates.
+  private static final double SLIGHTLY_FASTER = 1.1;
 
-  private static final Duration MEASURED = Duration.ofSeconds(2);
+  private static final double CLEARLY_FASTER = 1.5;
+  private static final double MUCH_FASTER = 3;
 
-  /// A transfer that fills a slow line starves the calls, so they must not wait for its end.
-  private static final Duration CALL_WITHIN = Duration.ofSeconds(3);
+  private static final Duration CROSS_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration REST = Duration.ofSeconds(15);
   private static final Duration REST_OF_USABLE_LINE = Duration.ofMinutes(1);
   private static final Logger LOG = LoggerFactory.getLogger(LineProbe.class);
 
-  /// The quickest calls to one source. A slow line delays every piece, and a busy processor only
-  /// some.
-  private record Fetched(long pieceNanos, long emptyNanos) {
-    static final Fetched REFUSED = new Fetched(Long.MAX_VALUE, Long.MAX_VALUE);
-
-    /// A full queue on the line delays empty calls too, and so hides the contrast.
-    boolean starved() {
-      return !equals(REFUSED) && pieceNanos >= MEASURED.toNanos();
-    }
-
-    boolean contrasts() {
-      return pieceNanos / CONTRAST > emptyNanos;
-    }
-  }
-
   private final ClusterView view;
+  private final ProbeTransfers transfers;
   private final Peers peers;
   private final IntSupplier requests;
   private final Supplier<MachineTraffic> traffic;
   private final Clock clock;
   private volatile OptionalLong slowLine = OptionalLong.empty();
+  private volatile boolean slowInCrossCheck;
   private MachineTraffic trafficBefore = new MachineTraffic(0, 0);
   private long busySinceNanos;
   private long restEndNanos;
@@ -98,7 +107,13 @@ public final class LineProbe {
     this.requests = requests;
     this.traffic = traffic;
     this.clock = clock.paced();
+    this.transfers = new ProbeTransfers(peers, traffic, this.clock);
     this.restEndNanos = this.clock.nanoTime();
+  }
+
+  /// Lets peers ask this node to measure its side.
+  public Registration serve(Procedures procedures) {
+    return procedures.serve(CROSS_CHECK, this::crossCheck);
   }
 
   /// The bytes per second that the line carries, if it is slow.
@@ -115,15 +130,14 @@ public final class LineProbe {
     return slowLine.orElse(Long.MAX_VALUE) < LocalProblems.CRAWL_BYTES_PER_SECOND;
   }
 
-  /// Measures when there is a reason. A line gets the better of two results.
+  /// Measures when there is a reason.
   public void step() {
-    if (clock.nanoTime() - restEndNanos < 0 || !(slowLine.isPresent() || isSuspect())) {
+    if (clock.nanoTime() - restEndNanos < 0
+        || !(slowLine.isPresent() || slowInCrossCheck || isSuspect())) {
       return;
     }
-    long rate = measure();
-    if (rate < SLOW_BYTES_PER_SECOND && !crawls()) {
-      rate = Math.max(rate, measure());
-    }
+    long rate = slowerDirection();
+    slowInCrossCheck = false;
     boolean crawled = crawls();
     slowLine = rate < SLOW_BYTES_PER_SECOND ? OptionalLong.of(rate) : OptionalLong.empty();
     if (crawls() != crawled) {
@@ -145,18 +159,38 @@ public final class LineProbe {
             < SLOW_BYTES_PER_SECOND;
   }
 
-  /// Returns bytes per second. When the line is not to blame, it is no slower than it was.
-  private long measure() {
-    MachineTraffic before = traffic.get();
-    long startNanos = clock.nanoTime();
-    List<Fetched> all = sources().gather(Gatherers.mapConcurrent(SOURCES, this::fetch)).toList();
-    long carriedBytes = traffic.get().since(before);
-    long rate =
-        Math.max(
-            rate(carriedBytes, clock.nanoTime() - startNanos),
-            all.stream().mapToLong(it -> rate(PIECE_BYTES, it.pieceNanos())).max().orElse(0));
-    // One silent source may hang, and a line that carries nothing is cut.
-    boolean congested = all.size() == SOURCES && carriedBytes >= PIECE_BYTES;
+  private long slowerDirection() {
+    List<NodeId> nodes = otherMachines().limit(SOURCES).toList();
+    if (nodes.stream().allMatch(this::isCrawling)) {
+      return NOT_SLOW;
+    }
+    long download = ownRate(nodes, Direction.DOWNLOAD);
+    // With only two machines, this node's upload is the download that its peer measures.
+    return download < LocalProblems.CRAWL_BYTES_PER_SECOND || nodes.size() < SOURCES
+        ? download
+        : Math.min(download, ownRate(nodes, Direction.UPLOAD));
+  }
+
+  /// Returns the better of two measurements in bytes per second, if this node's link limits them.
+  private long ownRate(List<NodeId> nodes, Direction direction) {
+    Result result = transfers.measure(nodes, direction);
+    long rate = networkRate(result);
+    if (rate < SLOW_BYTES_PER_SECOND && !crawls()) {
+      rate = Math.max(rate, networkRate(transfers.measure(nodes, direction)));
+    }
+    boolean peersRespond = result.timings().stream().allMatch(Timing::responsive);
+    return rate < SLOW_BYTES_PER_SECOND && peersRespond && limitedByPeers(nodes, direction, rate)
+        ? NOT_SLOW
+        : rate;
+  }
+
+  /// Returns bytes per second. If the network is not the bottleneck, the link is no slower than it
+  /// was.
+  private long networkRate(Result result) {
+    long rate = result.bytesPerSecond();
+    List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();
+    // One silent peer may hang, and a link that carries nothing is cut.
+    boolean congested = all.size() == SOURCES && result.carriedBytes() >= PIECE_BYTES;
     boolean blamed =
         !all.isEmpty()
             && all.stream().allMatch(it -> it.contrasts() || (congested && it.starved()));
@@ -165,50 +199,69 @@ public final class LineProbe {
       return rate;
     }
     boolean stillCrawls = crawls() && !all.isEmpty() && rate < LocalProblems.CRAWL_BYTES_PER_SECOND;
-    return stillCrawls ? slowLine.orElseThrow() : Long.MAX_VALUE;
+    return stillCrawls ? slowLine.orElseThrow() : NOT_SLOW;
   }
 
-  /// Open nodes on different machines, whose lines do not crawl. Those that seem unreachable come
-  /// last, because a congested line makes all seem so.
-  private Stream<NodeId> sources() {
+  private boolean limitedByPeers(List<NodeId> nodes, Direction direction, long rate) {
+    long best = 0;
+    for (NodeId node : nodes) {
+      try {
+        best =
+            Math.max(
+                best,
+                peers.call(
+                    node, CROSS_CHECK, direction.opposite(), clock.stretch(CROSS_CHECK_TIMEOUT)));
+      } catch (MillraceException _) {
+        return false; // Our link may be too slow for the call, or the peer runs release 0.5.
+      }
+      if (best > rate * CLEARLY_FASTER) {
+        return false;
+      }
+    }
+    // In a tie, all links may be equally slow, unless this one is fast in the other direction.
+    return rate > best * SLIGHTLY_FASTER
+        || transfers.measure(nodes, direction.opposite()).bytesPerSecond() > rate * MUCH_FASTER;
+  }
+
+  /// Measures for a peer. It tries a third machine first, which is quick if this link is fine.
+  long crossCheck(NodeId caller, Direction direction) {
+    Optional<NodeId> third =
+        otherMachines().filter(it -> !host(it).equals(host(caller))).findFirst();
+    if (third.isEmpty()) {
+      return NOT_SLOW;
+    }
+    Result alone = transfers.measure(List.of(third.get()), direction);
+    if (alone.bytesPerSecond() >= SLOW_BYTES_PER_SECOND || alone.timings().getFirst().refused()) {
+      return NOT_SLOW;
+    }
+    long rate =
+        Math.max(
+            alone.bytesPerSecond(),
+            transfers.measure(List.of(third.get(), caller), direction).bytesPerSecond());
+    slowInCrossCheck = rate < SLOW_BYTES_PER_SECOND;
+    return rate;
+  }
+
+  /// One open node on each other machine. Those that crawl or seem unreachable come last, but are
+  /// included because a congested link makes all peers seem unreachable.
+  private Stream<NodeId> otherMachines() {
     Set<NodeId> unreachable = view.unreachable();
-    Set<String> hosts = new HashSet<>();
-    view.map().member(view.self()).ifPresent(own -> hosts.add(own.addresses().host()));
+    Set<NodeId> crawling = view.partitions().crawling();
+    Set<Optional<String>> hosts = new HashSet<>(Set.of(host(view.self())));
     return view.map().members().stream()
         .filter(it -> it.liveness() == Liveness.OPEN)
-        .sorted(Comparator.comparing(it -> unreachable.contains(it.id())))
-        .filter(it -> !view.partitions().crawling().contains(it.id()))
-        .filter(it -> hosts.add(it.addresses().host()))
         .map(Member::id)
-        .limit(SOURCES);
+        .sorted(
+            Comparator.<NodeId, Boolean>comparing(crawling::contains)
+                .thenComparing(unreachable::contains))
+        .filter(it -> hosts.add(host(it)));
   }
 
-  private Fetched fetch(NodeId source) {
-    List<Long> pieceNanos = new ArrayList<>();
-    long emptyNanos = Long.MAX_VALUE;
-    long endNanos = clock.nanoTime() + MEASURED.toNanos();
-    long startNanos = clock.nanoTime();
-    try {
-      do {
-        startNanos = clock.nanoTime();
-        var _ = peers.call(source, BandwidthMeter.DISCARD, Bytes.EMPTY, clock.stretch(CALL_WITHIN));
-        emptyNanos = Math.min(emptyNanos, clock.nanoTime() - startNanos);
-        startNanos = clock.nanoTime();
-        var _ = peers.call(source, PIECE, Done.DONE, clock.stretch(CALL_WITHIN));
-        pieceNanos.add(clock.nanoTime() - startNanos);
-      } while (pieceNanos.size() < MAX_PIECES && clock.nanoTime() - endNanos < 0);
-    } catch (MillraceException _) {
-      if (clock.nanoTime() - startNanos < MEASURED.toNanos()) {
-        return Fetched.REFUSED;
-      }
-      pieceNanos.add(clock.nanoTime() - startNanos);
-    }
-    // A line that was idle may let the first pieces pass at once.
-    return new Fetched(
-        Collections.min(pieceNanos.subList(pieceNanos.size() / 2, pieceNanos.size())), emptyNanos);
+  private Optional<String> host(NodeId node) {
+    return view.map().member(node).map(it -> it.addresses().host());
   }
 
-  private static long rate(long bytes, long nanos) {
-    return Math.round(bytes * 1e9 / Math.max(1, nanos));
+  private boolean isCrawling(NodeId node) {
+    return view.partitions().crawling().contains(node);
   }
 }

@@ -99,7 +99,7 @@ final class NodeProblems {
 
   private static Problem slowLine(String node, long bytesPerSecond, boolean crawls) {
     return new Problem(
-        "%s gets only %s kbit/s from the other nodes"
+        "%s has a slow network link: only %s kbit/s to or from the other nodes"
             .formatted(node, bytesPerSecond * Byte.SIZE / 1000),
         "check that machine's cable or Wi-Fi; until then, "
             + (crawls

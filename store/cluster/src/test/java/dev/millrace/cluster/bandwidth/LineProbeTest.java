@@ -33,10 +33,18 @@ final class LineProbeTest implements Peers {
           join(1),
           this,
           () -> requests,
-          () -> new MachineTraffic(clock.currentMillis() * otherBytesPerSecond / 1000, 0),
+          () -> new MachineTraffic(otherBytes(), otherBytes()),
           clock);
 
+  private long otherBytes() {
+    return clock.currentMillis() * otherBytesPerSecond / 1000;
+  }
+
   private MemoryCluster.Node join(int number) {
+    return join(cluster, number);
+  }
+
+  static MemoryCluster.Node join(MemoryCluster cluster, int number) {
     Member it = MemoryCluster.member(number);
     return cluster.put(
         new Member(
@@ -54,7 +62,10 @@ final class LineProbeTest implements Peers {
   @Override
   public synchronized <Q, A> A call(
       NodeId node, Procedure<Q, A> procedure, Q request, Duration within) {
-    int bytes = procedure.path().equals(LineProbe.PIECE.path()) ? LineProbe.PIECE_BYTES : 0;
+    if (procedure.path().equals(LineProbe.CROSS_CHECK.path())) {
+      throw new MillraceException(ErrorCode.UNSUPPORTED, "the peer runs release 0.5");
+    }
+    int bytes = Bytes.EMPTY.equals(request) ? 0 : ProbeTransfers.PIECE_BYTES;
     calls++;
     long millis = callMillis + 1000L * bytes / shareBytesPerSecond;
     clock.advanceMillis(Math.min(millis, within.toMillis()));
@@ -133,13 +144,5 @@ final class LineProbeTest implements Peers {
     requests = 0;
     assertThat(afterAMinute()).isEmpty();
     assertThat(calls).isZero();
-  }
-
-  @Test
-  void loopbackIsNoTraffic() {
-    assertThat(
-            MachineTraffic.parse(
-                "head\nhead\n  lo: 9 0 0 0 0 0 0 0 9 0\n eth0:12 1 0 0 0 0 0 0 34 1\n"))
-        .isEqualTo(new MachineTraffic(12, 34));
   }
 }

@@ -1,0 +1,132 @@
+package dev.millrace.cluster.bandwidth;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+
+/// Times a few small transfers between this node and its peers, for [LineProbe]. Thread-safe.
+record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock) {
+  static final int PIECE_BYTES = 64 << 10;
+
+  static final Procedure<Done, Bytes> PIECE =
+      new Procedure<>(Service.LINES, "piece", Codec.NOTHING, Codec.BYTES);
+
+  static final Duration MEASURED = Duration.ofSeconds(2);
+
+  private static final int MAX_PIECES = 8;
+
+  /// The network is the bottleneck when pieces take this many times as long as empty calls.
+  private static final int CONTRAST = 3;
+
+  /// A transfer that fills a slow link starves the calls, so they must not wait for its end.
+  private static final Duration CALL_WITHIN = Duration.ofSeconds(3);
+
+  enum Direction {
+    DOWNLOAD,
+    UPLOAD;
+
+    Direction opposite() {
+      return this == DOWNLOAD ? UPLOAD : DOWNLOAD;
+    }
+
+    long bytes(MachineTraffic traffic) {
+      return this == DOWNLOAD ? traffic.receivedBytes() : traffic.sentBytes();
+    }
+  }
+
+  /// The quickest calls to one peer. A slow link delays every piece, and a busy CPU only some.
+  record Timing(NodeId peer, long pieceNanos, long emptyNanos) {
+    boolean refused() {
+      return pieceNanos == Long.MAX_VALUE;
+    }
+
+    /// A full queue on the link delays empty calls too, and so hides the contrast.
+    boolean starved() {
+      return !refused() && pieceNanos >= MEASURED.toNanos();
+    }
+
+    boolean contrasts() {
+      return pieceNanos / CONTRAST > emptyNanos;
+    }
+
+    boolean responsive() {
+      return emptyNanos < MEASURED.toNanos();
+    }
+  }
+
+  /// @param bytesPerSecond a lower bound of the link's bandwidth
+  /// @param carriedBytes the traffic of all programs during the measurement
+  record Result(long bytesPerSecond, long carriedBytes, List<Timing> timings) {}
+
+  /// Transfers to or from all the given nodes at once.
+  Result measure(List<NodeId> nodes, Direction direction) {
+    MachineTraffic before = traffic.get();
+    long startNanos = clock.nanoTime();
+    List<Timing> all =
+        nodes.stream()
+            .gather(Gatherers.mapConcurrent(nodes.size(), it -> time(it, direction)))
+            .toList();
+    MachineTraffic after = traffic.get();
+    // If empty calls are slow too, the cause may be heavy traffic in the other direction.
+    long carriedBytes =
+        all.stream().anyMatch(Timing::contrasts)
+            ? direction.bytes(after) - direction.bytes(before)
+            : after.since(before);
+    long rate =
+        Math.max(
+            rate(carriedBytes, clock.nanoTime() - startNanos),
+            all.stream().mapToLong(it -> rate(PIECE_BYTES, it.pieceNanos())).max().orElse(0));
+    return new Result(rate, carriedBytes, all);
+  }
+
+  private Timing time(NodeId peer, Direction direction) {
+    List<Long> pieceNanos = new ArrayList<>();
+    long emptyNanos = Long.MAX_VALUE;
+    long endNanos = clock.nanoTime() + MEASURED.toNanos();
+    long startNanos = clock.nanoTime();
+    try {
+      do {
+        Duration timeout = clock.stretch(CALL_WITHIN);
+        startNanos = clock.nanoTime();
+        var _ = peers.call(peer, BandwidthMeter.DISCARD, Bytes.EMPTY, timeout);
+        emptyNanos = Math.min(emptyNanos, clock.nanoTime() - startNanos);
+        startNanos = clock.nanoTime();
+        Object _ =
+            direction == Direction.DOWNLOAD
+                ? peers.call(peer, PIECE, Done.DONE, timeout)
+                : peers.call(peer, BandwidthMeter.DISCARD, piece(), timeout);
+        pieceNanos.add(clock.nanoTime() - startNanos);
+      } while (pieceNanos.size() < MAX_PIECES && clock.nanoTime() - endNanos < 0);
+    } catch (MillraceException _) {
+      if (clock.nanoTime() - startNanos < MEASURED.toNanos()) {
+        return new Timing(peer, Long.MAX_VALUE, Long.MAX_VALUE);
+      }
+      pieceNanos.add(clock.nanoTime() - startNanos);
+    }
+    // A link that was idle may let the first pieces pass at once.
+    return new Timing(
+        peer,
+        Collections.min(pieceNanos.subList(pieceNanos.size() / 2, pieceNanos.size())),
+        emptyNanos);
+  }
+
+  static Bytes piece() {
+    return Bytes.copyOf(new byte[PIECE_BYTES]);
+  }
+
+  static long rate(long bytes, long nanos) {
+    return Math.round(bytes * 1e9 / Math.max(1, nanos));
+  }
+}
