@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
@@ -12,6 +13,7 @@ import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.login.KnownServers;
 import dev.millrace.client.login.Login;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.client.remote.CertificateTrust;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.http.tls.Fingerprint;
@@ -19,6 +21,7 @@ import java.io.Console;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,6 +37,9 @@ public final class LoginCommand implements Command {
             "--user")
         .value("CODE", "Code of your second factor, or a recovery code", "--code")
         .flag("Read the password from standard input", "--password-stdin")
+        .flag(
+            "Log in with a personal token, read from standard input, instead of starting a session",
+            "--token-stdin")
         .value("SHA256", "Accept the certificate with this fingerprint", "--fingerprint")
         .example("millrace login https://10.0.0.1:9001 --user ada");
   }
@@ -41,6 +47,12 @@ public final class LoginCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     Optional<String> named = arguments.value("--user");
+    boolean withToken = arguments.flag("--token-stdin");
+    if (withToken) {
+      arguments.refuse(
+          List.of("--user", "--password-stdin", "--code"),
+          "%s can't be used with --token-stdin: leave it out");
+    }
     if (named.isEmpty() && (arguments.flag("--password-stdin") || arguments.flag("--code"))) {
       throw LoginFlows.noAccount();
     }
@@ -64,16 +76,12 @@ public final class LoginCommand implements Command {
       known.put(server, accept(server, expected, known.find(server), session));
     }
 
-    AccountOperations.Issued issued;
-    try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
-      issued =
-          named
-              .map(name -> LoginFlows.byPassword(remote, name, arguments, session))
-              .orElseGet(() -> LoginFlows.inBrowser(remote, server, session));
-    }
-    String user = issued.credential().user();
-    new Login(server, user, BearerToken.parse(issued.token())).save(home);
+    Login current =
+        withToken ? byToken(server, session) : signIn(server, known, arguments, session);
+    String user = current.user();
+    current.save(home);
     previous
+        .filter(login -> !login.token().reveal().equals(current.token().reveal()))
         .flatMap(login -> LogoutCommand.endSession(login, home))
         .ifPresent(failure -> session.remark(String.valueOf(failure.getMessage())));
     Map<String, Object> fields = new LinkedHashMap<>();
@@ -82,6 +90,39 @@ public final class LoginCommand implements Command {
     session.answer(
         fields,
         "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");
+  }
+
+  private static Login signIn(
+      URI server, KnownServers known, Arguments arguments, Session session) {
+    try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
+      AccountOperations.Issued issued =
+          arguments
+              .value("--user")
+              .map(name -> LoginFlows.byPassword(remote, name, arguments, session))
+              .orElseGet(() -> LoginFlows.inBrowser(remote, server, session));
+      return new Login(server, issued.credential().user(), BearerToken.parse(issued.token()));
+    }
+  }
+
+  private static Login byToken(URI server, Session session) {
+    // PowerShell may put a byte order mark before piped text.
+    String text = Passwords.firstLine(session.terminal().in()).replace("\uFEFF", "").strip();
+    if (!text.matches("[0-9a-f]{64}")) {
+      throw new UsageException(
+          "standard input doesn't contain a token: create one in the console, or with 'millrace users token'");
+    }
+    BearerToken token = BearerToken.parse(text);
+    try (Millrace remote = new Login(server, "", token).connect(session.home())) {
+      return new Login(server, remote.call(AccountOperations.ME, Operation.NONE).name(), token);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.UNAUTHENTICATED) {
+        throw e;
+      }
+      throw new MillraceException(
+          e.code(),
+          "server " + server + ": the token is unknown, expired or revoked: create a new one",
+          e);
+    }
   }
 
   /// The fingerprint to remember. None for a certificate from a trusted authority, which may be

@@ -69,6 +69,16 @@ public final class Session implements AutoCloseable {
     this.interrupts = terminal.interrupts().on(stop::request);
   }
 
+  /// Creates a session for one attempt of a long-running command. It has its own connection, exit
+  /// status and stop signal, so a failed attempt doesn't stop the command. An interrupt stops both.
+  public Session newAttempt() {
+    Session attempt = new Session(terminal, access, out, arguments);
+    if (stop.requested()) {
+      attempt.stop.request();
+    }
+    return attempt;
+  }
+
   public Terminal terminal() {
     return terminal;
   }

@@ -10,6 +10,7 @@ import dev.millrace.cli.local.LookaheadIterator;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -35,7 +36,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     record Failed(MillraceException error) implements Step {}
   }
 
-  private final LocalTree tree;
+  private final Iterator<? extends LocalTree.Found> tree;
   private final StoredListing listing;
   private final int prefixLength;
   private final KeyFilter filter;
@@ -48,7 +49,11 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
 
   /// @param listing of everything under `prefix`
   /// @param filter excludes paths from both sides
-  FolderDiff(LocalTree tree, StoredListing listing, String prefix, KeyFilter filter) {
+  FolderDiff(
+      Iterator<? extends LocalTree.Found> tree,
+      StoredListing listing,
+      String prefix,
+      KeyFilter filter) {
     this.tree = tree;
     this.listing = listing;
     this.prefixLength = prefix.length();

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// One call of `sync`. It first copies everything that is missing or different. A second pass over
@@ -48,9 +49,7 @@ final class Sync {
 
   /// Copies from the local folder to the store.
   void up(Path source, SymlinkMode links, ObjectName target) {
-    if (Files.exists(source) && !Files.isDirectory(source)) {
-      throw MillraceException.invalid(source + ": a folder is needed: use put for a file");
-    }
+    requireFolder(source);
     LocalTree first = tree(source, links);
     try (TransferReport report =
         TransferReport.ofSync(session, TransferReport.Direction.UPLOAD, settings.dryRun())) {
@@ -58,9 +57,15 @@ final class Sync {
           new FolderUpload(session, new Uploads(session, false), report, settings)
               .run(first, target.bucket(), target.path());
       if (mayDelete(report.failures())) {
-        removeStored(tree(source, links), target, report);
+        removeStored(tree(source, links), target, _ -> false, report);
       }
       report.summarise();
+    }
+  }
+
+  static void requireFolder(Path source) {
+    if (Files.exists(source) && !Files.isDirectory(source)) {
+      throw MillraceException.invalid(source + ": a folder is needed: use put for a file");
     }
   }
 
@@ -71,7 +76,9 @@ final class Sync {
     return delete && failures == 0;
   }
 
-  private void removeStored(LocalTree tree, ObjectName target, TransferReport report) {
+  /// Removes the objects that have no local file, except those whose relative path is `kept`.
+  void removeStored(
+      LocalTree tree, ObjectName target, Predicate<String> kept, TransferReport report) {
     FolderDiff sides =
         sides(tree, target)
             .onFolder((path, marker) -> {
@@ -85,7 +92,7 @@ final class Sync {
           case FolderDiff.Step.Skipped _, FolderDiff.Step.Reserved _ -> {}
           case FolderDiff.Step.Failed failed -> throw failed.error();
           case FolderDiff.Step.Pair pair -> {
-            if (pair.local().isEmpty()) {
+            if (pair.local().isEmpty() && !kept.test(pair.path())) {
               Listed listed = pair.stored().orElseThrow();
               parallel.start(0, () -> remove(target, listed, report));
             }

@@ -1,5 +1,6 @@
 package dev.millrace.cli.files;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -11,11 +12,16 @@ import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.SymlinkMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /// Makes a folder in the store equal to a local folder, or the other way round. It copies what is
 /// missing or different, and removes something only with --delete.
 public final class SyncCommand implements Command {
+  private static final Duration DEFAULT_SETTLE = Duration.ofSeconds(10);
+  private static final Duration MIN_SETTLE = Duration.ofSeconds(1);
+  private static final Duration MAX_SETTLE = Duration.ofDays(7);
+
   @Override
   public void define(Syntax syntax) {
     syntax
@@ -24,7 +30,14 @@ public final class SyncCommand implements Command {
         .flag(
             "Compare local bytes with the recorded digest even if size and time are equal; only scrub reads the stored bytes",
             "-c",
-            "--checksum");
+            "--checksum")
+        .flag(
+            "Keep running, and upload new and changed files once they have stopped changing",
+            "--watch")
+        .value(
+            "TIME",
+            "With --watch, how long a file must stay unchanged before it is uploaded (default: 10s)",
+            "--settle");
     LinkOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
         .words(
@@ -34,7 +47,8 @@ public final class SyncCommand implements Command {
             "A local folder and BUCKET[/FOLDER], or the other way round. The contents of SOURCE go into TARGET. Write mr:// before the bucket to make clear which one it is")
         .example("millrace sync data mr://lab/data")
         .example("millrace sync --delete --exclude '*.tmp' data mr://lab/data")
-        .example("millrace sync mr://lab/data restored");
+        .example("millrace sync mr://lab/data restored")
+        .example("millrace sync --watch --settle 1min scans mr://lab/scans");
   }
 
   @Override
@@ -47,16 +61,41 @@ public final class SyncCommand implements Command {
             !arguments.flag("--checksum"),
             arguments.flag("--dry-run"));
     boolean delete = arguments.flag("--delete");
+    boolean watch = arguments.flag("--watch");
+    if (watch) {
+      arguments.refuse(
+          List.of("--dry-run"),
+          "%s can't be used with --watch: leave out --watch to preview the changes");
+    } else {
+      arguments.refuse(List.of("--settle"), "%s applies only when watching a folder: add --watch");
+    }
     if (goesUp(source, target, session)) {
       Path local = session.path(source);
       ObjectName stored = ObjectName.parse(target).asFolder();
       SymlinkMode links = LinkOptions.links(arguments);
-      new Sync(session, settings, delete).up(local, links, stored);
+      if (watch) {
+        var options =
+            new FolderWatch.Options(local, links, stored, settings, delete, settle(arguments));
+        new FolderWatch(session, options, Clock.system()).run();
+      } else {
+        new Sync(session, settings, delete).up(local, links, stored);
+      }
+    } else if (watch) {
+      throw new UsageException(
+          "--watch only uploads: give an existing local folder first, then mr://BUCKET/FOLDER");
     } else {
       arguments.refuse(List.of("--links"), "%s works only for files that are stored: leave it out");
       new Sync(session, settings, delete)
           .down(ObjectName.parse(source).asFolder(), session.outputPath(target));
     }
+  }
+
+  private static Duration settle(Arguments arguments) {
+    Duration settle = arguments.duration("--settle", "30s or 5min").orElse(DEFAULT_SETTLE);
+    if (settle.compareTo(MIN_SETTLE) < 0 || settle.compareTo(MAX_SETTLE) > 0) {
+      throw new UsageException("--settle is out of range: use a time from 1s to 7d");
+    }
+    return settle;
   }
 
   /// Whether files go to the store. The local side is the one without `mr://`, or the one that

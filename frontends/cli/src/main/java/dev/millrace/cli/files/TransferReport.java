@@ -2,6 +2,7 @@ package dev.millrace.cli.files;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.local.LocalFile;
@@ -38,6 +39,11 @@ public final class TransferReport implements AutoCloseable {
   private final Session session;
   private final Direction direction;
   private final boolean dryRun;
+  private final boolean asJson;
+
+  /// Whether each change is printed at once on a line of its own, instead of totals at the end.
+  private final boolean live;
+
   private final Progress progress;
   private final @Nullable JsonOut json;
 
@@ -60,30 +66,41 @@ public final class TransferReport implements AutoCloseable {
   private long failedCount;
 
   private TransferReport(
-      Session session, String command, Direction direction, boolean dryRun, boolean asJson) {
+      Session session,
+      String command,
+      Direction direction,
+      boolean dryRun,
+      boolean asJson,
+      boolean live) {
     this.session = session;
     this.direction = direction;
     this.dryRun = dryRun;
     this.progress = session.progress(command, false);
-    this.json = asJson ? JsonOut.array(session.out()) : null;
+    this.asJson = asJson;
+    this.live = live;
+    this.json = asJson && !live ? JsonOut.array(session.out()) : null;
   }
 
   static TransferReport ofPut(Session session) {
-    return new TransferReport(session, "put", Direction.UPLOAD, false, session.json());
+    return new TransferReport(session, "put", Direction.UPLOAD, false, session.json(), false);
   }
 
   static TransferReport ofGet(Session session) {
-    return new TransferReport(session, "get", Direction.DOWNLOAD, false, session.json());
+    return new TransferReport(session, "get", Direction.DOWNLOAD, false, session.json(), false);
   }
 
   /// @param dryRun whether the command only shows what it would do
   static TransferReport ofSync(Session session, Direction direction, boolean dryRun) {
-    return new TransferReport(session, "sync", direction, dryRun, session.json());
+    return new TransferReport(session, "sync", direction, dryRun, session.json(), false);
+  }
+
+  static TransferReport ofWatch(Session session) {
+    return new TransferReport(session, "sync", Direction.UPLOAD, false, session.json(), true);
   }
 
   /// Makes a report for the downloads of a command whose standard output has another use.
   public static TransferReport ofFailures(Session session) {
-    return new TransferReport(session, "get", Direction.DOWNLOAD, false, false);
+    return new TransferReport(session, "get", Direction.DOWNLOAD, false, false, false);
   }
 
   /// The progress of the single large file that is being sent.
@@ -99,12 +116,12 @@ public final class TransferReport implements AutoCloseable {
   synchronized void read(ObjectInfo version, long bytes, Path target) {
     copied(bytes);
     progress.at(copiedBytes, -1, Printable.count(copiedCount, "file"));
-    if (json != null) {
+    if (asJson) {
       Map<String, @Nullable Object> fields = JsonViews.ref(version.ref());
       fields.put("etag", version.etag());
       fields.put("writtenBytes", bytes);
       fields.put("target", PathNames.shown(target));
-      json.element(fields);
+      print(fields);
     }
   }
 
@@ -125,14 +142,14 @@ public final class TransferReport implements AutoCloseable {
   synchronized void unchanged(LocalFile file, BucketName bucket, ObjectKey key) {
     unchangedCount++;
     showUploads();
-    if (json != null) {
+    if (asJson && !live) {
       Map<String, @Nullable Object> fields = new LinkedHashMap<>();
       fields.put("action", "unchanged");
       fields.put("source", PathNames.shown(file.path()));
       fields.put("bucket", bucket.value());
       fields.put("key", key.value());
       fields.put("sizeBytes", file.sizeBytes());
-      json.element(fields);
+      print(fields);
     }
   }
 
@@ -150,7 +167,7 @@ public final class TransferReport implements AutoCloseable {
   /// The bytes of a local file are unchanged, and it got another time or mode.
   synchronized void updated(Path target) {
     updatedCount++;
-    if (json != null) {
+    if (asJson) {
       say("updated", "", target.toString());
     }
   }
@@ -158,15 +175,17 @@ public final class TransferReport implements AutoCloseable {
   /// An object was removed from the store, or would be in a dry run.
   synchronized void removed(BucketName bucket, ObjectKey key) {
     removedCount++;
-    if (dryRun || json != null) {
+    if (dryRun || asJson) {
       say(dryRun ? "wouldRemove" : "removed", "would remove ", bucket, key);
+    } else if (live) {
+      log("removed " + bucket + "/" + key);
     }
   }
 
   /// A local file was removed, or would be in a dry run.
   synchronized void removed(Path target) {
     removedCount++;
-    if (dryRun || json != null) {
+    if (dryRun || asJson) {
       say(dryRun ? "wouldRemove" : "removed", "would remove ", target.toString());
     }
   }
@@ -185,7 +204,7 @@ public final class TransferReport implements AutoCloseable {
     progress.close();
     boolean allFailed =
         failedCount > 0 && copiedCount + unchangedCount + updatedCount + removedCount == 0;
-    if (json != null || (allFailed && direction == Direction.UPLOAD)) {
+    if (asJson || (allFailed && direction == Direction.UPLOAD)) {
       return;
     }
     session.line(
@@ -213,22 +232,46 @@ public final class TransferReport implements AutoCloseable {
   private void newVersion(String action, String source, ObjectInfo version) {
     session.announce(version);
     showUploads();
-    if (json != null) {
+    if (asJson) {
       Map<String, @Nullable Object> fields = new LinkedHashMap<>();
       fields.put("action", action);
       fields.put("source", source);
       fields.putAll(JsonViews.version(version));
+      print(fields);
+    } else if (live) {
+      log(
+          "%s %s/%s, %s"
+              .formatted(
+                  action,
+                  version.ref().bucket(),
+                  version.ref().key(),
+                  ByteUnits.format(version.sizeBytes())));
+    }
+  }
+
+  private void log(String change) {
+    session.line(session.time(Clock.system().currentMillis()) + "  " + Printable.of(change));
+    session.flush();
+  }
+
+  private void print(Map<String, ? extends @Nullable Object> fields) {
+    if (json != null) {
       json.element(fields);
+    } else {
+      session.printJson(fields);
+      session.flush();
     }
   }
 
   @GuardedBy("this")
   private void showUploads() {
-    progress.at(copiedBytes, -1, copiedCount + " stored, " + unchangedCount + " unchanged");
+    if (!live) {
+      progress.at(copiedBytes, -1, copiedCount + " stored, " + unchangedCount + " unchanged");
+    }
   }
 
   private void say(String action, String text, BucketName bucket, ObjectKey key) {
-    if (json == null) {
+    if (!asJson) {
       session.line(text + Printable.of(bucket + "/" + key));
       return;
     }
@@ -236,14 +279,14 @@ public final class TransferReport implements AutoCloseable {
     fields.put("action", action);
     fields.put("bucket", bucket.value());
     fields.put("key", key.value());
-    json.element(fields);
+    print(fields);
   }
 
   private void say(String action, String text, String target) {
-    if (json == null) {
+    if (!asJson) {
       session.line(text + Printable.of(target));
     } else {
-      json.element(Map.of("action", action, "target", target));
+      print(Map.of("action", action, "target", target));
     }
   }
 
