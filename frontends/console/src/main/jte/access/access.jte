@@ -4,16 +4,16 @@
 !{var place = view.place();}
 @template.frame.layout(request = request, title = "Access", actions = @`
   @if(!place.isEmpty())
-    <a class="button" href="${Url.of("/audit", "file", place)}">@template.frame.icon("audit")Who read it</a>
+    <a class="button" href="${Url.of("/audit", "file", place)}">@template.frame.icon("audit")Access history</a>
   @endif
 `, content = @`
   <div class="page__body">
-    <p class="status-line job-text">Who can read, write or delete ${place.isEmpty() ? "your files" : request.formats().name(place)}.</p>
+    <p class="status-line job-text">See who can read, write or delete ${place.isEmpty() ? "your files" : request.formats().name(place)}.</p>
     <form class="filters" method="get" action="/access" role="search">
       <label class="field">Bucket, folder or file<input class="input" type="search" name="place" value="${place}" placeholder="bucket/folder/"></label>
       <button class="button" type="submit">@template.frame.icon("search")Show</button>
     </form>
-    @template.access.entries(request = request, title = place.isEmpty() ? "Access by policies and ACLs" : "Everyone with access", report = view.report(), place = place)
+    @template.access.entries(request = request, title = place.isEmpty() ? "Access granted by policies and ACLs" : "Everyone with access", report = view.report(), place = place)
     @if(place.isEmpty())
       @template.access.withheld(withheld = view.withheld())
     @endif

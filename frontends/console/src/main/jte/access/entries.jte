@@ -10,9 +10,9 @@
 <section class="card" aria-labelledby="access">
   <div class="card__head"><h2 id="access">${title}</h2></div>
   @if(report.entries().isEmpty())
-    <p class="card--padded muted">There is none.</p>
+    <p class="card--padded muted">No access has been granted.</p>
   @else
-    <div class="scroll" tabindex="0" role="group" aria-label="List of access">
+    <div class="scroll" tabindex="0" role="group" aria-label="Access list">
       <table class="table">
         <thead class="sr-only">
           <tr><th scope="col">Who can do what, and why</th><th scope="col">Action</th></tr>
@@ -28,7 +28,7 @@
               </td>
               <td class="num">
                 @if(entry.id().isPresent())
-                  <button class="button" type="button" hx-get="${Url.of("/access/end", "at", entry.place(), "id", entry.id().get(), "place", place, "user", user)}" aria-label="End the access of ${entry.who()} to ${where}">End</button>
+                  <button class="button" type="button" hx-get="${Url.of("/access/end", "at", entry.place(), "id", entry.id().get(), "place", place, "user", user)}" aria-label="Revoke the access of ${entry.who()} to ${where}">Revoke</button>
                 @endif
               </td>
             </tr>

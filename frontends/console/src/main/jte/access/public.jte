@@ -6,8 +6,8 @@
     <div class="notice notice--warn">
       <span class="notice__mark">@template.frame.icon("warning")</span>
       <div class="notice__text job-text">
-        <p><b>There is public access in ${request.formats().name(String.join(", ", places))}</b></p>
-        <p><a href="/access">See what is open, and end it</a></p>
+        <p><b>Public access is enabled for ${request.formats().name(String.join(", ", places))}</b></p>
+        <p><a href="/access">Review public access</a></p>
       </div>
     </div>
   </div>

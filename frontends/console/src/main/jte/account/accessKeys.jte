@@ -3,23 +3,23 @@
 @param String url = "/account"
 !{var own = url.equals("/account");}
 <section class="card" aria-labelledby="access-keys">
-  <div class="card__head"><h2 id="access-keys">Access keys for S3</h2>@if(own)<button class="button push" type="button" hx-get="/account/new-access-key">@template.frame.icon("plus")New access key</button>@endif</div>
+  <div class="card__head"><h2 id="access-keys">S3 access keys</h2>@if(own)<button class="button push" type="button" hx-get="/account/new-access-key">@template.frame.icon("plus")New access key</button>@endif</div>
   @if(s3.keys().isEmpty())
-    <p class="card--padded muted">${own ? "An access key lets an S3 tool act with your rights, at " + s3.endpoint() : "The account has no access key"}.</p>
+    <p class="card--padded muted">${own ? "An access key lets an S3 tool act with your permissions, at " + s3.endpoint() : "This account has no access keys"}.</p>
   @else
     <div class="scroll" tabindex="0" role="group" aria-label="List of access keys">
       <table class="table">
         <thead>
-          <tr><th scope="col">Name</th><th scope="col">Access key</th><th scope="col">Since</th><th scope="col">Ends</th><th scope="col"><span class="sr-only">Action</span></th></tr>
+          <tr><th scope="col">Name</th><th scope="col">Access key</th><th scope="col">Created</th><th scope="col">Expires</th><th scope="col"><span class="sr-only">Action</span></th></tr>
         </thead>
         <tbody>
           @for(var key : s3.keys())
             <tr>
-              <th scope="row">${key.label().isEmpty() ? "(no name)" : key.label()}@if(key.limit().isPresent() || key.policy().isPresent())<br><span class="muted">Limit: ${request.formats().name(key.limitText())}</span>@endif</th>
+              <th scope="row">${key.label().isEmpty() ? "(no name)" : key.label()}@if(key.limit().isPresent() || key.policy().isPresent())<br><span class="muted">Restricted to: ${request.formats().name(key.limitText())}</span>@endif</th>
               <td><code>${key.accessKey()}</code></td>
               <td>${request.formats().time(key.createdMillis())}</td>
               <td>${key.expiresMillis().map(request.formats()::time).orElse("Never")}</td>
-              <td class="num"><button class="button" type="button" hx-post="${url}/access-keys/${dev.millrace.console.frame.Url.encode(key.accessKey())}/revoke" aria-label="End the access key ${key.accessKey()}">End</button></td>
+              <td class="num"><button class="button" type="button" hx-post="${url}/access-keys/${dev.millrace.console.frame.Url.encode(key.accessKey())}/revoke" aria-label="Revoke the access key ${key.accessKey()}">Revoke</button></td>
             </tr>
           @endfor
         </tbody>

@@ -5,12 +5,12 @@
   <button class="button" type="button" hx-post="/sign-out">@template.frame.icon("power")Sign out</button>
 `, content = @`
 <div class="page__body">
-  <p class="status-line">You are ${view.user().fullName().map(it -> it + " (" + caller.name() + ")").orElse(caller.name())}. <span>${caller.administrator() ? "As an administrator, you can do everything." : caller.mayRunCommands() ? "You may run programs and commands." : "You may run programs."}</span></p>
+  <p class="status-line">Signed in as ${view.user().fullName().map(it -> it + " (" + caller.name() + ")").orElse(caller.name())}. <span>${caller.administrator() ? "As an administrator, you have full access." : caller.mayRunCommands() ? "You can run programs and shell commands." : "You can run programs."}</span></p>
   <div class="split">
     <div class="stack stack--loose">
       @if(!caller.administrator() && !caller.grants().isEmpty())
         <section class="card" aria-labelledby="rights">
-          <div class="card__head"><h2 id="rights">Your rights</h2></div>
+          <div class="card__head"><h2 id="rights">Your permissions</h2></div>
           <dl class="facts card--padded">
             @for(var grant : caller.grants())
               <dt>${request.formats().name(grant.place())}</dt>
@@ -27,7 +27,7 @@
       <section class="card" aria-labelledby="tokens">
         <div class="card__head"><h2 id="tokens">Tokens</h2><button class="button push" type="button" hx-get="/account/new-token">@template.frame.icon("plus")New token</button></div>
         @if(view.tokens().isEmpty())
-          <p class="card--padded muted">A token lets a script act with your rights, without your password.</p>
+          <p class="card--padded muted">A token lets a script act with your permissions, without your password.</p>
         @else
           @template.account.credentials(request = request, credentials = view.tokens(), kind = "token")
         @endif

@@ -6,7 +6,7 @@
   <div class="gate__side">
     <header class="brand">@template.frame.logo()</header>
     <main class="gate__form">${content}</main>
-    <footer class="fine-print">This Millrace runs on your organisation’s own machines.</footer>
+    <footer class="fine-print">Millrace runs on your organisation’s own machines.</footer>
   </div>
   <div class="gate__picture" aria-hidden="true">
     <svg viewBox="0 0 740 900" preserveAspectRatio="xMidYMax slice">

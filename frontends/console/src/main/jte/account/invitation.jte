@@ -3,12 +3,12 @@
 @template.account.gate(title = "Welcome", content = @`
   <div>
     <h1 class="voice">Welcome, ${view.person().fullName().orElse(view.person().name())}</h1>
-    <p class="muted">Your account is called <b>${view.person().name()}</b>. Choose its password.</p>
+    <p class="muted">Your username is <b>${view.person().name()}</b>. Choose a password.</p>
   </div>
   <form class="stack" method="post" action="/invitation" hx-post="/invitation">
     <input type="hidden" name="code" value="${view.code()}">
     <input name="name" value="${view.person().name()}" autocomplete="username" hidden>
     @template.account.newPassword(label = "Password")
-    <button class="button button--primary button--large" type="submit">Set the password</button>
+    <button class="button button--primary button--large" type="submit">Set password</button>
   </form>
 `)

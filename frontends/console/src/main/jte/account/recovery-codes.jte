@@ -2,7 +2,7 @@
 @param dev.millrace.console.account.SecondFactorForms.Recovery view
 <div class="stack recovery">
   <h2 id="dialog-title">Your recovery codes</h2>
-  <p>The second factor is on. If you lose your phone, each of these codes lets you in once. Print them or write them down: they are not shown again.</p>
+  <p>Two-factor authentication is on. If you lose your phone, you can use each of these codes once to sign in. Print them or write them down now, because they won’t be shown again.</p>
   <ul>
     @for(var code : view.codes())
       <li><code>${code}</code></li>

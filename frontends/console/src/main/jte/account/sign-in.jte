@@ -3,7 +3,7 @@
 @template.account.gate(title = "Sign in", content = @`
   <h1 class="voice">Sign in</h1>
   @if(view.firstRun())
-    <p>There is no administrator yet. To make one, open the link that <code>millrace up</code> has printed.</p>
+    <p>There is no administrator yet. To create one, open the link that <code>millrace up</code> printed.</p>
   @endif
   @if(!view.problem().isEmpty())
     <p class="problem" role="alert">${view.problem()}</p>
@@ -14,10 +14,10 @@
   @endif
   <form class="stack" method="post" action="/sign-in" hx-post="/sign-in">
     <input type="hidden" name="next" value="${view.next()}">
-    @template.frame.field(label = "Account", name = "name", autocomplete = "username", value = request.query().text("name"), autofocus = view.methods().openId().isEmpty(), hint = view.methods().ldap() ? "Your name or e-mail address, as on your work PC." : "Its name, or your e-mail address.")
+    @template.frame.field(label = "Username", name = "name", autocomplete = "username", value = request.query().text("name"), autofocus = view.methods().openId().isEmpty(), hint = view.methods().ldap() ? "The username or email address that you use at work." : "You can also use your email address.")
     @template.frame.field(label = "Password", name = "password", type = "password", autocomplete = "current-password")
     <div class="stack" data-step></div>
     <button class="button ${view.methods().openId().isEmpty() ? "button--primary" : ""} button--large" type="submit">Sign in</button>
   </form>
-  <p class="muted small">No account, or forgot your password? Your administrator can give you a new one.</p>
+  <p class="muted small">Forgot your password, or need an account? Contact your administrator.</p>
 `)

@@ -6,19 +6,19 @@
 !{var usage = QuotaForms.account(request, name).orElse(null);}
 @if(usage != null)
   <section class="card card--padded stack" aria-labelledby="space">
-    <h2 id="space">Space</h2>
+    <h2 id="space">Storage</h2>
     <p>${request.formats().size(usage.usedBytes())}${usage.limitBytes().map(most -> " of " + request.formats().size(most)).orElse("")} used</p>
     @if(usage.limitBytes().isPresent())
-      <meter value="${(double) usage.usedBytes() / Math.max(1, usage.limitBytes().get())}" high="0.899" aria-label="Share of the quota in use"></meter>
+      <meter value="${(double) usage.usedBytes() / Math.max(1, usage.limitBytes().get())}" high="0.899" aria-label="Quota used"></meter>
     @endif
-    <p class="muted small">This counts results and inputs of jobs@if(!usage.buckets().isEmpty()), and all files in ${String.join(", ", usage.buckets().stream().map(Object::toString).toList())}, with old and deleted versions@endif.</p>
+    <p class="muted small">Includes job inputs and results@if(!usage.buckets().isEmpty()), and all files in ${String.join(", ", usage.buckets().stream().map(Object::toString).toList())}, with old and deleted versions@endif.</p>
     @if(action != null)
       <form class="stack" method="post" action="${action}">
         <div class="columns">
-          @template.frame.field(label = "Quota", name = "size", value = usage.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "Such as 500 GiB. Empty for no limit.")
-          @template.frame.field(label = "Slots", name = "slots", value = usage.slots().map(Object::toString).orElse(""), required = false, hint = "How many processors its jobs use at once.")
+          @template.frame.field(label = "Quota", name = "size", value = usage.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "For example, 500 GiB. Leave empty for no limit.")
+          @template.frame.field(label = "Task slots", name = "slots", value = usage.slots().map(Object::toString).orElse(""), required = false, hint = "The maximum number of tasks that this account can run at once.")
         </div>
-        <div class="row"><button class="button" type="submit">Save the limits</button></div>
+        <div class="row"><button class="button" type="submit">Save limits</button></div>
       </form>
     @endif
   </section>

@@ -4,7 +4,7 @@
 @param java.util.List<String> policies
 @param String url
 <section class="card" aria-labelledby="policies">
-  <div class="card__head"><h2 id="policies">Policies</h2><button class="button push" type="button" hx-get="${url}/attach">@template.frame.icon("plus")Attach a policy</button></div>
+  <div class="card__head"><h2 id="policies">Policies</h2><button class="button push" type="button" hx-get="${url}/attach">@template.frame.icon("plus")Attach policy</button></div>
   @if(!policies.isEmpty())
     <div class="scroll" tabindex="0" role="group" aria-label="Policies">
       <table class="table">

@@ -9,10 +9,10 @@
   <a class="button" href="${view.url("/audit/export", "")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
 `, content = @`
 <div class="page__body">
-  <p class="status-line job-text">${!file.isEmpty() ? "Who read or changed " + formats.name(file) + "." : user.isEmpty() ? "Who signed in, and who changed or downloaded what." : "What " + formats.name(user) + " did."} <span>The newest comes first.</span></p>
+  <p class="status-line job-text">${!file.isEmpty() ? "Reads and changes of " + formats.name(file) + "." : user.isEmpty() ? "Sign-ins, changes and downloads." : "Activity by " + formats.name(user) + "."} <span>Newest first.</span></p>
     <form class="filters" method="get" action="/audit" role="search">
       <label class="field">File or folder<input class="input" type="search" name="file" value="${file}" placeholder="bucket/folder/"></label>
-      <label class="field">Only this account<input class="input" type="search" name="user" value="${user}"></label>
+      <label class="field">Account<input class="input" type="search" name="user" value="${user}"></label>
       <label class="field">From<input class="input" type="date" name="from" value="${view.query().text("from")}"></label>
       <label class="field">To<input class="input" type="date" name="to" value="${view.query().text("to")}"></label>
       <button class="button" type="submit">@template.frame.icon("search")Search</button>
@@ -24,7 +24,7 @@
       <div class="scroll" tabindex="0" role="group" aria-label="Entries">
         <table class="table table--dense table--stacked audit">
           <thead>
-            <tr><th scope="col">When</th><th scope="col">Who</th><th scope="col">From</th><th scope="col">What</th><th scope="col">On</th></tr>
+            <tr><th scope="col">Time</th><th scope="col">Account</th><th scope="col">Address</th><th scope="col">Action</th><th scope="col">Details</th></tr>
           </thead>
           <tbody>
             @for(var entry : view.page().entries())
@@ -44,6 +44,6 @@
   @if(view.page().next().isPresent())
     <p><a class="button" href="${view.url("/audit", view.page().next().get())}">Older entries</a></p>
   @endif
-    <p class="muted">Entries stay ${view.rule().keepMillis().map(it -> "for " + formats.count(java.time.Duration.ofMillis(it).toDays(), "day")).orElse("until they are deleted")}. <code>millrace audit --keep</code> changes this.</p>
+    <p class="muted">Entries are kept ${view.rule().keepMillis().map(it -> "for " + formats.count(java.time.Duration.ofMillis(it).toDays(), "day")).orElse("until they are deleted")}. <code>millrace audit --keep</code> changes this.</p>
 </div>
 `)

@@ -2,13 +2,13 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.QuotaOperations.BucketUsage view
 !{var formats = request.formats();}
-@template.frame.dialog(title = "Quota of " + view.bucket(), action = "/settings/quotas/" + view.bucket(), submit = "Save", content = @`
+@template.frame.dialog(title = "Quota for " + view.bucket(), action = "/settings/quotas/" + view.bucket(), submit = "Save", content = @`
   <dl class="facts">
     <dt>${formats.count(view.currentFiles(), "file")}</dt><dd>${formats.size(view.currentBytes())}</dd>
     <dt>${formats.count(view.usedFiles() - view.currentFiles(), "old or deleted version")}</dt><dd>${formats.size(view.usedBytes() - view.currentBytes() - view.uploadBytes())}</dd>
     <dt>Unfinished uploads</dt><dd>${formats.size(view.uploadBytes())}</dd>
   </dl>
-  <p>All of these count. At the limit nothing more can be stored, and nothing is deleted.</p>
-  @template.frame.field(label = "Size", name = "size", value = view.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "Such as 500 GiB. Empty for no limit.")
-  @template.frame.field(label = "Number of files", name = "files", value = view.limitFiles().map(Object::toString).orElse(""), required = false)
+  <p>All of these count towards the quota. When it is reached, new uploads are rejected, but nothing is deleted.</p>
+  @template.frame.field(label = "Size limit", name = "size", value = view.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "For example, 500 GiB. Leave empty for no limit.")
+  @template.frame.field(label = "File limit", name = "files", value = view.limitFiles().map(Object::toString).orElse(""), required = false)
 `)

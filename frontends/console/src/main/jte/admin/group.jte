@@ -8,7 +8,7 @@
   <button class="button" type="button" hx-get="${url}/remove">@template.frame.icon("delete")Remove</button>
 `, content = @`
 <div class="page__body">
-  <p class="status-line">The group ${group.name()} has ${request.formats().count(group.members().size(), "member")}. <span>Each has these rights, besides its own.</span></p>
+  <p class="status-line">${request.formats().count(group.members().size(), "member")}. <span>Members have these permissions in addition to their own.</span></p>
   <div class="split">
     <div class="stack stack--loose">
       @template.admin.grants(request = request, grants = group.grants(), url = url)
@@ -25,7 +25,7 @@
                 @for(var member : group.members())
                   <tr>
                     <th scope="row"><a href="${PeoplePages.url(member)}">${member}</a></th>
-                    <td class="num"><button class="button" type="button" hx-post="${url}/members/${member}/remove" aria-label="Take out ${member}">Take out</button></td>
+                    <td class="num"><button class="button" type="button" hx-post="${url}/members/${member}/remove" aria-label="Remove ${member}">Remove</button></td>
                   </tr>
                 @endfor
               </tbody>
@@ -40,13 +40,13 @@
         <div class="field">
           <label for="member">Account</label>
           <select class="input" id="member" name="user" required>
-            <option value="">Choose one</option>
+            <option value="">Select…</option>
             @for(var other : view.others())
               <option>${other}</option>
             @endfor
           </select>
         </div>
-        <button class="button button--primary" type="submit">Add to the group</button>
+        <button class="button button--primary" type="submit">Add to group</button>
       </form>
     @endif
   </div>

@@ -1,7 +1,7 @@
 @import dev.millrace.console.admin.PeoplePages
 @param dev.millrace.console.frame.ConsoleRequest request
 @param String view
-@template.frame.dialog(title = "New password for " + view, action = PeoplePages.url(view) + "/password", submit = "Set the password", content = @`
-  <p>The sessions of this account end. Its tokens stay.</p>
+@template.frame.dialog(title = "New password for " + view, action = PeoplePages.url(view) + "/password", submit = "Set password", content = @`
+  <p>The account will be signed out everywhere. Its tokens will keep working.</p>
   @template.account.newPassword(label = "New password")
 `)

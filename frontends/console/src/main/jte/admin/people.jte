@@ -6,13 +6,13 @@
 !{var formats = request.formats();}
 !{var enabled = view.users().stream().filter(user -> user.active()).count();}
 @template.frame.layout(request = request, title = "People", actions = @`
-  <a class="button" href="/people/sign-in">Sign-in</a>
+  <a class="button" href="/people/sign-in">Sign-in settings</a>
   <a class="button" href="/people/policies">Policies</a>
   <button class="button" type="button" hx-get="/people/new-group">New group</button>
   <button class="button button--primary" type="button" hx-get="/people/new-user">@template.frame.icon("plus")New account</button>
 `, content = @`
 <div class="page__body">
-  <p class="status-line">${formats.count(enabled, "account")} ${enabled == 1 ? "has" : "have"} access. <span>A user sees only its own bucket and what you give it.</span></p>
+  <p class="status-line">${formats.count(enabled, "active account")}. <span>Users see only their own bucket and what they are given access to.</span></p>
   <section class="card" aria-labelledby="accounts">
     <div class="card__head"><h2 id="accounts">Accounts</h2></div>
     <div class="scroll" tabindex="0" role="group" aria-label="Accounts">
@@ -24,7 +24,7 @@
           @for(var user : view.users())
             <tr>
               <th scope="row"><a href="${PeoplePages.url(user.name())}">${user.name()}</a>@if(!user.enabled()) <span class="badge badge--warn">Disabled</span>@elseif(!user.active()) <span class="badge badge--warn">Suspended</span>@endif@if(user.external().isPresent()) <span class="badge">Company</span>@endif@if(user.fullName().isPresent())<br><span class="muted small">${user.fullName().get()}</span>@endif</th>
-              <td>${user.role() == Role.ADMINISTRATOR ? "Administrator" : user.mayRunCommands() ? "User, may run commands" : "User"}</td>
+              <td>${user.role() == Role.ADMINISTRATOR ? "Administrator" : user.mayRunCommands() ? "User, can run commands" : "User"}</td>
               <td>${String.join(", ", user.groups())}</td>
               <td>${user.signedInMillis().map(formats::time).orElse("Never")}</td>
             </tr>
@@ -36,12 +36,12 @@
   <section class="card" aria-labelledby="groups">
     <div class="card__head"><h2 id="groups">Groups</h2></div>
     @if(view.groups().isEmpty())
-      <p class="card--padded muted">A group gives the same rights to several people, for example to all nurses of a ward.</p>
+      <p class="card--padded muted">A group gives the same permissions to several people, such as all the nurses on a ward.</p>
     @else
       <div class="scroll" tabindex="0" role="group" aria-label="Groups">
         <table class="table">
           <thead>
-            <tr><th scope="col">Name</th><th scope="col">Members</th><th scope="col">Has rights on</th></tr>
+            <tr><th scope="col">Name</th><th scope="col">Members</th><th scope="col">Has access to</th></tr>
           </thead>
           <tbody>
             @for(var group : view.groups())

@@ -13,7 +13,7 @@
   @if(!user.name().equals(request.caller().name()))
     @if(user.external().isEmpty())
       <button class="button" type="button" hx-post="${url}/invite">@template.frame.icon("link")Invite</button>
-      <button class="button" type="button" hx-get="${url}/password">@template.frame.icon("lock")New password</button>
+      <button class="button" type="button" hx-get="${url}/password">@template.frame.icon("lock")Reset password</button>
     @endif
     <button class="button" type="button" hx-post="${url}/${user.enabled() ? "disable" : "enable"}">@template.frame.icon("power")${user.enabled() ? "Disable" : "Enable"}</button>
     <button class="button" type="button" hx-get="${url}/remove">@template.frame.icon("delete")Remove</button>
@@ -28,7 +28,7 @@
     @elseif(administrator)
       ${user.name()} is an administrator. <span>The account can read and change everything.</span>
     @else
-      ${user.name()} is a user. <span>The account has its own rights and those of its groups.</span>
+      ${user.name()} is a user. <span>The account has its own permissions and those of its groups.</span>
     @endif
   </p>
   <div class="split">
@@ -43,12 +43,12 @@
           <dl class="facts card--padded">
             @for(var group : view.groups())
               <dt><a href="${GroupPages.url(group.name())}">${group.name()}</a></dt>
-              <dd>${group.grants().isEmpty() ? group.policies().isEmpty() ? "No rights" : "The rights of its policies" : request.formats().name(String.join("; ", group.grants().stream().map(grant -> grant.place() + ": " + Right.words(grant.rights()).replace(",", ", ")).toList()))}</dd>
+              <dd>${group.grants().isEmpty() ? group.policies().isEmpty() ? "No permissions" : "Set by its policies" : request.formats().name(String.join("; ", group.grants().stream().map(grant -> grant.place() + ": " + Right.words(grant.rights()).replace(",", ", ")).toList()))}</dd>
             @endfor
           </dl>
         </section>
       @endif
-      <p class="card card--padded muted" hx-get="${url}/access" hx-trigger="load" hx-target="this" hx-swap="outerHTML">Looking for all access of this account…</p>
+      <p class="card card--padded muted" hx-get="${url}/access" hx-trigger="load" hx-target="this" hx-swap="outerHTML">Loading effective access…</p>
         @template.account.accessKeys(request = request, s3 = view.access().keys(), url = url)
         @if(!administrator)
           @template.access.withheld(withheld = view.access().withheld(), user = user.name())
@@ -63,9 +63,9 @@
     </div>
     <div class="stack stack--loose aside">
       <form class="card card--padded stack" method="post" action="${url}">
-        <h2>Permissions</h2>
+        <h2>Account type</h2>
         @template.admin.role(administrator = administrator, commands = user.mayRunCommands() && !administrator)
-        <button class="button button--primary" type="submit">Save the role</button>
+        <button class="button button--primary" type="submit">Save role</button>
       </form>
       @template.admin.identity(user = user, url = url)
     </div>

@@ -8,7 +8,7 @@
   <button class="button button--primary" type="button" hx-get="${PolicyPages.PATH}/edit">@template.frame.icon("plus")New policy</button>
 `, content = @`
 <div class="page__body">
-  <p class="status-line">A policy allows or denies S3 requests. <span>Attach it on the page of an account or a group.</span></p>
+  <p class="status-line">A policy allows or denies S3 requests. <span>To attach one, open an account or a group.</span></p>
   <section class="card">
     <div class="scroll" tabindex="0" role="group" aria-label="Policies">
       <table class="table">

@@ -5,17 +5,17 @@
 @param SettingsPages.View view
 !{var usages = dev.millrace.console.admin.QuotaForms.buckets(request);}
 @template.frame.layout(request = request, title = "Settings", actions = @`
-  <a class="button" href="/first-day">First steps</a>
+  <a class="button" href="/first-day">Getting started</a>
   <button class="button button--primary" type="button" hx-get="/new-bucket">@template.frame.icon("plus")New bucket</button>
 `, content = @`
 <div class="page__body">
-  <p class="status-line">Each bucket says how many copies its files have, and how long they stay.@if(view.domains().isEmpty()) <span>With one machine there is one copy.</span>@endif</p>
+  <p class="status-line">Copies, retention and quotas are set per bucket.@if(view.domains().isEmpty()) <span>A single machine keeps one copy of each file.</span>@endif</p>
   <section class="card" aria-labelledby="buckets">
     <div class="card__head"><h2 id="buckets">Buckets</h2></div>
     <div class="scroll" tabindex="0" role="group" aria-label="Buckets">
       <table class="table">
         <thead>
-          <tr><th scope="col">Name</th><th scope="col">Copies</th><th scope="col">Files stay</th><th scope="col">Old versions stay</th><th scope="col">Holds</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
+          <tr><th scope="col">Name</th><th scope="col">Copies</th><th scope="col">Keep files</th><th scope="col">Keep old versions</th><th scope="col">Usage</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
         </thead>
         <tbody>
           @for(var entry : view.buckets())
@@ -27,7 +27,7 @@
               @if(policy instanceof StoragePolicy.Erasure)
                 <td>${policy.members()} shards: <br><span class="muted small">it ${PolicyAdvice.describe(policy)}</span></td>
               @else
-                <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? ", follows the machines" : ""}</td>
+                <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? " (automatic)" : ""}</td>
               @endif
               <td>@for(var line : entry.files())<div>${line}</div> @endfor</td>
               <td>@for(var line : entry.oldVersions())<div>${line}</div> @endfor</td>
@@ -36,8 +36,8 @@
                 @if(view.domains().isPresent())
                   <button class="button" type="button" hx-get="${url}/copies" aria-label="Copies of ${name}">Copies</button>
                 @endif
-                <button class="button" type="button" hx-get="${url}/keep" aria-label="How long ${name} keeps files">How long</button>
-                <button class="button" type="button" hx-get="/settings/quotas/${name}" aria-label="Quota of ${name}">Quota</button>
+                <button class="button" type="button" hx-get="${url}/keep" aria-label="Retention for ${name}">Retention</button>
+                <button class="button" type="button" hx-get="/settings/quotas/${name}" aria-label="Quota for ${name}">Quota</button>
                 <button class="button" type="button" hx-post="${url}/remove" aria-label="Remove if empty: ${name}">Remove if empty</button>
               </td>
             </tr>
@@ -46,6 +46,6 @@
       </table>
     </div>
   </section>
-  <p class="muted">The settings of a machine, such as its ports and its certificate, are in the file <code>millrace.toml</code> in its home.</p>
+  <p class="muted">Machine settings, such as ports and certificates, are in <code>millrace.toml</code> in each machine’s Millrace home directory.</p>
 </div>
 `)

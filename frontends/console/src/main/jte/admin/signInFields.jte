@@ -17,12 +17,12 @@
       @elseif(setting.secret())
         <input class="input" id="${id}" name="${setting.key()}" type="password" autocomplete="new-password" placeholder="${setting.changed() ? "Stored; type to replace it" : null}" aria-describedby="${id}-hint">
         @if(setting.changed())
-          <label class="check"><input type="checkbox" name="remove-${setting.key()}">Remove it</label>
+          <label class="check"><input type="checkbox" name="remove-${setting.key()}">Remove saved value</label>
         @endif
       @else
         <input class="input" id="${id}" name="${setting.key()}" value="${setting.value()}" autocomplete="off" spellcheck="false" aria-describedby="${id}-hint">
       @endif
-      <p class="field__hint" id="${id}-hint">${setting.meaning()} <code>${setting.key()}</code>@if(setting.fromFile()) <b>is set again from millrace.toml at each start.</b>@endif</p>
+      <p class="field__hint" id="${id}-hint">${setting.meaning()} <code>${setting.key()}</code>@if(setting.fromFile()) <b>is reset from millrace.toml at each start.</b>@endif</p>
     </div>
   @endfor
 </div>

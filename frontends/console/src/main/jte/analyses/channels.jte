@@ -5,7 +5,7 @@
 <section class="card" aria-labelledby="channels">
   <div class="card__head">
     <h2 id="channels">Values</h2>
-    <p class="muted small">Of the whole file. A dropped value was impossible or not a number, and its row stays.</p>
+    <p class="muted small">For the whole file. Impossible and non-numeric values are dropped, but their rows are kept.</p>
   </div>
   <div class="scroll" tabindex="0" role="group" aria-label="Values of each channel">
     <table class="table table--dense">
@@ -32,6 +32,6 @@
   </div>
   !{var scores = view.person().flatMap(person -> person.news2());}
   @if(scores.isPresent())
-    <p class="card__foot">NEWS2: ${scores.get().highest().map(score -> "at most " + score + ", in " + formats.count(scores.get().complete(), "round") + " with all parameters").orElse("no score, because no round has all seven parameters")}.</p>
+    <p class="card__foot">NEWS2: ${scores.get().highest().map(score -> "highest score " + score + ", from " + formats.count(scores.get().complete(), "round") + " with all parameters").orElse("no score, because no round has all seven parameters")}.</p>
   @endif
 </section>

@@ -13,13 +13,13 @@
 !{var dated = lines.stream().anyMatch(line -> line.start().isPresent());}
 <div class="scroll" tabindex="0" role="group" aria-label="Recordings">
   <table class="table cohort">
-    <caption class="sr-only">One row for each recording and person. A heading sorts by its column.</caption>
+    <caption class="sr-only">One row for each recording and person. Select a heading to sort by that column.</caption>
     <thead>
       <tr>
         <th class="table__check" scope="col"><label><span class="sr-only">Select all on this page</span><input id="select-all" type="checkbox" data-select-all hx-preserve></label></th>
         @template.analyses.heading(view = view, column = persons ? "person" : "name", label = persons ? "Person" : "Recording")
         @template.analyses.heading(view = view, column = "", label = "Result")
-        <th class="cohort__chart" scope="col">Course</th>
+        <th class="cohort__chart" scope="col">Trend</th>
         @for(var sign : signs)
           @template.analyses.heading(view = view, column = CohortOrder.SIGN + sign, label = sign, style = "num")
         @endfor
@@ -44,7 +44,7 @@
             <small>${line.scope(formats)}${line.coverage().filter(it -> it < 0.95).map(it -> " Coverage: " + Figures.percent(it) + ".").orElse("")}</small>
           </td>
           !{var chart = line.sparkline().orElse(null);}
-          <td class="cohort__chart">@if(chart != null)<svg viewBox="0 0 ${SparklinePath.WIDTH} ${SparklinePath.HEIGHT}" role="img" aria-label="The course of ${chart.sign()}"><path d="${chart.path()}"/></svg><small>${chart.sign()}</small>@endif</td>
+          <td class="cohort__chart">@if(chart != null)<svg viewBox="0 0 ${SparklinePath.WIDTH} ${SparklinePath.HEIGHT}" role="img" aria-label="Trend of ${chart.sign()}"><path d="${chart.path()}"/></svg><small>${chart.sign()}</small>@endif</td>
           @for(var sign : signs)
             !{var range = line.range(sign);}
             <td class="num" data-label="${sign}">@for(int i = 0; i < range.size(); i++)${i > 0 ? "–" : ""}<span class="${line.isBeyond(sign, range.get(i)) ? "cohort__beyond" : null}">${Figures.rounded(range.get(i))}</span>@endfor@if(!range.isEmpty()) <small>${line.unit(sign)}</small>@endif</td>
@@ -54,15 +54,15 @@
     </tbody>
   </table>
 </div>
-<p class="row small cohort__sort">Sort also by
+<p class="row small cohort__sort">Sort by
   @if(persons)<a href="${view.sortUrl("name")}">Recording</a>@endif
   @if(dated)<a href="${view.sortUrl("start")}">Start</a>@endif
-  <a href="${view.sortUrl("length")}">Length</a>
+  <a href="${view.sortUrl("length")}">Duration</a>
   <a href="${view.sortUrl("coverage")}">Coverage</a>
 </p>
 @if(view.lines().size() > lines.size())
-  <p class="small">These are the first ${formats.number(lines.size())} of ${formats.count(view.lines().size(), "row")}. The exported table has all.</p>
+  <p class="small">Showing the first ${formats.number(lines.size())} of ${formats.count(view.lines().size(), "row")}. Export the table to see them all.</p>
 @endif
 @if(!signs.isEmpty())
-  <p class="fine-print">The figures are the lowest and highest values, in bold beyond a limit, and for NEWS2 the highest score.@if(!view.scriptFigures().isEmpty()) Those marked “script” come from the lab’s own script.@endif The exported table has all signs and figures.</p>
+  <p class="fine-print">Each range shows the lowest and highest value, in bold if outside the limits. NEWS2 shows the highest score.@if(!view.scriptFigures().isEmpty()) Values marked “script” come from a custom script.@endif The exported table includes all vital signs and statistics.</p>
 @endif

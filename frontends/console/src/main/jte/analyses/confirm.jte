@@ -9,12 +9,12 @@
 !{var open = plan.openQuestions();}
 !{var failures = plan.failures();}
 !{var previews = plan.previews();}
-@template.frame.layout(request = request, title = "Confirm the template", above = java.util.List.of(new Breadcrumb("Analyses", "/analyses")), content = @`
+@template.frame.layout(request = request, title = "New analysis", above = java.util.List.of(new Breadcrumb("Analyses", "/analyses")), content = @`
 <form class="page__body" method="post" action="${ListPages.url(folder, "/start")}">
   @template.files.selected(view.selection())
   <div class="status status--${!failures.isEmpty() ? "bad" : open > 0 ? "warn" : "ok"}">
     <span class="status__mark">@template.frame.icon(!failures.isEmpty() ? "warning" : open > 0 ? "question" : "check")</span>
-    <p class="status-line">${formats.count(plan.items().size(), "recording")} to analyse. <span>${failures.isEmpty() ? "" : failures.size() + " will fail. "}${open == 0 ? "No question is open." : formats.count(open, "question") + (open == 1 ? " is open." : " are open.")}</span></p>
+    <p class="status-line">${formats.count(plan.items().size(), "recording")} to analyse. <span>${failures.isEmpty() ? "" : failures.size() + " will fail. "}${open == 0 ? "No questions to answer." : formats.count(open, "question") + " to answer."}</span></p>
     <p class="status__detail">Check how each table is read. Your files are never changed.</p>
   </div>
   <div class="split">
@@ -34,11 +34,11 @@
       @if(plan.moreTables() > 0)
         <p class="muted small">Select fewer files to see the preview of ${formats.count(plan.moreTables(), "other table")}.</p>
       @elseif(previews.isEmpty() && open == 0 && failures.isEmpty())
-        <p class="card card--padded muted">These files name their channels, and the results list them.</p>
+        <p class="card card--padded muted">These files define their own channels, which will be listed in the results.</p>
       @endif
       @if(!plan.leftOut().isEmpty())
         <section class="card card--padded stack" aria-labelledby="left-out">
-          <h2 id="left-out">${formats.count(plan.leftOut().size(), "file")} left out</h2>
+          <h2 id="left-out">${formats.count(plan.leftOut().size(), "file")} skipped</h2>
           <ul class="small">@for(var file : plan.leftOut().entrySet().stream().limit(100).toList())<li>${formats.name(file.getKey())}: ${file.getValue()}</li>@endfor</ul>
         </section>
       @endif
@@ -52,10 +52,10 @@
           @endfor
         </select>
       </div>
-      @template.frame.field(label = "Time zone of the monitor", name = "zone", value = request.form().text("zone"), required = false, hint = "Such as Europe/London. It is needed across a change of daylight saving time.")
-      @template.frame.field(label = "Save as a template", name = "save", value = request.form().text("save"), required = false, hint = "A name for these answers, so that the next files need none.")
-      <button class="button" type="submit" formaction="${ListPages.url(folder, "/confirm")}">Update the preview</button>
-      <button class="button button--primary button--large" type="submit">Start the analysis</button>
+      @template.frame.field(label = "Device time zone", name = "zone", value = request.form().text("zone"), required = false, hint = "For example, Europe/London. Required if the recording spans a daylight saving change.")
+      @template.frame.field(label = "Save as a template", name = "save", value = request.form().text("save"), required = false, hint = "Enter a name to reuse these answers for other files.")
+      <button class="button" type="submit" formaction="${ListPages.url(folder, "/confirm")}">Update preview</button>
+      <button class="button button--primary button--large" type="submit">Start analysis</button>
     </div>
   </div>
 </form>

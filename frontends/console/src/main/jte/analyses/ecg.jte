@@ -19,15 +19,15 @@
       <div><dt>Highest rate</dt><dd class="figure">${Figures.whole(events.highestRate().map(it -> it.value()))} <small>/min</small></dd><dd>${events.highestRate().map(view::at).orElse("")}</dd></div>
       <div><dt>Longest pause</dt><dd class="figure">${events.longestPause().map(it -> Wording.duration(it.value())).orElse("–")}</dd><dd>${events.longestPause().map(view::at).orElse("")}</dd></div>
       @if(ecg.samplesPerSecond() > 0)
-        <div><dt>V beats</dt><dd class="figure">${formats.number(events.ventricularBeats())}</dd><dd>${Figures.share(events.ventricularBeats() / (double) Math.max(1, ecg.beats()))} of all</dd></div>
-        <div><dt>S beats</dt><dd class="figure">${formats.number(events.supraventricularBeats())}</dd><dd>${Figures.share(events.supraventricularBeats() / (double) Math.max(1, ecg.beats()))} of all</dd></div>
+        <div><dt>V beats</dt><dd class="figure">${formats.number(events.ventricularBeats())}</dd><dd>${Figures.share(events.ventricularBeats() / (double) Math.max(1, ecg.beats()))} of beats</dd></div>
+        <div><dt>S beats</dt><dd class="figure">${formats.number(events.supraventricularBeats())}</dd><dd>${Figures.share(events.supraventricularBeats() / (double) Math.max(1, ecg.beats()))} of beats</dd></div>
       @endif
     @endif
     @if(ecg.events().isEmpty() || ecg.samplesPerSecond() == 0)
-      <div><dt>Early beats</dt><dd class="figure">${formats.number(ecg.earlyBeats())}</dd></div>
+      <div><dt>Premature beats</dt><dd class="figure">${formats.number(ecg.earlyBeats())}</dd></div>
     @endif
     @if(ecg.atrialFibrillation().filter(it -> it.episodes() > 0).isPresent())
-      <div><dt>Like atrial fibrillation</dt><dd class="figure">${Figures.share(ecg.atrialFibrillation().get().burden())}</dd><dd>${formats.count(ecg.atrialFibrillation().get().episodes(), "episode")}</dd></div>
+      <div><dt>Possible atrial fibrillation</dt><dd class="figure">${Figures.share(ecg.atrialFibrillation().get().burden())}</dd><dd>${formats.count(ecg.atrialFibrillation().get().episodes(), "episode")}</dd></div>
     @endif
   </dl>
   @for(var strip : view.strips(false))
@@ -35,8 +35,8 @@
   @endfor
   <div class="card__foot">
     @if(ecg.samplesPerSecond() > 0)
-      <p><b>N</b> is a normal beat, <b>S</b> an early one of the usual shape, <b>V</b> an early one of another shape, and <b>Q</b> any other. A program gives these labels, and they are not a diagnosis.</p>
+      <p><b>N</b> is a normal beat, <b>S</b> a premature beat of normal shape, <b>V</b> a premature beat of abnormal shape, and <b>Q</b> any other beat. These labels are assigned automatically and are not a diagnosis.</p>
     @endif
-    <p>SDNN ${Figures.whole(variability.sdnnMillis())} ms. RMSSD ${Figures.whole(variability.rmssdMillis())} ms. SD1 ${Figures.whole(variability.sd1Millis())} ms. SD2 ${Figures.whole(variability.sd2Millis())} ms. pNN50 ${Figures.tenths(variability.pnn50())} %. LF/HF ${Figures.tenths(variability.lfHf())}. ${ecg.quality().map(quality -> "Intervals left out of these: " + Figures.percent(quality.leftOutShare()) + ". ").orElse("")}Time without a signal: ${Wording.duration(ecg.noSignalSeconds())}.</p>
+    <p>SDNN ${Figures.whole(variability.sdnnMillis())} ms. RMSSD ${Figures.whole(variability.rmssdMillis())} ms. SD1 ${Figures.whole(variability.sd1Millis())} ms. SD2 ${Figures.whole(variability.sd2Millis())} ms. pNN50 ${Figures.tenths(variability.pnn50())} %. LF/HF ${Figures.tenths(variability.lfHf())}. ${ecg.quality().map(quality -> "Intervals excluded: " + Figures.percent(quality.leftOutShare()) + ". ").orElse("")}Time without a signal: ${Wording.duration(ecg.noSignalSeconds())}.</p>
   </div>
 </section>

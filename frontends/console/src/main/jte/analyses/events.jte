@@ -10,13 +10,13 @@
     <h2 id="events">Episodes and events</h2>
     <p class="muted small">
       @if(events.count() > shown.size())The ${shown.size()} worst of ${request.formats().number(events.count())}.@endif
-      @for(var file : events.unreadable())${file} could not be read to its end. @endfor
+      @for(var file : events.unreadable())${file} could not be read completely. @endfor
       @if(charts)<span class="screen-only">Choose a time to see it in the charts.</span>@endif
     </p>
   </div>
   <div class="scroll events" tabindex="0" role="group" aria-label="List of episodes and events">
     <table class="table table--dense">
-      <thead><tr><th scope="col">From</th><th class="num" scope="col">Length</th><th scope="col">What</th></tr></thead>
+      <thead><tr><th scope="col">Start</th><th class="num" scope="col">Duration</th><th scope="col">Event</th></tr></thead>
       <tbody>
         @for(var event : shown)
           <tr>

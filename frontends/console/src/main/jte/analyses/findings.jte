@@ -17,7 +17,7 @@
           <p>@template.analyses.badge(Badge.of(finding.severity()))</p>
           <p class="job-text">${Prose.sentence(finding.text())}</p>
           @if(charts && finding.seconds().isPresent())
-            <button class="button button--quiet" type="button" data-jump="${finding.seconds().get()}" data-seconds="0" data-sign="${finding.sign()}" aria-label="Show in the chart: ${finding.text()}">Show in the chart</button>
+            <button class="button button--quiet" type="button" data-jump="${finding.seconds().get()}" data-seconds="0" data-sign="${finding.sign()}" aria-label="Show in chart: ${finding.text()}">Show in chart</button>
           @endif
         </li>
       @endfor

@@ -14,7 +14,7 @@
     <div class="row push">
       !{var early = group.earlyBeats(view.report());}
       @if(early.isPresent())
-        <button class="button" type="button" data-early="${view.folder().url("/early", "chart", early.get().file())}">Next early beat</button>
+        <button class="button" type="button" data-early="${view.folder().url("/early", "chart", early.get().file())}">Next premature beat</button>
       @endif
       <button class="button button--icon" type="button" aria-label="Earlier" data-move="-1">@template.frame.icon("left")</button>
       <button class="button button--icon" type="button" aria-label="Later" data-move="1">@template.frame.icon("right")</button>

@@ -6,9 +6,9 @@
 !{var formats = request.formats();}
 !{var writes = folder.allows(request.caller(), Right.WRITE);}
 @template.frame.layout(request = request, title = view.title(formats), printed = "Analyses in " + formats.name(folder.path()), above = view.crumbs(), actions = @`
-  <a class="button" href="${folder.url()}">@template.frame.icon("upload")Upload in Files</a>
+  <a class="button" href="${folder.url()}">@template.frame.icon("upload")Upload recordings</a>
   @if(!view.page().recordings().isEmpty())
-    <a class="button" href="${ListPages.url(folder, "/cohort")}" hx-boost="false">@template.frame.icon("download")Export the table</a>
+    <a class="button" href="${ListPages.url(folder, "/cohort")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
   @endif
 `, content = @`
 <div class="browser">
@@ -26,22 +26,22 @@
         <form class="empty" method="post" action="${ListPages.url(folder, "/samples")}">
           <p>Recordings are tables of vital signs (CSV, TSV, xlsx) and signals (WFDB, EDF, BDF). Upload them in Files, with a folder for each patient or device.</p>
           @if(writes)
-            <p>The samples are synthetic: Millrace generates them, and they come from no person.</p>
+            <p>The samples are synthetic: Millrace generates them, so they contain no patient data.</p>
             <button class="button button--primary" type="submit">Analyse synthetic samples</button>
           @endif
         </form>
       @else
         <form class="stack" method="post" data-toasts>
           <p class="selection-hint">Select recordings to analyse them, or to delete their analyses.</p>
-          <div class="selection" role="group" aria-label="Actions for the selection">
+          <div class="selection" role="group" aria-label="Selection actions">
             <p role="status"><b></b> <span></span></p>
             @if(writes)
               <button class="button" formaction="${ListPages.url(folder, "/confirm")}">@template.frame.icon("signal")Analyse</button>
             @endif
             @if(folder.allows(request.caller(), Right.DELETE))
-              <button class="button" formaction="${ListPages.url(folder, "/delete-dialog")}">@template.frame.icon("delete")Delete the analyses</button>
+              <button class="button" formaction="${ListPages.url(folder, "/delete-dialog")}">@template.frame.icon("delete")Delete analyses</button>
             @endif
-            <button class="button button--quiet button--icon" type="button" aria-label="Clear the selection" data-select-none>@template.frame.icon("close")</button>
+            <button class="button button--quiet button--icon" type="button" aria-label="Clear selection" data-select-none>@template.frame.icon("close")</button>
           </div>
           <div class="stack" id="recordings">
             @if(view.unfinished() > 0)

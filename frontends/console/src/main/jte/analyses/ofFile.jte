@@ -8,7 +8,7 @@
     <h3 id="analysis">Analysis @template.analyses.badge(line.badge())</h3>
     <p class="job-text">${line.personName().isEmpty() ? "" : request.formats().name(line.personName()) + ": "}${line.finding()} ${line.scope(request.formats())}</p>
     @if(line.recording().summary().isPresent())
-      <p><a class="button" href="${line.url()}">@template.frame.icon("signal")Open the report</a></p>
+      <p><a class="button" href="${line.url()}">@template.frame.icon("signal")Open report</a></p>
     @endif
   </section>
 @endif

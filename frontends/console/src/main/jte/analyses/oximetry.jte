@@ -12,8 +12,8 @@
   <dl class="figures">
     <div><dt>T90, time under 90 %</dt><dd class="figure">${oximetry.t90Minutes() > 0 ? Wording.duration(60 * oximetry.t90Minutes()) : "None"}</dd><dd>${Figures.share(oximetry.t90Share())} of the time</dd></div>
     <div><dt>Lowest ${name}</dt><dd class="figure">${Figures.rounded(sign.values().min())} <small>%</small></dd><dd>${sign.lowest().map(view::at).orElse("")}</dd></div>
-    <div><dt>ODI 3 %</dt><dd class="figure">${Figures.tenths(byThree)} <small>an hour</small></dd><dd>${byThree.isPresent() ? "Falls of 3 or more" : "The values are too far apart"}</dd></div>
-    <div><dt>ODI 4 %</dt><dd class="figure">${Figures.tenths(byFour)} <small>an hour</small></dd><dd>${byFour.isPresent() ? "Falls of 4 or more" : "The values are too far apart"}</dd></div>
+    <div><dt>ODI 3 %</dt><dd class="figure">${Figures.tenths(byThree)} <small>per hour</small></dd><dd>${byThree.isPresent() ? "Desaturations of 3 points or more" : "Sampling rate too low"}</dd></div>
+    <div><dt>ODI 4 %</dt><dd class="figure">${Figures.tenths(byFour)} <small>per hour</small></dd><dd>${byFour.isPresent() ? "Desaturations of 4 points or more" : "Sampling rate too low"}</dd></div>
   </dl>
   @if(!histogram.bars().isEmpty())
     !{var highest = histogram.highest();}
@@ -29,9 +29,9 @@
         @endfor
       </svg>
       <details>
-        <summary>The same as a table</summary>
+        <summary>Show as table</summary>
         <table class="table table--dense">
-          <thead><tr><th scope="col">${name}</th><th class="num" scope="col">Time</th><th class="num" scope="col">Share</th></tr></thead>
+          <thead><tr><th scope="col">${name}</th><th class="num" scope="col">Time</th><th class="num" scope="col">Percentage</th></tr></thead>
           <tbody>
             @for(var bar : histogram.bars())
               @if(bar.seconds() > 0)

@@ -9,11 +9,11 @@
 <details class="card reading" open="${open}">
   <summary class="card__head">
     <h2>${name} @template.frame.icon("down")</h2>
-    <span class="muted small">${preview.times().isEmpty() ? "Its times are not known yet" : "First times: " + String.join(", ", preview.times())}</span>
+    <span class="muted small">${preview.times().isEmpty() ? "Timestamps not identified yet" : "First timestamps: " + String.join(", ", preview.times())}</span>
   </summary>
   <div class="scroll" tabindex="0" role="group" aria-label="Columns of ${name}">
     <table class="table table--dense">
-      <thead><tr><th scope="col">Column</th><th scope="col">Read as</th><th scope="col">First values</th><th scope="col">Unit</th><th scope="col">Possible</th><th scope="col">Limits</th></tr></thead>
+      <thead><tr><th scope="col">Column</th><th scope="col">Read as</th><th scope="col">First values</th><th scope="col">Unit</th><th scope="col">Valid range</th><th scope="col">Limits</th></tr></thead>
       <tbody>
         @for(var entry : preview.entries())
           !{var meanings = plan.meanings(entry.name());}
@@ -22,7 +22,7 @@
             <th scope="row">${entry.name()}</th>
             <td>
               <select class="input" name="${item.field()}" aria-label="Meaning of ${entry.name()}">
-                <option value="">${chosen.isEmpty() ? entry.meaning() : "Let Millrace decide"}</option>
+                <option value="">${chosen.isEmpty() ? entry.meaning() : "Detect automatically"}</option>
                 @for(var meaning : meanings.entrySet())
                   <option value="${meaning.getKey()}" selected="${chosen.equals(meaning.getKey())}">${meaning.getValue()}</option>
                 @endfor

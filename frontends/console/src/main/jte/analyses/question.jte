@@ -9,7 +9,7 @@
   <div class="stack">
     <fieldset>
       <legend>${question.title()}</legend>
-      <p>In ${formats.name(question.files().getFirst())}, ${question.doubt().question()}.${question.files().size() > 1 ? " The same goes for " + formats.count(question.files().size() - 1, "other file") + "." : ""}</p>
+      <p>In ${formats.name(question.files().getFirst())}, ${question.doubt().question()}.${question.files().size() > 1 ? " This also applies to " + formats.count(question.files().size() - 1, "other file") + "." : ""}</p>
       <div class="choices">
         @for(var choice : question.doubt().choices())
           <label class="choice"><input type="radio" name="${question.field()}" value="${choice.value()}" checked="${form.text(question.field()).equals(choice.value())}"><span>${choice.value()}<small>${choice.meaning()}</small></span></label>
@@ -21,7 +21,7 @@
     @endif
     @if(!question.singleFiles().isEmpty())
       <details open="${question.hasSingleAnswers()}">
-        <summary class="row small">Answer for single files @template.frame.icon("down")</summary>
+        <summary class="row small">Answer for individual files @template.frame.icon("down")</summary>
         <div class="choices">
           @for(var file : question.singleFiles())
             !{var field = question.field(file);}

@@ -45,7 +45,7 @@
           <p>${Prose.sentence(report.failure().get())}</p>
         @endif
         @for(var doubt : report.doubts())
-          <p>A question is open: ${doubt.question()}.${doubt.id().equals("clock.zone") ? " Fill in the time zone on the next page." : ""}</p>
+          <p>Millrace needs more information: ${doubt.question()}.${doubt.id().equals("clock.zone") ? " Fill in the time zone on the next page." : ""}</p>
         @endfor
         @template.analyses.again(request = request, view = view, label = report.doubts().isEmpty() ? "Analyse again" : "Answer and analyse", style = "button button--primary")
       </div>
@@ -53,7 +53,7 @@
       @if(report.persons().size() > 1)
         <form class="row persons" action="/analyses/${folder.bucket().value()}/result">
           <input type="hidden" name="${folder.parameter()}" value="${folder.path().value()}">
-          <label for="person">${formats.count(report.persons().size(), "person")}. Report of</label>
+          <label for="person">${formats.count(report.persons().size(), "person")}. Report for</label>
           <select class="input input--short" id="person" name="person">
             @for(int i : view.personsByName())
               <option value="${i}" selected="${i == view.personIndex()}">${formats.name(report.persons().get(i).name())}</option>
@@ -96,7 +96,7 @@
     @endif
   </div>
   @if(view.mayDelete())
-    <p class="screen-only"><button class="button" type="button" hx-get="${folder.url("/delete-one")}">@template.frame.icon("delete")Delete the analysis</button></p>
+    <p class="screen-only"><button class="button" type="button" hx-get="${folder.url("/delete-one")}">@template.frame.icon("delete")Delete analysis</button></p>
   @endif
 </div>
 `)

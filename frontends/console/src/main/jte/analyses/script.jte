@@ -9,10 +9,10 @@
 @param ScriptReport script
 !{var run = script.of(view.person());}
 <section class="card card--padded stack script" aria-labelledby="script">
-  <h2 id="script">The lab’s own script</h2>
+  <h2 id="script">Custom script</h2>
   <p class="small job-text">From ${request.formats().name(script.file().bucket() + "/" + script.file().key())}. Millrace has not checked these results.</p>
   @if(run.failure().isPresent())
-    <p class="job-text">It failed: ${Prose.withoutTerminal(OptionLabels.ofJob(run.failure().get()))}.</p>
+    <p class="job-text">The script failed: ${Prose.withoutTerminal(OptionLabels.ofJob(run.failure().get()))}.</p>
   @else
     <dl class="figures job-text">
       @for(var figure : run.figures())
@@ -25,7 +25,7 @@
   @endfor
   @for(var picture : run.pictures())
     <figure>
-      <img src="${view.folder().url("/picture", "file", picture.file())}" alt="Picture of the script: ${picture.title()}">
+      <img src="${view.folder().url("/picture", "file", picture.file())}" alt="Script output: ${picture.title()}">
       <figcaption class="small job-text">${picture.title()}</figcaption>
     </figure>
   @endfor

@@ -4,7 +4,7 @@
 !{var single = view.view().widthSeconds() == 0;}
 !{var unit = view.chart().unit().isEmpty() ? "" : " (" + view.chart().unit() + ")";}
 @template.frame.dialog(title = view.chart().channel() + unit, content = @`
-  <p>${single ? "Every value in the time that the chart shows." : "One row for every " + Figures.duration(view.view().widthSeconds()) + " that has values. Zoom in to see single values."}</p>
+  <p>${single ? "All values in the chart’s time range." : "One row for every " + Figures.duration(view.view().widthSeconds()) + " that has values. Zoom in to see individual values."}</p>
   <div class="card scroll chart-table" tabindex="0" role="group" aria-label="Values">
     <table class="table table--dense">
       <thead>
@@ -31,7 +31,7 @@
             @else
               <td class="num">${Figures.exact(column.min())}</td><td class="num">${Figures.exact(column.max())}</td>
             @endif
-            <td>${column.gap() ? "A gap begins" : ""}</td>
+            <td>${column.gap() ? "Start of gap" : ""}</td>
           </tr>
         @endfor
       </tbody>

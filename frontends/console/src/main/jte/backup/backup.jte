@@ -5,7 +5,7 @@
 @template.frame.layout(request = request, title = "Backup", content = @`
 <div class="page__body">
   <div class="stack" id="backup-state">
-    <p class="status-line">${BackupPages.summary(view, request)} <span>${view.lastGoodMillis().isEmpty() ? "A fire, a theft or a wrong command can destroy every copy in this store." : "A target and its recovery key are all that a restore needs."}</span></p>
+    <p class="status-line">${BackupPages.summary(view, request)} <span>${view.lastGoodMillis().isEmpty() ? "Fire, theft or a mistaken command could destroy every copy in this store." : "To restore, you need only the backup target and its recovery key."}</span></p>
     @if(view.paused().isPresent())
       @template.backup.paused(request = request, paused = view.paused().get())
     @endif
@@ -25,15 +25,15 @@
     <form class="card card--padded stack" method="post" action="/backup/schedule">
       <h2>Schedule</h2>
       <div class="field">
-        <label for="interval">Make a backup</label>
+        <label for="interval">Frequency</label>
         <select class="input" id="interval" name="interval">
-          <option value="OFF">Only when asked</option>
+          <option value="OFF">Manual only</option>
           <option value="DAILY" selected="${interval == BackupInterval.DAILY}">Every day</option>
           <option value="HOURLY" selected="${interval == BackupInterval.HOURLY}">Every hour</option>
         </select>
       </div>
-      @template.frame.field(label = "Snapshots to keep", name = "keep", value = view.schedule().keep().orElse(""), hint = "7d,4w,12m keeps one for each of the last 7 days, 4 weeks and 12 months.")
-      <div class="row"><button class="button" type="submit">Save the schedule</button></div>
+      @template.frame.field(label = "Snapshots to keep", name = "keep", value = view.schedule().keep().orElse(""), hint = "7d,4w,12m keeps one snapshot for each of the last 7 days, 4 weeks and 12 months.")
+      <div class="row"><button class="button" type="submit">Save schedule</button></div>
     </form>
   @endif
 </div>

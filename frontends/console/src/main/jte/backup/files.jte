@@ -9,7 +9,7 @@
 !{var inBucket = !place.folder().isEmpty();}
 !{var title = view.crumbs().getLast().label();}
 @template.frame.layout(request = request, title = title, above = view.crumbs().subList(0, view.crumbs().size() - 1), actions = @`
-  <button class="button" type="button" hx-get="${dev.millrace.console.backup.BackupPages.url("snapshots", place.target())}">Another day</button>
+  <button class="button" type="button" hx-get="${dev.millrace.console.backup.BackupPages.url("snapshots", place.target())}">Choose snapshot</button>
   @if(inBucket && !entries.isEmpty() && find.isEmpty())
     <button class="button button--primary" type="button" hx-post="${place.url("/restore-dialog")}">@template.frame.icon("again")Restore this folder</button>
   @endif
@@ -17,30 +17,30 @@
 <div class="browser">
   <section class="browser__list" aria-labelledby="folder">
     <div class="browser__title">
-      <h2 class="status-line" id="folder">${inBucket ? title : "Buckets"} <span>in the backup (${formats.time(view.listing().snapshot().createdMillis())})</span></h2>
+      <h2 class="status-line" id="folder">Backup snapshot <span>${formats.time(view.listing().snapshot().createdMillis())}</span></h2>
       <form class="search" role="search" aria-label="Backup" action="/backup/files">
         <input type="hidden" name="target" value="${place.target()}">
         <input type="hidden" name="snapshot" value="${place.snapshot()}">
         <input type="hidden" name="folder" value="${place.folder()}">
-        @template.frame.icon("search")<input class="input" type="search" name="find" value="${find}" placeholder="Find in this backup" aria-label="Find in this backup">
+        @template.frame.icon("search")<input class="input" type="search" name="find" value="${find}" placeholder="Search this backup" aria-label="Search this backup">
       </form>
     </div>
     @for(var failure : view.listing().failures())
       <div class="notice notice--error"><p class="notice__text job-text">${failure}.</p></div>
     @endfor
     @if(!find.isEmpty())
-      <p class="muted" role="status">${!view.listing().last() ? "Not everything is searched yet: the next page continues." : view.listing().failures().isEmpty() ? "Everything here is searched." : "Some names could not be searched."}</p>
+      <p class="muted" role="status">${!view.listing().last() ? "The search continues on the next page." : view.listing().failures().isEmpty() ? "Search complete." : "Some names could not be searched."}</p>
     @endif
     <div id="listing">
     @if(entries.isEmpty() && view.listing().last())
-      <div class="empty"><h3>${find.isEmpty() ? "The backup has nothing here" : (view.first() ? "No" : "No further") + " name matches “" + find + "”"}</h3></div>
+      <div class="empty"><h3>${find.isEmpty() ? "This folder is empty in the backup" : (view.first() ? "No" : "No more") + " results for “" + find + "”"}</h3></div>
     @else
       <form class="stack" method="post" data-toasts>
-        <p class="selection-hint">${inBucket ? "Select files or folders to restore them." : find.isEmpty() ? "Open a bucket to put files back." : "Open a match to put it back."}</p>
-        <div class="selection" role="group" aria-label="Actions for the selection">
+        <p class="selection-hint">${inBucket ? "Select files or folders to restore them." : find.isEmpty() ? "Open a bucket to restore files." : "Open a result to restore it."}</p>
+        <div class="selection" role="group" aria-label="Selection actions">
           <p role="status"><b></b> <span></span></p>
           <button class="button" formaction="${place.url("/restore-dialog")}">@template.frame.icon("again")Restore</button>
-          <button class="button button--quiet button--icon" type="button" aria-label="Clear the selection" data-select-none>@template.frame.icon("close")</button>
+          <button class="button button--quiet button--icon" type="button" aria-label="Clear selection" data-select-none>@template.frame.icon("close")</button>
         </div>
         <table class="table">
           <caption class="sr-only">Folders and files in ${title}</caption>
@@ -51,7 +51,7 @@
               @endif
               <th class="table__name" scope="col">Name</th>
               <th class="num wide-only" scope="col">Size</th>
-              <th class="wide-only" scope="col">Changed</th>
+              <th class="wide-only" scope="col">Modified</th>
             </tr>
           </thead>
           <tbody>

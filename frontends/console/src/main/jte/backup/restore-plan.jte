@@ -21,16 +21,16 @@
     @template.files.moveItems(request = request, title = "What can’t be restored", texts = report.failures())
     @if(view.anyDiffer())
       <div class="choices" role="radiogroup" aria-label="Files that differ">
-        <label class="choice"><input type="radio" name="differing" value="SKIP" checked="${differing == OnDifference.SKIP}"><span>Keep the present files<small>Only missing files come back.</small></span></label>
-        <label class="choice"><input type="radio" name="differing" value="RENAME" checked="${differing == OnDifference.RENAME}"><span>Keep both<small>The copies get “(from backup)” in their names.</small></span></label>
-        <label class="choice"><input type="radio" name="differing" value="REPLACE" checked="${differing == OnDifference.REPLACE}"><span>Replace the present files<small>This includes those that are newer than the backup.</small></span></label>
+        <label class="choice"><input type="radio" name="differing" value="SKIP" checked="${differing == OnDifference.SKIP}"><span>Keep current files<small>Only missing files are restored.</small></span></label>
+        <label class="choice"><input type="radio" name="differing" value="RENAME" checked="${differing == OnDifference.RENAME}"><span>Keep both<small>Restored copies have “(from backup)” added to their names.</small></span></label>
+        <label class="choice"><input type="radio" name="differing" value="REPLACE" checked="${differing == OnDifference.REPLACE}"><span>Replace current files<small>This includes those that are newer than the backup.</small></span></label>
       </div>
     @endif
     @if(view.anyMoved())
       <label class="check"><input type="checkbox" name="moved" checked="${!view.choices().skipMoved()}">Restore the moved files too</label>
     @endif
     @if(view.anyDiffer() || view.anyMoved())
-      <p class="small">If you change a choice, you see its plan first.</p>
+      <p class="small">If you change an option, you will see an updated preview first.</p>
     @endif
   `)
 @endif

@@ -13,13 +13,13 @@
   @if(target.onStoreDisk())
     <p><b>This backup is on the same disk as the store.</b> If that disk fails, both are lost. Add a target on another disk or an S3 server.</p>
   @endif
-  <p>Last good backup: ${target.lastGoodMillis().map(request.formats()::time).orElse("none yet")}</p>
-  <p>All data last read back: ${target.readBackMillis().map(request.formats()::time).orElse("not yet")}</p>
+  <p>Last successful backup: ${target.lastGoodMillis().map(request.formats()::time).orElse("none yet")}</p>
+  <p>${target.readBackMillis().map(time -> "Last fully verified: " + request.formats().time(time)).orElse("Never fully verified")}</p>
   @for(var disk : target.disks())
-    <p>Disk ${request.formats().name(disk.name())}. Last good backup: ${disk.lastGoodMillis().map(request.formats()::time).orElse("none yet")}. Read back: ${disk.readBackMillis().map(request.formats()::time).orElse("not yet")}.</p>
+    <p>Disk ${request.formats().name(disk.name())}. Last successful backup: ${disk.lastGoodMillis().map(request.formats()::time).orElse("none yet")}. Last fully verified: ${disk.readBackMillis().map(request.formats()::time).orElse("never")}.</p>
   @endfor
   @for(var disk : target.unerasedDisks())
-    <p>${target.disks().isEmpty() ? "This target" : "Disk " + request.formats().name(disk)} can still give erased files back, until its next backup and the end of any object lock.</p>
+    <p>${target.disks().isEmpty() ? "This target" : "Disk " + request.formats().name(disk)} still contains erased files. They remain recoverable until the next backup has run and any object lock has expired.</p>
   @endfor
   @if(target.failure().isPresent())
     <p>Problem: ${target.failure().get()}.</p>
@@ -27,7 +27,7 @@
   <div class="row">
     <button class="button" type="button" hx-post="${BackupPages.url("run", target.target())}">Back up now</button>
     <button class="button" type="button" hx-post="${BackupPages.url("verify", target.target())}">Verify</button>
-    <button class="button" type="button" hx-get="${BackupPages.url("snapshots", target.target())}">Get files back</button>
+    <button class="button" type="button" hx-get="${BackupPages.url("snapshots", target.target())}">Restore files</button>
     <button class="button" type="button" hx-get="${BackupPages.url("remove", target.target())}">Remove</button>
   </div>
 </section>

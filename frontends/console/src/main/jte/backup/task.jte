@@ -6,7 +6,7 @@
   <div class="card card--padded stack job-text">
     <p hx-get="/backup" hx-trigger="every 2s" hx-select="#backup-state" hx-target="#backup-state" hx-swap="outerHTML" hx-push-url="false">A ${name} is running at ${formats.name(task.request().target())}: ${formats.size(task.doneBytes())}${task.totalBytes() > 0 ? " of about " + formats.size(task.totalBytes()) : " so far"}.</p>
     <progress aria-label="Progress of the ${name}" max="${Math.max(1, task.totalBytes())}" value="${Math.min(task.doneBytes(), task.totalBytes())}"></progress>
-    <div class="row"><button class="button" id="cancel-task" type="button" hx-post="/backup/tasks/${task.id()}/cancel">Cancel the ${name}</button></div>
+    <div class="row"><button class="button" id="cancel-task" type="button" hx-post="/backup/tasks/${task.id()}/cancel">Cancel ${name}</button></div>
   </div>
 @elseif(!name.equals("backup"))
   !{var failures = task.report().get().failures();}
@@ -16,7 +16,7 @@
       @if(task.request().files().isPresent())
         @template.backup.restored(request = request, restore = task.request().files().get(), report = task.report().get())
       @else
-        <p>The last ${name} of ${formats.name(task.request().target())} ${failures.isEmpty() ? "has found nothing wrong" : "has failed"}.</p>
+        <p>The last ${name} of ${formats.name(task.request().target())} ${failures.isEmpty() ? "found no problems" : "failed"}.</p>
       @endif
       @for(var failure : failures)
         <p>${failure}.</p>

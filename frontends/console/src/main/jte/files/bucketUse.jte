@@ -5,7 +5,7 @@
   <span class="use">
     <span>${formats.count(usage.currentFiles(), "file")}, ${formats.size(usage.currentBytes())}</span>
     @if(usage.limitBytes().isPresent() || usage.limitFiles().isPresent())
-      <meter value="${usage.usedShare()}" high="0.899" aria-label="Share of the quota in use"></meter>
+      <meter value="${usage.usedShare()}" high="0.899" aria-label="Quota used"></meter>
     @endif
     @if(usage.limitBytes().isPresent())
       <span>${formats.size(usage.usedBytes())} of ${formats.size(usage.limitBytes().get())} used</span>

@@ -13,9 +13,9 @@
     @if(!diff.lines().isEmpty())
       ${formats.count(diff.count("+"), "line")} added, ${formats.number(diff.count("-"))} removed.
     @elseif(file.etag().equals(diff.older().etag()))
-      The two versions are the same.
+      The two versions are identical.
     @else
-      The lines read the same. <span>Their line endings or their encoding may differ.</span>
+      The text is the same. <span>The line endings or encoding may differ.</span>
     @endif
   </p>
   <form class="row compare" action="/files/${file.bucket().value()}/compare">

@@ -10,7 +10,7 @@
 !{var formats = request.formats();}
 !{var folder = view.folder();}
 !{var current = view.current().orElse(null);}
-<section class="details" id="details" aria-label="Details of the file" tabindex="-1">
+<section class="details" id="details" aria-label="File details" tabindex="-1">
   <div>
     <div class="details__title">
       <div>
@@ -20,12 +20,12 @@
       <div class="details__steps">
         <button class="button button--quiet button--icon" type="button" data-neighbour="-1" aria-label="Previous file">@template.frame.icon("left")</button>
         <button class="button button--quiet button--icon" type="button" data-neighbour="1" aria-label="Next file">@template.frame.icon("right")</button>
-        <a class="button button--quiet button--icon" href="${back}" hx-boost="false" data-close-details aria-label="Close the details">@template.frame.icon("close")</a>
+        <a class="button button--quiet button--icon" href="${back}" hx-boost="false" data-close-details aria-label="Close details">@template.frame.icon("close")</a>
       </div>
     </div>
     @if(current != null)
       @if(current.sender().isPresent())
-        <p>Sent by a visitor who gave the name <b>${formats.name(current.sender().get())}</b>.</p>
+        <p>Uploaded by a visitor who gave the name <b>${formats.name(current.sender().get())}</b>.</p>
       @endif
       @template.files.preview(file = current.file(), preview = current.preview(), small = true)
       <form class="row" method="post" data-toasts>
@@ -46,11 +46,11 @@
   @endif
   @if(request.caller().administrator())
     !{var place = folder.bucket() + "/" + view.key();}
-    <p class="row"><a href="${Url.of("/access", "place", place)}">Who can read it</a><a href="${Url.of("/audit", "file", place)}">Who read it</a></p>
+    <p class="row"><a href="${Url.of("/access", "place", place)}">Manage access</a><a href="${Url.of("/audit", "file", place)}">Access history</a></p>
   @endif
   @if(current != null)
     <section aria-labelledby="kept">
-      <h3 id="kept">How long it stays</h3>
+      <h3 id="kept">Retention</h3>
       @template.files.kept(request = request, file = current.file(), kept = current.kept())
     </section>
     @if(current.copies().isPresent())
@@ -58,8 +58,8 @@
       @if(current.copies().get().popularity().isPresent())
         !{var popularity = current.copies().get().popularity().get();}
         <section aria-labelledby="popular">
-          <h3 id="popular">Downloads by links</h3>
-          <p class="muted">It has had ${formats.count(popularity.requests(), "request")} lately.${popularity.caches().isEmpty() ? "" : " These machines help to send it:"}</p>
+          <h3 id="popular">Link downloads</h3>
+          <p class="muted">${formats.count(popularity.requests(), "recent request")}.${popularity.caches().isEmpty() ? "" : " Cached on these machines:"}</p>
           <ul class="copies">
             @for(var cache : popularity.caches())
               <li>${cache.machine()} <span class="muted">${formats.size(cache.bytes())}</span></li>
@@ -83,20 +83,20 @@
         @else
           <li>
             <p>
-              <b>${time}</b><a href="${view.url("/view", version)}" aria-label="${formats.size(version.sizeBytes())}: open the version of ${time}">${formats.size(version.sizeBytes())}</a>${authors.by(version)}${current != null && trash.contains(version) ? ", of a deleted file" : ""}
+              <b>${time}</b><a href="${view.url("/view", version)}" aria-label="${formats.size(version.sizeBytes())}: open the version from ${time}">${formats.size(version.sizeBytes())}</a>${authors.by(version)}${current != null && trash.contains(version) ? ", from a deleted file" : ""}
               @if(current != null && current.preview().isText() && !FileType.of(view.key()).equals(FileType.WORKBOOK))
-                · <a href="${view.url("/compare", version)}" aria-label="Compare the version of ${time}">Compare</a>
+                · <a href="${view.url("/compare", version)}" aria-label="Compare the version from ${time}">Compare</a>
               @endif
             </p>
             @if(folder.allows(request.caller(), Right.WRITE))
-              <button class="button" type="button" hx-post="${Url.of(view.url("/restore", version), "current", view.versions().getFirst().version())}" aria-label="Restore the version of ${time}">Restore</button>
+              <button class="button" type="button" hx-post="${Url.of(view.url("/restore", version), "current", view.versions().getFirst().version())}" aria-label="Restore the version from ${time}">Restore</button>
             @endif
           </li>
         @endif
       @endfor
     </ol>
     @if(view.versions().size() == Details.MAX_VERSIONS)
-      <p class="muted">These are the newest ${Details.MAX_VERSIONS}.@if(request.caller().administrator()) The command <code>millrace versions</code> lists all.@else An administrator can list the older ones.@endif</p>
+      <p class="muted">Showing the newest ${Details.MAX_VERSIONS}.@if(request.caller().administrator()) The command <code>millrace versions</code> lists them all.@else An administrator can list the older ones.@endif</p>
     @endif
   </section>
 </section>

@@ -6,26 +6,26 @@
 !{var backedUp = erasure.remains().stream().anyMatch(it -> it.kind().equals("backup"));}
 !{var folder = view.selection().folder();}
 !{var name = request.formats().name(view.selection().firstName());}
-@template.frame.dialog(title = asks ? "Erase " + name + "?" : erasure.complete() ? "Erased " + name + (backedUp ? ", but not yet from the backups" : "") : "Some of " + name + " can still be read", action = asks ? folder.url("/erase") : null, submit = "Erase for good", danger = true, next = asks ? null : folder.url(), content = @`
+@template.frame.dialog(title = asks ? "Erase " + name + "?" : erasure.complete() ? "Erased " + name + (backedUp ? ", but not yet from the backups" : "") : "Some of " + name + " can still be read", action = asks ? folder.url("/erase") : null, submit = "Erase permanently", danger = true, next = asks ? null : folder.url(), content = @`
   @if(asks)
     @template.files.selected(view.selection())
     <input type="hidden" name="until" value="${erasure.storedUntilMillis()}">
-    <p>This destroys all versions, and what was made from them. It can’t be undone, so check the list.</p>
+    <p>This permanently deletes all versions and the results derived from them. It can’t be undone, so review the list first.</p>
     @if(view.nameInUse())
-      <p role="alert"><b>This name is in use. Erasing also destroys the current files under it, which are not in the trash.</b> To destroy only deleted files, choose Delete for good.</p>
+      <p role="alert"><b>This name is in use. Erasing also removes the current files under it, which are not in the trash.</b> To remove only the files in the trash, choose Delete permanently.</p>
     @endif
   @endif
-  @template.files.eraseItems(request, asks ? "Live files under other names that will be destroyed" : "Destroyed under other names", asks, view.items(true))
-  @template.files.eraseItems(request, asks ? "Will be destroyed" : "Destroyed", asks, view.items(false))
-  @template.files.eraseItems(request, "Kept: also made from other files", asks, erasure.apart(Group.MIXED))
+  @template.files.eraseItems(request, asks ? "Current files under other names that will be erased" : "Erased under other names", asks, view.items(true))
+  @template.files.eraseItems(request, asks ? "Will be erased" : "Erased", asks, view.items(false))
+  @template.files.eraseItems(request, "Kept: results that also derive from other files", asks, erasure.apart(Group.MIXED))
   @if(asks && !erasure.apart(Group.MIXED).isEmpty())
-    <label class="check"><input type="checkbox" name="mixed">Destroy these results too</label>
+    <label class="check"><input type="checkbox" name="mixed">Erase these results too</label>
   @endif
   @template.files.eraseItems(request, "Kept: renamed files and possible copies", asks, erasure.apart(Group.POSSIBLE))
   @if(asks && !erasure.apart(Group.POSSIBLE).isEmpty())
-    <label class="check"><input type="checkbox" name="all">Destroy all that is listed above as kept, and not spared</label>
+    <label class="check"><input type="checkbox" name="all">Also erase the kept items above, except those I have excluded</label>
   @endif
-  @template.files.eraseItems(request, "Kept: inputs, which you can erase by their own names", asks, erasure.inputs())
+  @template.files.eraseItems(request, "Kept: inputs, which you can erase separately", asks, erasure.inputs())
   <h3>What remains</h3>
   <div class="erase-list" tabindex="0" role="group" aria-label="What remains">
     <ul class="small">

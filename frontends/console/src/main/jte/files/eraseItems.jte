@@ -12,7 +12,7 @@
       @for(var item : items.stream().limit(EraseDialog.MAX_SHOWN).toList())
         <li><b>${item.version().isPresent() ? "" : item.kind() + " "}${request.formats().name(item.name())}</b><br>${request.formats().name(item.reason())}
           @if(asks && item.liveElsewhere())
-            <label class="check"><input type="checkbox" name="spare" value="${Url.encode(item.name())}" aria-label="Spare ${request.formats().name(item.name())}">Spare this file</label>
+            <label class="check"><input type="checkbox" name="spare" value="${Url.encode(item.name())}" aria-label="Exclude ${request.formats().name(item.name())}">Exclude this file</label>
           @endif
         </li>
       @endfor

@@ -7,14 +7,14 @@
   <input type="hidden" name="find" value="${search.words()}">
   <input type="hidden" name="near" value="${search.near()}">
   <div class="field">
-    <label for="find-in">Where</label>
+    <label for="find-in">Location</label>
     <select class="input" id="find-in" name="in">
       <option value="">Everywhere</option>
       @for(var place : view.places())<option value="${place}" selected="${place.equals(search.in())}">${request.formats().name(place)}</option>@endfor
     </select>
   </div>
   <div class="field">
-    <label for="find-kind">Kind</label>
+    <label for="find-kind">Type</label>
     <select class="input" id="find-kind" name="kind">
       <option value="">Any</option>
       @for(var kind : FileKind.values())
@@ -23,8 +23,8 @@
       @endfor
     </select>
   </div>
-  <div class="field"><label for="find-from">${search.deleted() ? "Deleted" : "Changed"} from</label><input class="input" id="find-from" name="from" type="date" value="${search.from()}"></div>
-  <div class="field"><label for="find-to">${search.deleted() ? "Deleted" : "Changed"} until</label><input class="input" id="find-to" name="to" type="date" value="${search.to()}"></div>
+  <div class="field"><label for="find-from">${search.deleted() ? "Deleted" : "Modified"} from</label><input class="input" id="find-from" name="from" type="date" value="${search.from()}"></div>
+  <div class="field"><label for="find-to">${search.deleted() ? "Deleted" : "Modified"} until</label><input class="input" id="find-to" name="to" type="date" value="${search.to()}"></div>
   <div class="field">
     <label for="find-sort">Sort by</label>
     <select class="input" id="find-sort" name="sort">

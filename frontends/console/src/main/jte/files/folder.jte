@@ -7,28 +7,28 @@
 @template.frame.layout(request = request, title = request.formats().name(folder.name()), near = folder.path(), above = folder.crumbs(request, false), actions = @`
   @if(writes)
     <button class="button" type="button" hx-get="${folder.url("/new-folder")}">@template.frame.icon("plus")New folder</button>
-    <button class="button wide-only" type="button" data-choose="choose-folder">@template.frame.icon("folder")Upload a folder</button>
+    <button class="button wide-only" type="button" data-choose="choose-folder">@template.frame.icon("folder")Upload folder</button>
     <button class="button button--primary" type="button" data-choose="choose-files">@template.frame.icon("upload")Upload</button>
   @endif
 `, content = @`
 <div class="browser">
   <section class="browser__list" aria-labelledby="folder">
     <div class="browser__title">
-      <h2 class="status-line" id="folder">${view.deleted() ? "Deleted in " : ""}${request.formats().name(folder.name())}</h2>
+      <h2 class="status-line" id="folder">${view.deleted() ? "Trash in " : ""}${request.formats().name(folder.name())}</h2>
       <div class="row browser__tools">
         @if(view.deleted())
-          <a class="button button--quiet" href="${folder.url()}">@template.frame.icon("left")Back to the folder</a>
+          <a class="button button--quiet" href="${folder.url()}">@template.frame.icon("left")Back to folder</a>
           @if(folder.allows(request.caller(), Right.DELETE))
-            <button class="button button--quiet" type="button" hx-get="${folder.url("/empty-trash")}">@template.frame.icon("delete")Empty the trash</button>
+            <button class="button button--quiet" type="button" hx-get="${folder.url("/empty-trash")}">@template.frame.icon("delete")Empty trash</button>
           @endif
         @else
           <a class="button button--quiet" href="${folder.url("/zip")}" hx-boost="false">@template.frame.icon("download")Download as ZIP</a>
-          <a class="button button--quiet" href="${folder.url("", "deleted", 1)}">@template.frame.icon("delete")Deleted files</a>
+          <a class="button button--quiet" href="${folder.url("", "deleted", 1)}">@template.frame.icon("delete")Trash</a>
           @if(!folder.bucket().system())
-            <a class="button button--quiet" href="${folder.url("/new-rule")}">@template.frame.icon("run")Do this for every new file</a>
+            <a class="button button--quiet" href="${folder.url("/new-rule")}">@template.frame.icon("run")Automate</a>
           @endif
             @if(request.caller().administrator())
-              <a class="button button--quiet" href="${Url.of("/access", "place", folder.bucket() + "/" + folder.prefix())}">@template.frame.icon("people")Who has access</a>
+              <a class="button button--quiet" href="${Url.of("/access", "place", folder.bucket() + "/" + folder.prefix())}">@template.frame.icon("people")Manage access</a>
             @endif
         @endif
       </div>

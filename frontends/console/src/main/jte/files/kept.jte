@@ -15,7 +15,7 @@
     @if(kept.requests() > 1)
       because it was downloaded ${kept.requests()} times.
     @else
-      ${file.bucket().system() ? "unless you save it to Files" : "by a rule of its bucket"}.
+      ${file.bucket().system() ? "unless you save it to Files" : "under the bucket’s retention rule"}.
     @endif
   @endif
 </p>

@@ -21,33 +21,33 @@
 @if(listing.empty() && view.complete())
   <div class="empty">
     @if(view.deleted())
-      <h3>No deleted files here</h3>
+      <h3>The trash is empty</h3>
     @elseif(!folder.allows(request.caller(), Right.READ))
-      <h3>You may not see the files here</h3>
-      <p>${folder.allows(request.caller(), Right.WRITE) ? "You can upload into this folder." : "Ask your administrator if you need them."}</p>
+      <h3>You don’t have permission to view these files</h3>
+      <p>${folder.allows(request.caller(), Right.WRITE) ? "You can upload into this folder." : "Ask your administrator if you need access."}</p>
     @else
       <h3>This folder is empty</h3>
-      <p>${folder.allows(request.caller(), Right.WRITE) ? "Drop files or folders on this page, or choose Upload." : "Files appear here when someone stores them."}</p>
+      <p>${folder.allows(request.caller(), Right.WRITE) ? "Drop files or folders on this page, or choose Upload." : "Files appear here when someone uploads them."}</p>
     @endif
   </div>
 @else
   <form class="stack" method="post" data-toasts>
     <p class="selection-hint">
       @if(view.deleted())
-        Select files or folders to restore them, or to delete them for good.
+        Select files or folders to restore or permanently delete them.
       @elseif(view.complete())
-        ${listing.folders().isEmpty() ? "" : formats.count(listing.folders().size(), "folder") + ", "}${formats.count(listing.files().size(), "file")}${listing.folders().isEmpty() ? ", " + formats.size(listing.sizeBytes()) : ""}. Select some to run a program on them, or to share or delete them.
+        ${listing.folders().isEmpty() ? "" : formats.count(listing.folders().size(), "folder") + ", "}${formats.count(listing.files().size(), "file")}${listing.folders().isEmpty() ? ", " + formats.size(listing.sizeBytes()) : ""}. Select items to share, move or process them.
       @else
-        Select files to run a program on them, or to share or delete them.
+        Select items to share, move or process them.
       @endif
     </p>
-    <div class="selection" role="group" aria-label="Actions for the selection">
+    <div class="selection" role="group" aria-label="Selection actions">
       <p role="status"><b></b> <span></span></p>
       @if(view.deleted())
         <input type="hidden" name="in-trash" value="on">
         <button class="button" formaction="${folder.url("/undelete")}" disabled="${!deletes}">@template.frame.icon("again")Restore</button>
         @if(deletes)
-          <button class="button" formaction="${folder.url("/purge-dialog")}">@template.frame.icon("delete")Delete for good</button>
+          <button class="button" formaction="${folder.url("/purge-dialog")}">@template.frame.icon("delete")Delete permanently</button>
         @endif
       @else
         @if(!view.complete())@template.files.selectAll(folder.url("/all"), "Select all in this folder")@endif
@@ -56,12 +56,12 @@
       @if(request.caller().administrator())
         <button class="button" formaction="${folder.url("/erase-dialog")}" data-single>@template.frame.icon("warning")Erase</button>
       @endif
-      <button class="button button--quiet button--icon" type="button" aria-label="Clear the selection" data-select-none>@template.frame.icon("close")</button>
+      <button class="button button--quiet button--icon" type="button" aria-label="Clear selection" data-select-none>@template.frame.icon("close")</button>
     </div>
     @if(!listing.sorted() && !view.deleted())
-        <p class="small muted">This folder has more than ${formats.number(Listing.SORTED_ENTRIES)} entries, so it can’t be sorted. It is listed character by character: bed10 comes before bed2.</p>
+        <p class="small muted">This folder has more than ${formats.number(Listing.SORTED_ENTRIES)} entries, so it can’t be sorted. Names are in character order, so bed10 comes before bed2.</p>
       @elseif(listing.sorted() && !view.query().sorts(listing, view.sizes()))
-        <p class="small muted">The folders here hold too much to be sorted in this way, so they are listed by name.</p>
+        <p class="small muted">These folders are too large to sort by this column, so they are listed by name.</p>
       @endif
       <table class="table ${view.deleted() ? "" : "table--files"}">
       <caption class="sr-only">Folders and files in ${formats.name(folder.name())}</caption>
@@ -71,11 +71,11 @@
           <th class="table__name" scope="col" aria-sort="${listing.sorted() ? order.of(Column.NAME) : null}">
               @template.files.sort(view, Column.NAME, "Name")
               @if(listing.sorted())
-                <span class="narrow-only table__sorts">@template.files.sort(view, Column.SIZE, "Size")@template.files.sort(view, Column.TIME, "Changed")</span>
+                <span class="narrow-only table__sorts">@template.files.sort(view, Column.SIZE, "Size")@template.files.sort(view, Column.TIME, "Modified")</span>
               @endif
             </th>
             <th class="num wide-only" scope="col" aria-sort="${listing.sorted() ? order.of(Column.SIZE) : null}">@template.files.sort(view, Column.SIZE, "Size")</th>
-            <th class="wide-only" scope="col" aria-sort="${listing.sorted() ? order.of(Column.TIME) : null}">@template.files.sort(view, Column.TIME, view.deleted() ? "Deleted" : "Changed")</th>
+            <th class="wide-only" scope="col" aria-sort="${listing.sorted() ? order.of(Column.TIME) : null}">@template.files.sort(view, Column.TIME, view.deleted() ? "Deleted" : "Modified")</th>
             @if(!view.deleted())<th class="table__menu" scope="col"><span class="sr-only">Actions</span></th>@endif
         </tr>
       </thead>

@@ -10,7 +10,7 @@
   <div class="card">
     @if(!open.isEmpty())
       <div class="picker__place">
-        <button class="button button--quiet button--icon" type="button" hx-post="${view.url(KeyPaths.parent(open))}" aria-label="Folder above">@template.frame.icon("left")</button>
+        <button class="button button--quiet button--icon" type="button" hx-post="${view.url(KeyPaths.parent(open))}" aria-label="Parent folder">@template.frame.icon("left")</button>
         <b>${formats.name(open)}</b>
         @if(!view.inputs())
           <input type="hidden" name="target" value="${Url.encode(open)}">
@@ -35,7 +35,7 @@
       @if(view.moreUrl().isPresent())
         <li><button class="file" type="button" hx-post="${view.moreUrl().get()}">@template.frame.icon("right")<span>Next page</span></button></li>
       @elseif(paths.isEmpty())
-        <li class="muted">${view.inputs() ? "Nothing is here." : "There are no more folders here."}</li>
+        <li class="muted">${view.inputs() ? "This folder is empty." : "No subfolders."}</li>
       @elseif(open.isEmpty() && view.listing().empty())
         <li><button class="file" type="button" hx-post="${view.url(KeyPaths.parent(paths.getFirst()))}">@template.frame.icon("plus")<span>Add more</span></button></li>
       @endif

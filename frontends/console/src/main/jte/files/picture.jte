@@ -6,7 +6,7 @@
 <div class="stack picture" hx-target="this" hx-swap="outerHTML" hx-push-url="false" hx-sync="this:replace">
   <div class="card preview"><img src="${view.url("/picture", page)}" alt="Preview"></div>
   @if(picture.pages() > 1)
-    <div class="row" role="group" aria-label="Pages of the image">
+    <div class="row" role="group" aria-label="Image pages">
       <button class="button button--icon" id="picture-previous" type="button" hx-get="${view.url("/picture-view", page - 1)}" disabled="${page == 1}" aria-label="Previous page">@template.frame.icon("left")</button>
       <label>Page <input class="input" id="picture-page" type="number" name="page" value="${page}" min="1" max="${picture.pages()}" hx-get="${view.url("/picture-view", "")}" hx-validate="true"> of ${picture.morePages() ? "at least " : ""}${request.formats().number(picture.pages())}</label>
       <button class="button button--icon" id="picture-next" type="button" hx-get="${view.url("/picture-view", page + 1)}" disabled="${page == picture.pages()}" aria-label="Next page">@template.frame.icon("right")</button>

@@ -21,11 +21,11 @@
     </table>
   </div>
 @elseif(preview instanceof Preview.Parquet)
-  <p class="muted" hx-post="${Folder.urlOf(file.ref(), "/rows")}" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Reading the first rows …</p>
+  <p class="muted" hx-post="${Folder.urlOf(file.ref(), "/rows")}" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Loading rows…</p>
 @elseif(preview instanceof Preview.Image)
   <div class="card preview"><img src="${Folder.urlOf(file.ref(), "/image")}" alt="Preview"></div>
 @elseif(preview instanceof Preview.Converted)
-  <p class="muted" hx-get="${Folder.urlOf(file.ref(), "/picture-view")}" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Loading the preview …</p>
+  <p class="muted" hx-get="${Folder.urlOf(file.ref(), "/picture-view")}" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Loading preview…</p>
 @elseif(preview instanceof Preview.Sheet sheet)
   <nav class="tabs tabs--wrapped" aria-label="Sheets">
     @for(int i = 0; i < sheet.names().size(); i++)
@@ -44,5 +44,5 @@
     <iframe class="card document" src="${url}" title="Preview"></iframe>
   @endif
 @elseif(preview instanceof Preview.Unreadable)
-  <p class="problem">This version can’t be read at the moment. Try again, or tell your administrator.</p>
+  <p class="problem">This version can’t be read at the moment. Try again, or contact your administrator.</p>
 @endif

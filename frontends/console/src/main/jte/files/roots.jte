@@ -10,12 +10,12 @@
 <div class="page__body">
   @if(view.folders().isEmpty())
     <div class="card empty">
-      <h2>No place for files yet</h2>
-      <p>${administrator ? "Files are stored in buckets. Create the first one with New bucket." : "Ask your administrator for a bucket."}</p>
+      <h2>No buckets yet</h2>
+      <p>${administrator ? "Files are stored in buckets. Choose New bucket to create one." : "Ask your administrator for a bucket."}</p>
     </div>
   @else
     <section aria-labelledby="buckets">
-      <div class="section-head"><h2 id="buckets">Buckets</h2><p>Each has its own files, and its own rules for who may use them</p></div>
+      <div class="section-head"><h2 id="buckets">Buckets</h2><p>Top-level folders, each with its own permissions</p></div>
       <ul class="roots">
         @for(var folder : view.folders())
           <li class="card card--padded"><a class="file file--folder" href="${folder.url()}">@template.frame.icon("folder")<span>${folder.bucket().value()}${folder.prefix().isEmpty() ? "" : "/" + request.formats().name(folder.prefix())}</span></a>@template.files.bucketUse(formats = request.formats(), usage = folder.prefix().isEmpty() ? usages.get(folder.bucket()) : null)</li>

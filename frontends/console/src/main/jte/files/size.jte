@@ -2,7 +2,7 @@
 @param dev.millrace.console.files.FolderSize view
 !{var size = request.formats().size(view.sizeBytes());}
 @if(view.nextUrl().isPresent())
-  <span hx-get="${view.nextUrl().get()}" hx-trigger="intersect once" hx-target="this" hx-swap="outerHTML">Counting …</span>
+  <span hx-get="${view.nextUrl().get()}" hx-trigger="intersect once" hx-target="this" hx-swap="outerHTML">Counting…</span>
 @elseif(!view.complete())
   <span>Over ${size}</span>
 @else

@@ -13,8 +13,8 @@
   <li class="is-asking" data-kind="existing">
     <span></span><span class="is-warn"></span>
     <div class="row">
-      <label class="check"><input type="checkbox">For all</label>
-      <button class="button" type="button" data-upload="add">Add as version</button>
+      <label class="check"><input type="checkbox">Apply to all</label>
+      <button class="button" type="button" data-upload="add">Add as new version</button>
       <button class="button" type="button" data-upload="both">Keep both</button>
       <button class="button button--quiet" type="button" data-upload="skip">Skip</button>
     </div>
@@ -24,8 +24,8 @@
   <li class="is-asking" data-kind="replacing">
     <span></span><span class="is-warn"></span>
     <div class="row">
-      <label class="check"><input type="checkbox">For all</label>
-      <button class="button button--danger" type="button" data-upload="replace">Replace for good</button>
+      <label class="check"><input type="checkbox">Apply to all</label>
+      <button class="button button--danger" type="button" data-upload="replace">Replace permanently</button>
       <button class="button" type="button" data-upload="both">Keep both</button>
       <button class="button button--quiet" type="button" data-upload="skip">Skip</button>
     </div>

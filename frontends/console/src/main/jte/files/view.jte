@@ -11,21 +11,21 @@
 `, content = @`
 <div class="page__body">
   <div class="stack" id="viewer" data-item="${dev.millrace.console.files.Selection.item(file.bucket(), file.key().value(), false)}">
-    <nav class="row" aria-label="Files of the list">
+    <nav class="row" aria-label="File navigation">
       <a class="button" href="${view.url(view.neighbours().previous())}" data-key="ArrowLeft">@template.frame.icon("left")Previous</a>
       <a class="button" href="${view.url(view.neighbours().next())}" data-key="ArrowRight">Next@template.frame.icon("right")</a>
-      <a class="button button--quiet button--icon push" href="${view.listUrl()}" data-key="Escape" aria-label="Close the preview">@template.frame.icon("close")</a>
+      <a class="button button--quiet button--icon push" href="${view.listUrl()}" data-key="Escape" aria-label="Close preview">@template.frame.icon("close")</a>
     </nav>
     <p class="muted">
-      Version of ${request.formats().time(file.createdMillis())} · ${request.formats().size(file.sizeBytes())}.
+      Version from ${request.formats().time(file.createdMillis())} · ${request.formats().size(file.sizeBytes())}.
       @if(view.preview() instanceof Preview.None)
         This file has no preview.
       @elseif(view.preview() instanceof Preview.Parquet)
         Up to 100 rows are shown.
       @elseif(view.preview() instanceof Preview.Converted)
-        This preview is a reduced copy.
+        This preview is scaled down.
       @elseif(!view.preview().whole())
-        This is only its beginning. Download it to see all.
+        Showing the start of the file. Download it to see the rest.
       @endif
     </p>
     @template.files.preview(file = file, preview = view.preview(), sort = view.order().parameter())

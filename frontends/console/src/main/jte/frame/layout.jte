@@ -13,12 +13,12 @@
 !{var name = request.caller().name();}
 !{var manage = Section.manage(request.caller());}
 @template.frame.document(title = title, content = @`
-<a class="skip" href="#main">Skip to the content</a>
+<a class="skip" href="#main">Skip to content</a>
 <div class="app" id="app" hx-boost="true" hx-history-elt>
   <header class="side">
     <a class="brand" href="/">@template.frame.logo()</a>
     <form class="search" role="search" aria-label="Files" action="/find">
-      @template.frame.icon("search")<input class="input" id="find" type="search" name="find" value="${find}" placeholder="Find files" aria-label="Find files" aria-keyshortcuts="/"><kbd class="wide-only" aria-hidden="true">/</kbd>
+      @template.frame.icon("search")<input class="input" id="find" type="search" name="find" value="${find}" placeholder="Search files" aria-label="Search files" aria-keyshortcuts="/"><kbd class="wide-only" aria-hidden="true">/</kbd>
       @if(!near.isEmpty())<input type="hidden" name="near" value="${near}">@endif
     </form>
     <nav class="nav" aria-label="Main">
@@ -66,9 +66,9 @@
 <dialog class="dialog" id="session" aria-labelledby="session-title">
   <form hx-post="/sign-in/again">
     <div class="dialog__body">
-      <h2 id="session-title">Your session has ended</h2>
-      <p>Sign in again to continue. What you have entered is still there.</p>
-      <div class="field"><label for="session-name">Account</label><input class="input" id="session-name" name="name" value="${name}" autocomplete="username" readonly></div>
+      <h2 id="session-title">Session expired</h2>
+      <p>Sign in again to continue. You won’t lose anything that you have entered.</p>
+      <div class="field"><label for="session-name">Username</label><input class="input" id="session-name" name="name" value="${name}" autocomplete="username" readonly></div>
       <div class="field"><label for="session-password">Password</label><input class="input" id="session-password" name="password" type="password" autocomplete="current-password" required autofocus></div>
       <div class="stack" data-step></div>
       <div hx-get="/sign-in/openid-link" hx-trigger="intersect once" hx-swap="outerHTML"></div>

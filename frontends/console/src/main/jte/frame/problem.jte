@@ -5,5 +5,5 @@
   <div class="row">@for(var button : view.buttons())<a class="button" href="${button.url()}">${button.label()}</a>@endfor</div>
 @endif
 @if(!view.details().isEmpty())
-  <details><summary>Details for your administrator</summary><pre>${view.details()}</pre></details>
+  <details><summary>Technical details</summary><pre>${view.details()}</pre></details>
 @endif

@@ -6,6 +6,6 @@
   <p>${text}</p>
   ${action}
   @if(closes)
-    <button class="button button--quiet button--icon" type="button" aria-label="Close the message" data-close>@template.frame.icon("close")</button>
+    <button class="button button--quiet button--icon" type="button" aria-label="Dismiss" data-close>@template.frame.icon("close")</button>
   @endif
 </div>

@@ -4,7 +4,7 @@
 @param JobForm.View view
 @template.frame.layout(request = request, title = "New job", above = java.util.List.of(new Breadcrumb("Jobs", "/jobs")), content = @`
 <div class="page__body">
-  <p class="status-line">Run a program on your files. <span>They stay as they are.</span></p>
+  <p class="status-line">Run a program on your files. <span>The input files aren’t changed.</span></p>
   <form class="card card--padded stack job-form" method="post" action="/jobs">
     @template.files.picker(request = request, view = view.inputs())
     <div class="field">
@@ -14,7 +14,7 @@
           <option value="${instruction.name()}" selected="${view.program().chosen().filter(it -> it.name().equals(instruction.name())).isPresent()}">${instruction.name()}</option>
         @endfor
         @if(request.caller().administrator() || request.caller().mayRunCommands())
-          <option value="${JobForm.COMMAND}" selected="${view.program().chosen().isEmpty()}">A shell command</option>
+          <option value="${JobForm.COMMAND}" selected="${view.program().chosen().isEmpty()}">Shell command</option>
         @endif
       </select>
     </div>
@@ -22,10 +22,10 @@
     <label class="check"><input type="checkbox" name="save">Save the result to Files</label>
     <div class="stack if-checked">
       @template.files.picker(request = request, view = view.output())
-      @template.frame.field(label = "Name", name = "name", required = false, hint = "Without one, it is named after your files.")
-      <label class="check"><input type="checkbox" name="replace">Replace what has this name</label>
+      @template.frame.field(label = "Name", name = "name", required = false, hint = "By default, the result is named after the input files.")
+      <label class="check"><input type="checkbox" name="replace">Replace existing files with this name</label>
     </div>
-    <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("run")Start the job</button></div>
+    <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("run")Start job</button></div>
   </form>
 </div>
 `)

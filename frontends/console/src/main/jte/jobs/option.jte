@@ -9,10 +9,10 @@
   <div class="field">
     <label for="${name}">${option.name()}@if(!required) <span class="muted">(optional)</span>@endif</label>
     @if(option.use() == Option.Use.REPEATED)
-      <textarea class="input" id="${name}" name="${name}" rows="2" placeholder="One on each line" autocapitalize="none" spellcheck="false" aria-describedby="${name}-hint"></textarea>
+      <textarea class="input" id="${name}" name="${name}" rows="2" placeholder="One per line" autocapitalize="none" spellcheck="false" aria-describedby="${name}-hint"></textarea>
     @elseif(option.value() instanceof Option.Value.Choice choice)
       <select class="input" id="${name}" name="${name}" required="${required}" aria-describedby="${name}-hint">
-        <option value="">${option.usual().isEmpty() ? "Not chosen" : option.usual() + " (the default)"}</option>
+        <option value="">${option.usual().isEmpty() ? "Not set" : option.usual() + " (default)"}</option>
         @for(var word : choice.words())
           <option value="${word}">${word}</option>
         @endfor

@@ -7,9 +7,9 @@
 <section class="page__body page__body--lead attention" id="attention" aria-labelledby="attention-title">
   <span hidden hx-get="/attention" hx-trigger="every 60s" hx-target="#attention" hx-swap="outerHTML"></span>
   @if(view.items().isEmpty())
-    <h2 id="attention-title">What needs you can’t be read at the moment. Millrace keeps trying.</h2>
+    <h2 id="attention-title">Couldn’t load the items that need attention. Retrying…</h2>
   @elseif(items.isEmpty())
-    <h2 id="attention-title">Nothing new waits for you.</h2>
+    <h2 id="attention-title">No new items to review.</h2>
   @else
     <h2 class="status-line" id="attention-title">${view.summary(formats)}</h2>
     <form method="post" action="/attention/seen" data-toasts>
@@ -29,10 +29,10 @@
       </ul>
     </form>
     @if(view.hasMore())
-      <p class="small">These are the first ${items.size()}. The next ones come when you mark these as seen. <a href="/analyses">Analyses</a> lists all recordings.</p>
+      <p class="small">Showing the first ${items.size()}. Mark them as seen to show more. <a href="/analyses">Analyses</a> lists all recordings.</p>
     @endif
   @endif
   @if(view.items().filter(it -> it.hasAnalyses() || it.recordings() > 0).isPresent())
-    <p class="fine-print"><b>This is not an alarm system.</b> A recording is listed only after it was stored and analysed.@if(!items.isEmpty()) If you may write to its folder, marking it as seen takes it off everyone’s list.@endif</p>
+    <p class="fine-print"><b>This is not an alarm system.</b> A recording is listed only after it has been uploaded and analysed.@if(!items.isEmpty()) If you have write access to its folder, marking it as seen removes it from everyone’s list.@endif</p>
   @endif
 </section>

@@ -7,7 +7,7 @@
     <div class="notice notice--warn">
       <span class="notice__mark">@template.frame.icon("warning")</span>
       <div class="notice__text">
-        <p><b>This store is paused.</b> Nothing expires, runs or alerts by itself until you confirm its restore.</p>
+        <p><b>This store is paused.</b> Expiry, automatic jobs and alerts are suspended until you confirm the restore.</p>
         <p><a href="/backup">Review the restore</a></p>
       </div>
     </div>

@@ -5,7 +5,7 @@
 <section id="machines" aria-labelledby="machines-title">
   <div class="section-head">
     <h2 id="machines-title">Machines</h2>
-    <p>A wheel fills as its machine gets busy</p>
+    <p>Each wheel shows the machine’s load</p>
     <a href="/machines">Manage machines</a>
   </div>
   <div class="map">
@@ -22,7 +22,7 @@
             <p><b class="num">${request.formats().size(view.readBytesPerSecond())}/s</b> read by jobs</p>
           @endif
           @if(first == 0 && view.store().growthBytesPerSecond().isPresent())
-            <p><b class="num">${request.formats().size(view.store().growthBytesPerSecond().get())}/s</b> newly stored</p>
+            <p><b class="num">${request.formats().size(view.store().growthBytesPerSecond().get())}/s</b> written</p>
           @endif
         </div>
       @endif

@@ -5,11 +5,11 @@
     <div class="notice notice--warn">
       <span class="notice__mark">@template.frame.icon("space")</span>
       <div class="notice__text">
-        <h2>Space is running out</h2>
+        <h2>Storage is almost full</h2>
         @for(var warning : view)
           <p>The ${warning}.</p>
         @endfor
-        <p>Delete files and their old versions for good, or have the quota raised.</p>
+        <p>Permanently delete files or old versions, or ask for a larger quota.</p>
       </div>
     </div>
   </div>

@@ -11,11 +11,11 @@
   <div class="status status--${safety.tone()}" id="safety">
     <span class="status__mark">@template.frame.icon(safety.icon())</span>
     <p class="status-line" role="status">${safety.sentence()} <span>${safety.rest()}</span></p>
-    <p class="status__detail">${safety.detail()}@if(view.store().backupMillis().isPresent()) Last backup: ${request.formats().time(view.store().backupMillis().get())}.@endif@if(health.nodes() > 1) ${health.nodesAnswering()} of ${health.nodes()} ${health.nodes() == health.domains() ? "machines" : "nodes"} answer.@endif</p>
+    <p class="status__detail">${safety.detail()}@if(view.store().backupMillis().isPresent()) Last backup: ${request.formats().time(view.store().backupMillis().get())}.@endif@if(health.nodes() > 1) ${health.nodesAnswering()} of ${health.nodes()} ${health.nodes() == health.domains() ? "machines" : "nodes"} online.@endif</p>
   </div>
   @if(!concerns.isEmpty())
     <section id="concerns" aria-labelledby="concerns-title">
-      <h2 class="sr-only" id="concerns-title">What needs you</h2>
+      <h2 class="sr-only" id="concerns-title">Warnings</h2>
       <div class="columns">
         @for(var problem : concerns)
           @template.overview.concern(problem)
@@ -33,7 +33,7 @@
         <a href="/jobs">All jobs</a>
       </div>
       @if(view.jobs().isEmpty())
-        <div class="card empty"><p>The jobs can’t be read at the moment. Millrace keeps trying.</p></div>
+        <div class="card empty"><p>Couldn’t load jobs. Retrying…</p></div>
       @elseif(view.jobs().get().jobs().isEmpty())
         @template.jobs.none()
       @else

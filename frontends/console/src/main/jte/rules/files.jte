@@ -10,7 +10,7 @@
       <p>
         <a href="${Folder.urlOf(ObjectRef.current(bucket, file.key()))}">${file.key().value()}</a><br>${dev.millrace.console.frame.Prose.withoutCommands(file.reason())}
         @if(file.job().isPresent())
-          (<a href="/jobs/${file.job().get().toString()}">its job</a>)
+          (<a href="/jobs/${file.job().get().toString()}">view job</a>)
         @endif
       </p>
     @endfor

@@ -3,7 +3,7 @@
 @param RulePages.Orphans view
 @if(!view.found().outputs().isEmpty())
   <section class="card card--padded stack job-text" aria-labelledby="orphans">
-    <h2 id="orphans">Results whose files are gone</h2>
+    <h2 id="orphans">Results whose input files were deleted</h2>
     <p>
       @for(var output : view.found().outputs())
         ${output}<br>

@@ -22,9 +22,9 @@
             <option selected="${account.equals(details.rule().owner())}">${account}</option>
           @endfor
         </select>
-        <p class="field__hint" id="owner-hint">The rule acts with the rights and the quota of this account.</p>
+        <p class="field__hint" id="owner-hint">The rule runs with this account’s permissions and quota.</p>
       </div>
-      <div class="row"><button class="button" type="submit">Give the rule to this account</button></div>
+      <div class="row"><button class="button" type="submit">Change owner</button></div>
     </form>
   @endif
   @template.rules.files(title = "Failed", bucket = details.definition().bucket(), files = details.failures())

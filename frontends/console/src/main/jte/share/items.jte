@@ -19,12 +19,12 @@
           !{var name = request.formats().name(scope.toString());}
           <tr>
             <th scope="row"><a href="${Folder.containing(item.bucket(), item.path()).url("", "file", scope.folder() ? "" : item.path())}">${name}</a></th>
-            <td>${scope.folder() ? "The folder" : item.version().isPresent() ? "One version" : "The newest version"}</td>
+            <td>${scope.folder() ? "Folder" : item.version().isPresent() ? "Fixed version" : "Latest version"}</td>
             <td class="num">
               @if(view.items().size() > 1)
                 <button class="button" type="button" hx-post="/links/${view.id()}/revoke?item=${view.itemIds().get(i)}" aria-label="Remove ${name} from the link">Remove</button>
               @else
-                <button class="button" type="button" hx-get="/links/${view.id()}/revoke">Revoke the link</button>
+                <button class="button" type="button" hx-get="/links/${view.id()}/revoke">Revoke link</button>
               @endif
             </td>
           </tr>

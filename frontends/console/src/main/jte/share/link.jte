@@ -10,12 +10,12 @@
     <h1 class="voice">${formats.name(view.name())}</h1>
   </div>
   <div class="row parcel__action">
-    <a class="button button--primary button--large" href="${view.downloadOf(view.path())}">@template.frame.icon("download")${view.file().map(file -> "Download, " + formats.size(file.sizeBytes())).orElse("Download all as ZIP")}</a>
+    <a class="button button--primary button--large" href="${view.downloadOf(view.path())}">@template.frame.icon("download")${view.file().map(file -> "Download (" + formats.size(file.sizeBytes()) + ")").orElse("Download all as ZIP")}</a>
     @if(!view.path().isEmpty())
-      <a class="button" href="${view.parentPage()}">@template.frame.icon("left")Folder above</a>
+      <a class="button" href="${view.parentPage()}">@template.frame.icon("left")Parent folder</a>
     @endif
     @if(view.listing().isPresent() && about.limit().isPresent())
-      <p class="muted small">The ZIP counts as one download, and so does each single file.</p>
+      <p class="muted small">The ZIP counts as one download, as does each individual file.</p>
     @endif
   </div>
   @if(view.listing().isPresent())
@@ -44,11 +44,11 @@
     @endif
   @endif
 `, figures = @`
-  <div><dt>The link works until</dt><dd>${view.fileEndMillis().or(about::expiresMillis).map(formats::time).orElse("It is revoked")}</dd></div>
+  <div><dt>Link expires</dt><dd>${view.fileEndMillis().or(about::expiresMillis).map(formats::time).orElse("Never")}</dd></div>
   @if(about.limit().isPresent())
     <div><dt>Downloads left</dt><dd>${formats.number(about.limit().get() - about.downloads())} of ${formats.number(about.limit().get())}</dd></div>
   @endif
   @if(view.file().isPresent())
-    <div><dt>Version of</dt><dd>${formats.time(view.file().get().createdMillis())}</dd></div>
+    <div><dt>Modified</dt><dd>${formats.time(view.file().get().createdMillis())}</dd></div>
   @endif
 `)

@@ -5,32 +5,32 @@
 !{var formats = request.formats();}
 @template.frame.layout(request = request, title = "Shared links", actions = @`
   @if(request.caller().administrator())
-    <a class="button" href="${view.all() ? "/links" : "/links?all"}">${view.all() ? "Only my links" : "Links of all accounts"}</a>
+    <a class="button" href="${view.all() ? "/links" : "/links?all"}">${view.all() ? "Show my links" : "Show everyone’s links"}</a>
   @endif
 `, content = @`
 <div class="page__body">
   @if(view.page().links().isEmpty())
     <div class="card empty">
       <h2>No links yet</h2>
-      <p>A link gives a file or a folder to someone without an account. Select one in Files, and choose Share.</p>
+      <p>Links let you share files and folders with people who don’t have an account. Select an item in Files and choose Share.</p>
       <a class="button button--primary" href="/files">Go to Files</a>
     </div>
   @else
-    <p class="status-line">Anyone who has a working link can use it. <span>Revoking a link stops new downloads at once.</span></p>
+    <p class="status-line">Anyone with an active link can use it. <span>Revoking a link stops new downloads immediately.</span></p>
     <div class="card">
       <div class="scroll" tabindex="0" role="group" aria-label="Links">
         <table class="table table--stacked">
           <thead>
-            <tr><th scope="col">File or folder</th><th scope="col">State</th><th scope="col">Ends</th><th scope="col">Used</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
+            <tr><th scope="col">File or folder</th><th scope="col">Status</th><th scope="col">Expires</th><th scope="col">Usage</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
           </thead>
           <tbody>
             @for(var link : view.page().links())
               !{var end = dev.millrace.console.share.FileExpiry.of(request, link);}
             !{var place = formats.name(link.resultName().orElse(link.describe()));}
               <tr>
-                <th scope="row">${place}<br><span class="muted small">${link.uploads().isPresent() ? "For uploads" : link.recipient().isPresent() ? "For " + link.recipient().get() + ", who may " + dev.millrace.client.access.Right.words(link.rights()).replace(",", ", ") : !link.items().isEmpty() ? "A selection" : link.folder() ? "The folder" : link.resultName().isPresent() ? "The result of a job" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span>@if(!link.senders().isEmpty())<br><span class="small">From ${formats.name(String.join(", ", link.senders()))}</span>@endif@template.share.fileEnd(request, link, end)</th>
-                <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Works"; case EXPIRED -> "Expired"; case USED_UP -> "Used up"; case SUSPENDED -> !link.deleted() ? "No right to share" : !link.items().isEmpty() ? "Files deleted" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>
-                <td data-label="Ends">${end.map(it -> it.millis()).or(link::expiresMillis).map(formats::time).orElse("Never")}</td>
+                <th scope="row">${place}<br><span class="muted small">${link.uploads().isPresent() ? "Upload link" : link.recipient().isPresent() ? "For " + link.recipient().get() + ", who can " + dev.millrace.client.access.Right.words(link.rights()).replace(",", ", ") : !link.items().isEmpty() ? "Multiple items" : link.folder() ? "Folder" : link.resultName().isPresent() ? "Job result" : link.version().isPresent() ? "Fixed version" : "Latest version"}${link.hasPassword() ? ", password-protected" : ""}${view.all() ? ", by " + link.user() : ""}</span>@if(!link.senders().isEmpty())<br><span class="small">From ${formats.name(String.join(", ", link.senders()))}</span>@endif@template.share.fileEnd(request, link, end)</th>
+                <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Active"; case EXPIRED -> "Expired"; case USED_UP -> "Limit reached"; case SUSPENDED -> !link.deleted() ? "No permission to share" : !link.items().isEmpty() ? "Files deleted" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>
+                <td data-label="Expires">${end.map(it -> it.millis()).or(link::expiresMillis).map(formats::time).orElse("Never")}</td>
                 @if(link.uploads().isPresent())
                   !{var taken = link.uploads().get();}
                   <td>${formats.number(taken.files())} of ${formats.count(taken.mostFiles(), "file")}, ${formats.size(taken.bytes())} of ${formats.size(taken.mostBytes())}</td>
@@ -44,7 +44,7 @@
                     <a class="button" href="/links/${link.id()}/files" aria-label="Show files in the link to ${place}">Show files</a>
                   @endif
                   @if(link.url().isPresent())
-                    <button class="button" type="button" hx-get="/links/${link.id()}" aria-label="Copy or change the link to ${place}">Copy or change</button>
+                    <button class="button" type="button" hx-get="/links/${link.id()}" aria-label="Manage the link to ${place}">Manage</button>
                   @endif
                   <button class="button" type="button" hx-get="/links/${link.id()}/revoke" aria-label="Revoke the link to ${place}">Revoke</button>
                 </td>

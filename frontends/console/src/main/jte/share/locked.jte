@@ -1,9 +1,9 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.share.Shared.Locked view
-@template.share.parcel(title = "Password needed", content = @`
+@template.share.parcel(title = "Password required", content = @`
   <div>
-    <h1 class="voice">This link has a password</h1>
-    <p class="muted">Ask the sender for it.</p>
+    <h1 class="voice">Password required</h1>
+    <p class="muted">Ask the sender for this link’s password.</p>
   </div>
   <form class="stack" method="post" action="${view.url()}">
     @if(!view.problem().isEmpty())

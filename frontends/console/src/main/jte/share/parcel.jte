@@ -12,6 +12,6 @@
       <dl class="figures">${figures}</dl>
     @endif
   </main>
-  <footer class="fine-print">You need no account. If you did not expect this link, ask the sender first.</footer>
+  <footer class="fine-print">You don’t need an account. If you did not expect this link, ask the sender first.</footer>
 </div>
 `)

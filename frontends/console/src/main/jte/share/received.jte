@@ -7,7 +7,7 @@
   <div class="section-head"><h2 id="received">Shared with you</h2></div>
   <div class="card">
     <table class="table table--stacked">
-      <thead><tr><th scope="col">Name</th><th scope="col">From</th><th scope="col">You may</th><th scope="col"><span class="sr-only">Actions</span></th></tr></thead>
+      <thead><tr><th scope="col">Name</th><th scope="col">From</th><th scope="col">Permissions</th><th scope="col"><span class="sr-only">Actions</span></th></tr></thead>
       <tbody>
         @for(var share : shares)
           !{var name = request.formats().name(share.resultName().orElse(KeyPaths.name(share.bucket() + "/" + share.path())));}
@@ -20,8 +20,8 @@
               @endif
             </th>
             <td data-label="From">${share.user()}</td>
-            <td data-label="You may">${Right.words(share.rights()).replace(",", ", ")}</td>
-            <td class="num"><button class="button" type="button" hx-get="/received/${share.id()}/remove" aria-label="Give up ${name}">Give up</button></td>
+            <td data-label="Permissions">${Right.words(share.rights()).replace(",", ", ")}</td>
+            <td class="num"><button class="button" type="button" hx-get="/received/${share.id()}/remove" aria-label="Remove ${name}">Remove</button></td>
           </tr>
         @endfor
       </tbody>

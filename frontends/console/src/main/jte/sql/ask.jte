@@ -1,5 +1,5 @@
 @param dev.millrace.model.ObjectRef file
 !{var url = dev.millrace.console.sql.SqlPages.urlFor(file);}
 @if(url.isPresent())
-  <a class="button" href="${url.get()}">@template.frame.icon("table")Ask in SQL</a>
+  <a class="button" href="${url.get()}">@template.frame.icon("table")Query</a>
 @endif

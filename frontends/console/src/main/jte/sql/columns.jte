@@ -3,7 +3,7 @@
 @param dev.millrace.console.sql.SqlPages.Columns view
 !{var job = view.job();}
 @if(!job.summary().ended())
-  <p class="muted" hx-get="/live${job.url()}/columns" hx-trigger="every 500ms" hx-sync="this:drop" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Reading the columns …</p>
+  <p class="muted" hx-get="/live${job.url()}/columns" hx-trigger="every 500ms" hx-sync="this:drop" hx-target="this" hx-swap="outerHTML" hx-push-url="false">Loading columns…</p>
 @elseif(!job.succeeded())
   <p class="problem job-text">${job.failure()}</p>
 @else

@@ -1,25 +1,25 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.sql.SqlPages.View view
-@template.frame.layout(request = request, title = "Ask in SQL", content = @`
+@template.frame.layout(request = request, title = "SQL", content = @`
 <div class="page__body sql">
   <form class="card card--padded stack" method="post" action="/sql">
     <div class="field">
       <label for="query">Query</label>
       <textarea class="input" id="query" name="query" rows="6" required spellcheck="false" autocapitalize="none" aria-describedby="query-hint" placeholder="select ward, avg(hr) from 'mr://ward/in/*.csv' group by ward">${view.sql()}</textarea>
-      <p class="field__hint" id="query-hint">Name CSV, xlsx, Parquet or JSON files as 'mr://BUCKET/FOLDER/NAME', with * for many. They stay as they are.</p>
+      <p class="field__hint" id="query-hint">Refer to CSV, xlsx, Parquet or JSON files as 'mr://BUCKET/FOLDER/NAME', using * to match several. Queries never change your files.</p>
     </div>
     <div class="field">
-      <label for="answers">Answers about the files <span class="muted">(when a message asks, one on each line)</span></label>
+      <label for="answers">File format answers <span class="muted">(only if the query asks for them, one per line)</span></label>
       <textarea class="input" id="answers" name="answers" rows="${Math.max(1, view.answers().lines().count())}" spellcheck="false" autocapitalize="none">${view.answers()}</textarea>
     </div>
     <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("run")Run</button></div>
   </form>
   <form class="card card--padded stack" id="sql-tables" hx-preserve="true" hx-post="/sql/columns" hx-include="#answers" hx-target="#sql-columns" hx-swap="innerHTML" hx-push-url="false" hx-trigger="${view.picker().chosen().isEmpty() ? "submit" : "submit, load"}">
     <details>
-      <summary>Choose a file, and see its columns</summary>
+      <summary>Browse files and columns</summary>
       <div class="stack">
         @template.files.picker(request = request, view = view.picker())
-        <div class="row"><button class="button" type="submit">Show columns</button><span class="muted">A click on a name puts it into the query.</span></div>
+        <div class="row"><button class="button" type="submit">Show columns</button><span class="muted">Click a name to insert it into the query.</span></div>
       </div>
     </details>
     <div class="stack" id="sql-columns"></div>

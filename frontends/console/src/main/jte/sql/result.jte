@@ -6,7 +6,7 @@
 <div class="stack" data-query>
   @if(!summary.ended())
     <span hidden hx-get="/live${view.url()}" hx-trigger="every 500ms" hx-sync="this:drop" hx-target="closest [data-query]" hx-swap="outerHTML" hx-push-url="false"></span>
-    <progress max="100" value="${summary.percent()}" aria-label="Share of the files that was read"></progress>
+    <progress max="100" value="${summary.percent()}" aria-label="Query progress"></progress>
     <div class="row">
       <span class="muted">${summary.waiting().orElse("The query is running.")}</span>
       <button class="button" type="button" id="stop-${summary.job().id().toString()}" hx-preserve="true" hx-get="${summary.url()}/cancel">Stop</button>
@@ -23,7 +23,7 @@
     </div>
   @else
     <div class="row" data-toasts>
-      <h2>@if(view.table().isPresent())${view.table().get().whole() ? "" : "The first "}${request.formats().count(view.table().get().rows().size(), "row")}@else Result@endif</h2>
+      <h2>@if(view.table().isPresent())${view.table().get().whole() ? "" : "First "}${request.formats().count(view.table().get().rows().size(), "row")}@else Result@endif</h2>
       <div class="row push">
         <span class="muted">Download or save as</span>
         <button class="button" type="button" name="format" value="csv" hx-post="${view.url()}/export" hx-target="#export" hx-swap="innerHTML">CSV</button>

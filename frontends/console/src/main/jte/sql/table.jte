@@ -15,5 +15,5 @@
       </tbody>
     </table>
   </div>
-  @if(view.rounds())<p class="small muted">Numbers are rounded here. Point at one, or download the rows, for all digits.</p>@endif
+  @if(view.rounds())<p class="small muted">Numbers are rounded here. Hover over a number or download the result to see full precision.</p>@endif
 @endif

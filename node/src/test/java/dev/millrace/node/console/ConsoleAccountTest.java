@@ -42,12 +42,12 @@ final class ConsoleAccountTest {
     ConsoleUser user = console.stranger();
     assertThat(user.get("/sign-in").text()).contains("no administrator yet");
     assertThat(firstRun(user, "wrong", "root", PASSWORD).status()).isEqualTo(403);
-    assertThat(firstRun(user, code, "root", "a slip").text()).contains("the two entries differ");
+    assertThat(firstRun(user, code, "root", "a slip").text()).contains("passwords don’t match");
 
     Answer made = firstRun(user, code, "root", PASSWORD);
 
     assertThat(made.header("Set-Cookie")).contains("HttpOnly", "SameSite=Lax");
-    assertThat(user.get("/account").text()).contains("You are root", "As an administrator");
+    assertThat(user.get("/account").text()).contains("Signed in as root", "As an administrator");
     assertThat(firstRun(console.stranger(), code, "second", PASSWORD).status()).isEqualTo(403);
     assertThat(user.get("/first-run?code=" + code).header("Location")).isEqualTo("/sign-in");
   }
@@ -151,7 +151,7 @@ final class ConsoleAccountTest {
     String[] bearer = {"Authorization", "Bearer " + token};
     Answer page = user.get("/account");
     assertThat(page.body()).doesNotContain(token);
-    String revoke = page.one("[aria-label=End the token <i>cron]").attr("hx-post");
+    String revoke = page.one("[aria-label=Revoke the token <i>cron]").attr("hx-post");
     assertThat(console.add("sami", Role.USER).post(revoke).status()).isEqualTo(404);
     assertThat(console.stranger().get("/api/v1/me", bearer).body()).contains("rita");
 

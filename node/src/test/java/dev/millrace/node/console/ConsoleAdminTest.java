@@ -74,7 +74,7 @@ final class ConsoleAdminTest {
     admin.post("/people/groups", "name", "nurses");
     admin.post("/people/groups/nurses/members", "user", "ben");
     assertThat(admin.post("/people/groups/nurses/grant", "bucket", "admin").text())
-        .contains("check at least one");
+        .contains("Select at least one");
     admin.post(
         "/people/groups/nurses/grant", "bucket", "admin", "prefix", "<b>scans", "right", "read");
     assertThat(ben.get(folder).text()).contains("one.txt");
@@ -121,7 +121,7 @@ final class ConsoleAdminTest {
     assertThat(question.text()).contains("Deleted later 1 version");
     assertThat(admin.get("/settings").text()).doesNotContain("30 days");
     admin.submit(question.one("form"));
-    assertThat(admin.get("/settings").text()).contains("anna 1 For ever 30 days");
+    assertThat(admin.get("/settings").text()).contains("anna 1 Forever 30 days");
     assertThat(admin.post("/settings/buckets/anna/remove").status()).isEqualTo(409);
   }
 
@@ -157,7 +157,7 @@ final class ConsoleAdminTest {
         .allMatch(it -> it.status() == 404);
     anna.post(url, "limit", "5");
     assertThat(anna.get("/links").text()).contains("anna/report.txt", "0 of 5");
-    assertThat(admin.get("/links?all").text()).contains("by anna").doesNotContain("Copy or change");
+    assertThat(admin.get("/links?all").text()).contains("by anna").doesNotContain("Manage");
     anna.post(url + "/revoke");
     assertThat(anna.get("/links").text()).contains("No links yet");
   }

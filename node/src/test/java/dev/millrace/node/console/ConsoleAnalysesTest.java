@@ -58,7 +58,7 @@ final class ConsoleAnalysesTest {
     assertThat(anna.get(vitals.one("a:contains(Export as CSV)").attr("href")).body().lines())
         .hasSize(1410);
     String table = vitals.one("button:contains(Table)").attr("hx-get");
-    assertThat(anna.get(table + "&from=0&to=86400").text()).contains("Lowest", "A gap begins");
+    assertThat(anna.get(table + "&from=0&to=86400").text()).contains("Lowest", "Start of gap");
     assertThat(anna.get(table + "&from=60&to=180").html().select("tbody th").eachText())
         .containsExactly("1 Jan 2025, 08:01:00", "1 Jan 2025, 08:02:00", "1 Jan 2025, 08:03:00");
 
@@ -70,7 +70,7 @@ final class ConsoleAnalysesTest {
     assertThat(vitals.one(".oximetry").text()).contains("T90", "ODI 3 %", "ODI 4 %");
     assertThat(vitals.html().select("main h2").eachText())
         .startsWith("Findings")
-        .endsWith("Cleaning");
+        .endsWith("Data cleaning");
     assertThat(vitals.html().select(".events .badge").eachText().stream().distinct())
         .containsExactly("Moderate", "Mild");
     String lead = ecg.one("[data-beats]").attr("data-chart");
@@ -98,13 +98,13 @@ final class ConsoleAnalysesTest {
     console.put("ben", "ward/b.csv", TWO_ORDERS.replace("61", "62"));
     console.put("ben", "ward/seconds.csv", TABLE);
     console.put("ben", "ward/bad.csv", "no table");
-    console.put("ben", "ward/notes.md", "no recording");
+    console.put("ben", "ward/notes.md", "No recordings are selected");
     assertThat(ben.get("/analyses/ben").html().select(".badge").eachText())
         .containsExactly("Not analysed", "Not analysed", "Not analysed", "Not analysed");
 
     Answer confirm = ben.post("/analyses/ben/start", "subfolder", "ward/");
-    assertThat(confirm.text()).contains("4 recordings", "1 question is open", "1 file will fail");
-    assertThat(confirm.text()).contains("1 file left out", "notes.md");
+    assertThat(confirm.text()).contains("4 recordings", "1 question to answer", "1 file will fail");
+    assertThat(confirm.text()).contains("1 file skipped", "notes.md");
     assertThat(confirm.html().select(".status--ok")).isEmpty();
     assertThat(confirm.html().select("input[checked]")).isEmpty();
     assertThat(new Analyses(console.node(), VolunteerUse.NONE).list("ben/")).isEmpty();
@@ -119,7 +119,7 @@ final class ConsoleAnalysesTest {
         .contains("could not be analysed", "not a medical device");
     assertThat(
             ben.post("/analyses/ben/confirm", "file", "ward/a.csv", "template", "bedside").text())
-        .contains("No question is open");
+        .contains("No questions to answer");
     assertThat(ben.post("/analyses/ben/confirm", "file", "ward/notes.md").status()).isEqualTo(400);
   }
 
@@ -146,7 +146,10 @@ final class ConsoleAnalysesTest {
     assertThat(Lab.get(console.node(), Lab.ref("ida/w/analyses/a.csv/cleaned.csv")))
         .isEqualTo("Time [s],HR\n0,60\n60,61\n");
     assertThat(ida.post("/analyses/ida/confirm", "subfolder", "w/", "template", "mine").text())
-        .contains("No question is open", "First times: 0 s, 60 s", "First times: 0 s, 0.25 s");
+        .contains(
+            "No questions to answer",
+            "First timestamps: 0 s, 60 s",
+            "First timestamps: 0 s, 0.25 s");
   }
 
   @Test
@@ -194,9 +197,9 @@ final class ConsoleAnalysesTest {
         "gus", "bed 2/night.csv", "Time,HR\n2025-01-01 08:00:00,70\n2025-01-01 08:01:00,150\n");
     gus.post("/analyses/gus/start", "subfolder", "bed 1/", "subfolder", "bed 2/");
     Answer list = finished(gus, "gus");
-    assertThat(list.text()).contains("1 needs a look");
+    assertThat(list.text()).contains("1 needs review");
     assertThat(list.one("tbody tr").text())
-        .contains("bed 2", "Needs a look: moderate", "HR over 100 for 1 min");
+        .contains("bed 2", "Needs review: moderate", "HR over 100 for 1 min");
     assertThat(list.one("tbody tr .cohort__beyond").text()).isEqualTo("150");
     assertThat(list.one("tbody tr .cohort__chart path").attr("d")).startsWith("M0.0 24.0");
     Answer rising = gus.get(list.one("th a:contains(HR)").attr("href"));
@@ -254,7 +257,7 @@ final class ConsoleAnalysesTest {
     assertThat(result.text())
         .contains("HR over its limit in 3 of 3 readings", "An earlier version");
     assertThat(hugo.submit(result.one("form:contains(Analyse again)")).text())
-        .contains("Start the analysis");
+        .contains("Start analysis");
   }
 
   @Test
@@ -271,7 +274,8 @@ final class ConsoleAnalysesTest {
     assertThat(warning.text()).contains("An analysis depends on", "dora/analyses/a.csv stays");
     assertThat(dora.get("/files/dora/download?file=a.csv").status()).isEqualTo(200);
     dora.submit(warning.one("form"));
-    assertThat(dora.get("/analyses/dora").text()).contains("a.csv", "The data is deleted.");
+    assertThat(dora.get("/analyses/dora").text())
+        .contains("a.csv", "The recording has been deleted.");
 
     dora.submit(dora.post("/analyses/dora/delete-dialog", "file", "a.csv").one("form"));
     assertThat(dora.get("/analyses/dora").text()).contains("No recordings yet");

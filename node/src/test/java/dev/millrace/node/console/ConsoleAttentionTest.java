@@ -102,7 +102,7 @@ final class ConsoleAttentionTest {
     runRule("anna", Optional.empty());
 
     Answer page = anna.get("/");
-    assertThat(page.one("main h2").text()).isEqualTo("5 recordings need you.");
+    assertThat(page.one("main h2").text()).isEqualTo("5 recordings need attention");
     assertThat(names(anna))
         .containsExactly("bed10.csv", "bed2.csv", "asks.csv", "bad.csv", "short.csv");
     assertThat(page.one("#attention").text())
@@ -135,7 +135,7 @@ final class ConsoleAttentionTest {
         nurse.post("/analyses/anna/start", "file", "in/asks.csv").one("[type=radio]").attr("name");
     nurse.post("/analyses/anna/start", "file", "in/asks.csv", field, "day-first");
     await("anna");
-    assertThat(rows(anna)).noneMatch(row -> row.contains("Open question"));
+    assertThat(rows(anna)).noneMatch(row -> row.contains("Needs input"));
   }
 
   @Test
@@ -148,7 +148,7 @@ final class ConsoleAttentionTest {
     console.put("ben", "findings/smith/night/notes.csv", "private");
 
     Answer list = doctor.get("/analyses/ben?folder=in/smith/");
-    assertThat(list.one("tbody tr").text()).contains("Needs a look", "lowest 61");
+    assertThat(list.one("tbody tr").text()).contains("Needs review", "lowest 61");
     Answer panel = doctor.get("/files/ben?folder=in/smith/&file=in/smith/night.csv");
     Answer report = doctor.get(panel.one("a:contains(Open the report)").attr("href"));
     assertThat(report.one(".status-line").text())
@@ -264,7 +264,7 @@ final class ConsoleAttentionTest {
         .anyMatch(row -> row.contains("Rule stopped"))
         .noneMatch(row -> row.contains("emil"));
     IntStream.range(0, 3).forEach(_ -> markFirst(dora));
-    assertThat(dora.get("/").text()).contains("Nothing new waits for you");
+    assertThat(dora.get("/").text()).contains("No new items to review");
     console.stranger().put(upload + "/three.txt", "3");
     assertThat(rows(dora)).singleElement().asString().contains("1 file was sent");
     assertThat(audit("dora")).contains("mark-seen rule plans");
@@ -351,7 +351,7 @@ final class ConsoleAttentionTest {
     String end = made.one(".file-end b").text();
     String link = made.one(".copy input").val().replace("https://ward.example.org", "");
     assertThat(console.stranger().get(link, "Accept", "text/html").text())
-        .contains("The link works until " + end);
+        .contains("Link expires " + end);
     assertThat(kim.get("/links").one("[data-label=Ends]").text()).isEqualTo(end);
   }
 
@@ -518,13 +518,13 @@ final class ConsoleAttentionTest {
 
     analyse("olga/new/1", List.of("olga/bed/a.csv"));
     analyse("olga/new/2", List.of("olga/bed/a.csv"));
-    assertThat(olga.get("/").one("main h2").text()).isEqualTo("1 recording needs you.");
+    assertThat(olga.get("/").one("main h2").text()).isEqualTo("1 recording needs attention");
     assertThat(olga.get("/analyses/olga?folder=new/").text()).contains("1 of 1 recording analysed");
     console.put("olga", "bed/a.csv", night(95));
     assertThat(rows(olga))
         .singleElement()
         .asString()
-        .containsSubsequence("Needs a look: severe", "Outdated", "lowest 61");
+        .containsSubsequence("Needs review: severe", "Outdated", "lowest 61");
     markFirst(olga);
     assertThat(rows(olga)).isEmpty();
   }

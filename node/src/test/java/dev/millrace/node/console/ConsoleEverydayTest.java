@@ -192,7 +192,7 @@ final class ConsoleEverydayTest {
     assertThat(names("&kind=document&in=jane&from=2020-01-01")).containsExactly("blot-b.pdf");
     assertThat(names("&to=2020-01-01")).isEmpty();
     assertThat(jane.get("/find?find=blot").text())
-        .contains("Searched all current files", "Search deleted files")
+        .contains("Searched all current files", "Search the trash")
         .doesNotContain("private");
     for (String bad : List.of("from=soon", "kind=x", "near=%20", "in=/")) {
       assertThat(jane.get("/find?find=blot&" + bad).status()).as(bad).isEqualTo(400);
@@ -248,7 +248,7 @@ final class ConsoleEverydayTest {
     String all = jane.get("/find/all?find=yield").one("input").val();
     String move = jane.post("/find/selection/move", "items", all).header("Location");
     assertThat(jane.post(move, "items", all + " mark/x", "target", "jane/").text())
-        .contains("several buckets");
+        .contains("Select files from one bucket");
     jane.finish(jane.post(move, "items", all, "target", "jane/", "new-folder", "All"));
     assertThat(keys("All/"))
         .containsExactly("All/a/yield.csv", "All/b/yield.csv", "All/yields/yield.csv");
@@ -324,7 +324,7 @@ final class ConsoleEverydayTest {
     assertThat(admin.get("/files/vault?file=b").text()).contains("No expiry date", "Locked until");
     assertThat(admin.get("/settings").text())
         .contains(
-            "2 days (lifecycle rule 'scratch', prefix tmp/) all others: For ever",
+            "2 days (lifecycle rule 'scratch', prefix tmp/) all others: Forever",
             "locked for 1 year");
     assertThat(admin.post("/files/vault/share?folder=tmp/", "file", "tmp/a", "days", "30").text())
         .contains("expires before the link", "A lifecycle rule")
@@ -358,10 +358,10 @@ final class ConsoleEverydayTest {
                 new BucketName("full"), Optional.of(5L), Optional.empty()));
     Answer refused = full.post("/files/full/copy", "file", "a", "target", "full/");
     assertThat(refused.text())
-        .contains("4 B of 5 B", "Delete files for good")
+        .contains("4 B of 5 B", "Permanently delete some files")
         .doesNotContain("millrace");
     assertThat(refused.html().select("a").eachText())
-        .containsExactly("Show deleted files", "Show my space");
+        .containsExactly("Open trash", "View storage usage");
     for (String url :
         List.of(
             "/files/full/view?file=b",
@@ -371,7 +371,7 @@ final class ConsoleEverydayTest {
             "/jobs/" + "0".repeat(32))) {
       assertThat(full.get(url).one(".notice").text()).doesNotContain("millrace");
     }
-    assertThat(full.get("/").text()).contains("Nothing new").doesNotContain("alarm system");
+    assertThat(full.get("/").text()).contains("No new items").doesNotContain("alarm system");
   }
 
   private List<String> names(String filters) {

@@ -127,9 +127,9 @@ final class ConsoleFileLifeTest {
   void aMergeAsksBeforeItReplacesAFile() {
     List.of("jan/export.csv", "feb/export.csv").forEach(key -> put(key, key));
     Answer question = post("rename", "subfolder", "jan/", "name", "feb", "join", "on");
-    assertThat(question.text()).contains("Names that are taken (1)", "feb/export.csv");
+    assertThat(question.text()).contains("Name conflicts (1)", "feb/export.csv");
     assertThat(user.submit(question.one("form")).text())
-        .contains("Renamed 0 files. 1 file stays at its old name");
+        .contains("Renamed 0 files. 1 file was not moved");
     String download = "/files/" + name + "/download?file=feb/export.csv";
     assertThat(user.get(download).body()).isEqualTo("feb/export.csv");
     post(
@@ -200,10 +200,11 @@ final class ConsoleFileLifeTest {
         .asString()
         .contains("Name in use", "by " + name);
     assertThat(user.get(page + "&folder=d/&file=d/a").one(".timeline").text())
-        .contains("Deleted by " + name, "of a deleted file");
+        .contains("Deleted by " + name, "from a deleted file");
     assertThat(post("undelete", "subfolder", "d/").text())
         .contains("1 file stays in the trash, because its name is in use");
-    assertThat(post("undelete", "file", "d/a").text()).contains("1 file is a numbered copy");
+    assertThat(post("undelete", "file", "d/a").text())
+        .contains("1 file was restored as a numbered copy");
     assertThat(Lab.get(console.node(), Lab.ref(name + "/d/a (2)"))).isEqualTo("adams");
 
     Answer question = user.get("/files/" + name + "/empty-trash");
@@ -248,7 +249,7 @@ final class ConsoleFileLifeTest {
 
       Answer question = post("rename", "file", answer + "/a.csv", "name", "b.csv");
       assertThat(question.text())
-          .contains("Names that are taken", target + "cleaned.csv", "can still read its rows");
+          .contains("Name conflicts", target + "cleaned.csv", "can still read its rows");
       post(
           "rename",
           "file",

@@ -208,7 +208,7 @@ final class ConsoleFilesTest {
     put("names/e/y", "");
     assertThat(rename("file", "names/a", "b").text()).contains("it exists already");
     assertThat(rename("subfolder", "names/d/", "e").text()).contains("it exists already");
-    assertThat(rename("subfolder", "names/d/", "d/inner").text()).contains("into itself");
+    assertThat(rename("subfolder", "names/d/", "d/inner").text()).contains("inside itself");
     assertThat(rename("file", "names/a", "../a").status()).isEqualTo(400);
     assertThat(rename("file", "names/a", "n".repeat(1024)).status()).isEqualTo(400);
 
@@ -239,7 +239,7 @@ final class ConsoleFilesTest {
     String restore = user.get(Folder.urlOf(old.ref())).one("[hx-post*=/restore]").attr("hx-post");
     user.post(restore);
 
-    assertThat(user.get(Folder.urlOf(old.ref(), "/compare")).text()).contains("are the same");
+    assertThat(user.get(Folder.urlOf(old.ref(), "/compare")).text()).contains("are identical");
     assertThat(user.post(restore).status()).as("from an outdated page").isEqualTo(409);
   }
 
@@ -256,7 +256,7 @@ final class ConsoleFilesTest {
     owner.get(Folder.urlOf(file.ref(), "/view"));
     owner.get(Folder.urlOf(file.ref(), "/download"));
     assertThat(owner.get(Folder.urlOf(file.ref())).one(".kept").text())
-        .matches("Kept until \\d+ .*, by a rule of its bucket\\.");
+        .matches("Kept until \\d+ .*, under the bucket’s retention rule\\.");
     owner.get(Folder.urlOf(file.ref(), "/download"));
     assertThat(owner.get(Folder.urlOf(file.ref())).one(".kept").text())
         .endsWith("because it was downloaded 2 times.");
@@ -289,7 +289,7 @@ final class ConsoleFilesTest {
     assertThat(user.get(Folder.urlOf(numbers.ref(), "/compare")).text())
         .contains("2000 lines differ");
     Answer preview = user.get(Folder.urlOf(numbers.ref(), "/view"));
-    assertThat(preview.text()).contains("only its beginning", "a499").doesNotContain("a500");
+    assertThat(preview.text()).contains("Showing the start", "a499").doesNotContain("a500");
     ObjectInfo binary = put("limits/t", "\0\1");
     assertThat(user.get(Folder.urlOf(binary.ref(), "/compare")).text()).contains("not a text");
     assertThat(user.get(Folder.urlOf(binary.ref(), "/view")).text()).contains("no preview");
@@ -324,7 +324,7 @@ final class ConsoleFilesTest {
             "List", "Grid", "ZIP", "Run", "Copy", "Download as ZIP", "Run a program", "Copy");
     var details = guest.get(Folder.urlOf(secret.ref()));
     assertThat(details.status()).isEqualTo(404);
-    assertThat(details.body()).contains("private/secret.png” is not there");
+    assertThat(details.body()).contains("private/secret.png” was not found");
     for (String action : List.of("/view", "/compare", "/download", "/image")) {
       var refusal = guest.get(Folder.urlOf(secret.ref(), action));
       assertThat(refusal.status()).as(action).isEqualTo(403);
@@ -333,7 +333,7 @@ final class ConsoleFilesTest {
     assertThat(guest.get(url("", "") + "&find=e").body()).doesNotContain("secret");
     var zip = guest.get(url("private/", "/zip"));
     assertThat(zip.status()).isEqualTo(404);
-    assertThat(zip.body()).contains("private/” is not there");
+    assertThat(zip.body()).contains("private/” was not found");
     assertThat(guest.post(url("", "/existing"), "file", "private/secret.png").body())
         .doesNotContain("true");
     assertThat(guest.post(url("", "/delete"), "file", "guests/open").status()).isEqualTo(403);

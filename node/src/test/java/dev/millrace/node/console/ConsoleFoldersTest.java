@@ -212,7 +212,7 @@ final class ConsoleFoldersTest {
                 target);
 
     assertThat(move.apply("jane/full/").text()).contains("it exists already");
-    assertThat(move.apply("jane/from/in/x/").text()).contains("into itself");
+    assertThat(move.apply("jane/from/in/x/").text()).contains("inside itself");
     assertThat(move.apply("jane/to/").text()).contains("Moved 2 files to to", "1 link follows");
     assertThat(names(jane.get("/files/jane?folder=to/"))).containsExactly("in", "a");
     assertThat(names(jane.get("/files/jane?folder=from/"))).isEmpty();
@@ -257,7 +257,7 @@ final class ConsoleFoldersTest {
   void thePreviewOfAChatProgramDoesNotUseUpALink() {
     put("once", "secret");
     Answer made = jane.post("/files/jane/share", "file", "once", "limit", "1");
-    assertThat(made.text()).contains("works only on this PC");
+    assertThat(made.text()).contains("works only on this computer");
     String link = URI.create(made.one(".copy input").val()).getPath();
 
     for (String agent :

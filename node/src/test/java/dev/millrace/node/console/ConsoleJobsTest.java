@@ -160,7 +160,7 @@ class ConsoleJobsTest {
         .contains("99");
     assertThat(refusal("program", "--exec", "command", "cat", "path", "ada/in.txt"))
         .contains("may not run commands");
-    assertThat(ada.get("/jobs/new").text()).doesNotContain("A shell command");
+    assertThat(ada.get("/jobs/new").text()).doesNotContain("Shell command");
     assertThat(console.node().jobs().list()).hasSize(before);
   }
 

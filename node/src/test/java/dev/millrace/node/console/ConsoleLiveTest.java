@@ -43,7 +43,7 @@ class ConsoleLiveTest {
     assertThat(List.of(all, own))
         .allSatisfy(page ->
             assertThat(page.one("#safety").text())
-                .contains("on one machine", "the files are lost")
+                .contains("on one machine", "the files will be lost")
                 .doesNotContain("safe"));
     assertThat(all.html().select(".machine")).hasSize(1);
     assertThat(own.html().select(".machine, #figures, #concerns")).isEmpty();

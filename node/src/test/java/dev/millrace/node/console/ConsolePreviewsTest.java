@@ -217,7 +217,7 @@ final class ConsolePreviewsTest {
     Answer first = post("rename", "subfolder", "d/", "name", "to", "join", "on");
     post("undelete", "file", "to/b");
     Answer second = replace(first);
-    assertThat(second.text()).contains("Review the updated preview", "Names that are taken (2)");
+    assertThat(second.text()).contains("Review the updated preview", "Name conflicts (2)");
     post("share", "subfolder", "to/");
     Answer third = replace(second);
     assertThat(third.text()).contains("Review the updated preview", "link of adam");

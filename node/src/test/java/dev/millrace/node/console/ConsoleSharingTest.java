@@ -404,7 +404,7 @@ final class ConsoleSharingTest {
       assertThat(stranger.get(link + query).status()).as(query).isEqualTo(404);
     }
     assertThat(stranger.get(link, "Accept", "text/html").text())
-        .contains("asks you")
+        .contains("has requested files")
         .doesNotContain("a.txt");
     assertThat(access("jane/in/")).contains("(whoever has the link) [WRITE]");
 

@@ -42,9 +42,9 @@ final class ConsoleVolunteersTest {
       assertThat(admin.get("/machines").one(card).text())
           .contains("Paused", "<b>in use", "1.5 cores", "hours 18-08", "0 pieces checked");
 
-      assertThat(admin.get("/machines/volunteers").text()).contains("ada Stays here");
+      assertThat(admin.get("/machines/volunteers").text()).contains("ada Not allowed");
       admin.post("/machines/volunteers/buckets/ada/allow");
-      assertThat(admin.get("/machines/volunteers").text()).contains("ada May go to volunteers");
+      assertThat(admin.get("/machines/volunteers").text()).contains("ada Volunteers allowed");
       admin.post("/machines/volunteers/laptop/revoke");
       assertThat(admin.get("/machines").text()).doesNotContain("laptop");
     }

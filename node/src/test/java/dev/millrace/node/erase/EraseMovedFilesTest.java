@@ -173,7 +173,7 @@ final class EraseMovedFilesTest {
     ConsoleUser administrator = console.add("adam", Role.ADMINISTRATOR);
 
     var form = administrator.post("/files/lab/erase-dialog", "subfolder", "6/bed/").one("form");
-    assertThat(form.select("h3").eachText().getFirst()).contains("Live files", "(2)");
+    assertThat(form.select("h3").eachText().getFirst()).contains("Current files", "(2)");
     assertThat(form.select("input[aria-label$=study]").remove()).hasSize(1);
     assertThat(administrator.submit(form).text()).contains("leaflet & form, which was left out");
     assertThat(holding(node, "LEAFLET6")).containsExactly("lab/6/leaflet & form");
@@ -188,7 +188,7 @@ final class EraseMovedFilesTest {
         administrator.get("/files/lab?deleted=1").one("#listing input[type=hidden]").attr("name");
     String dialog = "/files/lab/erase-dialog";
     assertThat(administrator.post(dialog, field, "on", "file", "reused/ecg").text())
-        .contains("Will be destroyed")
+        .contains("Will be erased")
         .doesNotContain("name is in use");
 
     put(node, "lab/reused/ecg", "NEXT IN BED");

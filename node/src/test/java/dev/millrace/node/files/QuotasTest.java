@@ -56,7 +56,7 @@ final class QuotasTest {
   @Test
   void theConsoleSetsAQuotaShowsItsUseAndWarnsAt90Percent() {
     ConsoleUser anna = console.add("anna", Role.USER);
-    assertThat(admin.post("/settings/quotas/anna", "size", "100").text()).contains("no unit");
+    assertThat(admin.post("/settings/quotas/anna", "size", "100").text()).contains("with a unit");
     admin.post("/settings/quotas/anna", "size", "100 B");
     admin.submit(admin.get("/settings/quotas/anna").one("form"));
     var stored = new StoredQuotas(console.node().catalog());

@@ -113,8 +113,8 @@ final class OwnAlgorithmTest {
         """;
     ConsoleUser ann = user("ann", "it's mine.sh", script);
     Answer page = analyse(ann, "ann", "a.csv", recording(70));
-    assertThat(page.one(".status").text()).contains("Needs a look", "script reports: <img src=x");
-    assertThat(page.one(".script").text()).contains("own script", "<b>x</b> 2.5 =1+1");
+    assertThat(page.one(".status").text()).contains("Needs review", "script reports: <img src=x");
+    assertThat(page.one(".script").text()).contains("Custom script", "<b>x</b> 2.5 =1+1");
     Answer list = ann.get("/analyses/ann");
     assertThat(list.one(".cohort").text()).contains("script:<b>x</b>", "2.5 =1+1");
     assertThat(page.body() + list.body()).doesNotContain("<b>x", "<img src=x");
@@ -126,7 +126,7 @@ final class OwnAlgorithmTest {
     assertThat(analyse(ben, "ben", "calm.csv", recording(70)).one(".status-line").text())
         .isEqualTo("Could not be judged: the lab's script failed: exit code 3, 'no numpy'.");
     assertThat(analyse(ben, "ben", "fast.csv", recording(160)).one(".status").text())
-        .contains("Needs a look", "HR");
+        .contains("Needs review", "HR");
   }
 
   @Test

@@ -69,7 +69,7 @@ public final class AccessPages {
           request.call(
               AccessOperations.LIST, new ListAccess(place, Optional.empty(), accounts.isEmpty()));
     } catch (MillraceException _) {
-      request.done(message + " Whether other access remains could not be checked.", url);
+      request.done(message + " Millrace couldn’t check whether other access remains.", url);
       return;
     }
     if (report.entries().stream().anyMatch(it -> it.remainsAfter(accounts))) {
@@ -91,7 +91,7 @@ public final class AccessPages {
           new Withhold(Optional.of(user.name()), Capability.ofS3(), Set.of()));
       return "";
     } catch (MillraceException e) {
-      return " It may make buckets and publish files: " + e.getMessage();
+      return " The account can still create buckets and publish files: " + e.getMessage();
     }
   }
 
@@ -117,18 +117,18 @@ public final class AccessPages {
 
   private static void askToEnd(ConsoleRequest request) {
     new Confirmation(
-            "End this access?",
-            "Whoever relies on it in %s is refused from then on. This can’t be undone here."
+            "Revoke this access?",
+            "Anyone who relies on it will lose access to %s. This can’t be undone here."
                 .formatted(request.formats().name(request.query().required("at"))),
             "/access/end?" + request.exchange().rawQuery(),
-            "End the access")
+            "Revoke access")
         .ask(request);
   }
 
   private static void end(ConsoleRequest request) {
     Form query = request.query();
     request.call(AccessOperations.END, new EndAccess(query.required("at"), query.required("id")));
-    request.done("The access has ended.", back(query));
+    request.done("Revoked the access.", back(query));
   }
 
   private static void withhold(ConsoleRequest request) {
@@ -137,13 +137,13 @@ public final class AccessPages {
     request.call(
         AccessOperations.WITHHOLD,
         new Withhold(request.query().optional("user"), withheld, EnumSet.allOf(Capability.class)));
-    request.done("Saved what is allowed.", back(request.query()));
+    request.done("Saved the allowed actions.", back(request.query()));
   }
 
   private static void revokeKey(ConsoleRequest request) {
     String name = request.path("name");
     request.call(AccessKeyOperations.REVOKE, new RevokeKey(Optional.of(name), request.path("id")));
-    request.done("The key has ended.", personUrl(name));
+    request.done("Revoked the access key.", personUrl(name));
   }
 
   private static String back(Form query) {

@@ -70,6 +70,6 @@ public final class AccessKeyPages {
     request.call(
         AccessKeyOperations.REVOKE,
         new AccessKeyOperations.RevokeKey(Optional.empty(), request.path("id")));
-    request.done("The key no longer gives access to your account.", "/account");
+    request.done("Revoked the access key.", "/account");
   }
 }

@@ -49,7 +49,7 @@ public final class AccountPages {
     request.call(
         AccountOperations.CHANGE_PASSWORD,
         new AccountOperations.ChangePassword(form.text("password"), SignInPages.newPassword(form)));
-    request.done("Changed your password. Your other sessions have ended.", "/account");
+    request.done("Changed your password. Your other sessions were signed out.", "/account");
   }
 
   private static void setName(ConsoleRequest request) {
@@ -75,6 +75,6 @@ public final class AccountPages {
     request.call(
         AccountOperations.REVOKE_CREDENTIAL,
         new AccountOperations.RevokeCredential(Optional.empty(), request.path("id")));
-    request.done("It no longer gives access to your account.", "/account");
+    request.done("Revoked. It can no longer access your account.", "/account");
   }
 }

@@ -27,7 +27,7 @@ final class ApprovalPages {
               SignInOperations.DECIDE_APPROVAL,
               new DecideApproval(request.form().text("code"), approve));
           request.done(
-              approve ? "Approved. Go back to the program." : "Refused the program.", "/account");
+              approve ? "Approved. Go back to the program." : "Denied the request.", "/account");
         });
   }
 }

@@ -55,7 +55,7 @@ public final class SecondFactorForms {
           request.call(
               SignInOperations.REMOVE_SECOND_FACTOR,
               new RemoveSecondFactor(request.form().text("password"), request.form().text("code")));
-          request.done("Turned the second factor off.", "/account");
+          request.done("Turned off two-factor authentication.", "/account");
         });
   }
 

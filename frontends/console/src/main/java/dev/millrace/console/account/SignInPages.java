@@ -43,7 +43,9 @@ public final class SignInPages {
         request ->
             SecondFactorForms.signIn(
                 request,
-                () -> request.done("Signed in. If you were sending a form, send it again.", "")));
+                () ->
+                    request.done(
+                        "Signed in. If you were submitting a form, submit it again.", "")));
     routes.open("POST", "/sign-out", SignInPages::signOut);
     OpenIdPages.addTo(routes);
     InvitationPages.addTo(routes);
@@ -139,7 +141,7 @@ public final class SignInPages {
   /// The field `new-password`, if the field `repeated` is the same.
   public static String newPassword(Form form) {
     if (!form.text("new-password").equals(form.text("repeated"))) {
-      throw invalid("new password: the two entries differ: type both again");
+      throw invalid("The passwords don’t match. Enter them again");
     }
     return form.text("new-password");
   }

@@ -123,7 +123,7 @@ public final class AuditPages {
                   .toInstant()
                   .toEpochMilli());
     } catch (DateTimeException | ArithmeticException _) {
-      throw invalid(field + ": not a date: write it as 2026-11-21");
+      throw invalid(field + ": not a date: use the format 2026-11-21");
     }
   }
 }

@@ -40,7 +40,7 @@ public final class GrantForms {
         path + "{name}/grant",
         request -> {
           request.call(grant, rights(request, request.form()));
-          request.done("Gave the rights.", url.apply(request));
+          request.done("Granted the permissions.", url.apply(request));
         });
     routes.post(
         path + "{name}/revoke",
@@ -52,7 +52,7 @@ public final class GrantForms {
                   : List.of(rights.name());
           AccessPages.done(
               request,
-              "Took the rights away.",
+              "Revoked the permissions.",
               Optional.of(rights.bucket() + "/" + rights.prefix()),
               accounts,
               url.apply(request));
@@ -61,7 +61,7 @@ public final class GrantForms {
 
   private static Rights rights(ConsoleRequest request, Form form) {
     if (form.all("right").isEmpty()) {
-      throw invalid("rights: none is chosen: check at least one");
+      throw invalid("Select at least one permission");
     }
     return new Rights(
         request.path("name"),

@@ -71,7 +71,7 @@ public final class GroupPages {
   private static void add(ConsoleRequest request) {
     String name = request.form().required("name").strip().toLowerCase(Locale.ROOT);
     request.call(AccountOperations.ADD_GROUP, new Named(name));
-    request.done("Made the group " + name + ".", url(name));
+    request.done("Created the group " + name + ".", url(name));
   }
 
   private static void setMember(ConsoleRequest request, String user, boolean member) {
@@ -80,7 +80,7 @@ public final class GroupPages {
         member ? AccountOperations.ADD_MEMBER : AccountOperations.REMOVE_MEMBER,
         new Membership(name, user));
     request.done(
-        member ? "Added " + user + " to " + name + "." : "Took " + user + " out of " + name + ".",
+        member ? "Added " + user + " to " + name + "." : "Removed " + user + " from " + name + ".",
         url(name));
   }
 
@@ -88,9 +88,9 @@ public final class GroupPages {
     String name = request.path("name");
     new Confirmation(
             "Remove the group " + name + "?",
-            "Its members lose its rights. Their accounts and files stay.",
+            "Members will lose the group’s permissions. Their accounts and files are kept.",
             url(name) + "/remove",
-            "Remove the group")
+            "Remove group")
         .ask(request);
   }
 

@@ -116,10 +116,10 @@ public final class PeoplePages {
       return;
     }
     request.done(
-        "Made the account "
+        "Created the account "
             + name
             + (user.grants().isEmpty()
-                ? ". A bucket of this name exists already, so it got no right on it."
+                ? ". A bucket with this name already exists, and the account was not given access to it."
                 : " and its bucket.")
             + withheld,
         url(name));
@@ -135,7 +135,7 @@ public final class PeoplePages {
             Optional.of(role(form)),
             Optional.empty(),
             Optional.of(form.checked("commands"))));
-    request.done("Saved the role of " + name + ".", url(name));
+    request.done("Saved the role for " + name + ".", url(name));
   }
 
   private static void enable(ConsoleRequest request, boolean enabled) {
@@ -156,7 +156,7 @@ public final class PeoplePages {
     request.call(
         AccountOperations.SET_PASSWORD,
         new SetPassword(name, SignInPages.newPassword(request.form())));
-    request.done("Set the password of " + name + ", and ended its sessions.", url(name));
+    request.done("Set the password for " + name + " and signed the account out.", url(name));
   }
 
   /// A sentence for the administrator who ends an account; empty when it has no rules.
@@ -168,7 +168,7 @@ public final class PeoplePages {
             .toList();
     return names.isEmpty()
         ? ""
-        : " Its rules stop until you give them to another account, under Jobs and Rules: %s."
+        : " Its rules stop until you transfer them to another account on the Rules page: %s."
             .formatted(String.join(", ", names));
   }
 
@@ -176,10 +176,10 @@ public final class PeoplePages {
     String name = request.path("name");
     new Confirmation(
             "Remove " + name + "?",
-            "Its rights, tokens and shared links end for good. Its files stay. To stop access for a while, disable the account instead."
+            "The account’s permissions, tokens and shared links will be permanently revoked. Its files are kept. To block access temporarily, disable the account instead."
                 + stoppedRules(request, name),
             url(name) + "/remove",
-            "Remove the account")
+            "Remove account")
         .ask(request);
   }
 
@@ -187,7 +187,7 @@ public final class PeoplePages {
     request.call(AccountOperations.REMOVE_USER, new Named(request.path("name")));
     AccessPages.done(
         request,
-        "Removed %s. Its files stay.%s"
+        "Removed %s. The account’s files were kept.%s"
             .formatted(request.path("name"), stoppedRules(request, request.path("name"))),
         Optional.empty(),
         List.of(),
@@ -199,7 +199,7 @@ public final class PeoplePages {
     request.call(
         AccountOperations.REVOKE_CREDENTIAL,
         new RevokeCredential(Optional.of(name), request.path("id")));
-    request.done("It has ended.", url(name));
+    request.done("Revoked the session or token.", url(name));
   }
 
   private static Role role(Form form) {

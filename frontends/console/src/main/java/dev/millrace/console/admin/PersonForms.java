@@ -26,7 +26,8 @@ final class PersonForms {
               request
                   .call(SignInOperations.RESET_SECOND_FACTOR, new Named(request.path("name")))
                   .name();
-          request.done("Turned off the second factor of " + name + ".", PeoplePages.url(name));
+          request.done(
+              "Turned off two-factor authentication for " + name + ".", PeoplePages.url(name));
         });
   }
 
@@ -43,16 +44,16 @@ final class PersonForms {
             Optional.of(name),
             Optional.of(form.text("full-name")),
             Optional.of(form.text("email"))));
-    request.done("Saved the details of " + name + ".", PeoplePages.url(name));
+    request.done("Saved the profile for " + name + ".", PeoplePages.url(name));
   }
 
   private static void askToReset(ConsoleRequest request) {
     String name = request.path("name");
     new Confirmation(
-            "Turn off the second factor of " + name + "?",
-            "Do this when the phone and the recovery codes are lost, and you are sure who is asking. The sessions of the account end.",
+            "Turn off two-factor authentication for " + name + "?",
+            "Do this only if the person has lost both their phone and their recovery codes, and you have confirmed their identity. They will be signed out everywhere.",
             PeoplePages.url(name) + "/second-factor",
-            "Turn it off")
+            "Turn off")
         .ask(request);
   }
 }

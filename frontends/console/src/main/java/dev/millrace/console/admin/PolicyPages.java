@@ -44,9 +44,9 @@ public final class PolicyPages {
         request ->
             new Confirmation(
                     "Remove the policy " + request.formats().name(name(request)) + "?",
-                    "Its text is lost.",
+                    "The policy document will be permanently deleted.",
                     Url.of(PATH + "/remove", "policy", name(request)),
-                    "Remove the policy")
+                    "Remove policy")
                 .ask(request));
     routes.post(
         PATH + "/remove",

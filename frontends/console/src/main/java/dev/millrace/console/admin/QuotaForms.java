@@ -43,7 +43,7 @@ public final class QuotaForms {
           request.call(
               QuotaOperations.SET_BUCKET,
               new SetBucketQuota(bucket, size(request.form()), count(request.form(), "files")));
-          request.done("Saved the quota of " + bucket + ".", "/settings");
+          request.done("Saved the quota for " + bucket + ".", "/settings");
         });
     routes.post(
         PeoplePages.PATH + "/users/{name}/quota",
@@ -52,7 +52,7 @@ public final class QuotaForms {
           request.call(
               QuotaOperations.SET_ACCOUNT,
               new SetAccountQuota(name, size(request.form()), count(request.form(), "slots")));
-          request.done("Saved the limits of " + name + ".", PeoplePages.url(name));
+          request.done("Saved the limits for " + name + ".", PeoplePages.url(name));
         });
   }
 
@@ -96,7 +96,7 @@ public final class QuotaForms {
   private static Optional<Long> size(Form form) {
     String text = form.text("size").strip();
     if (text.matches("[\\d.,]+")) {
-      throw invalid("size: it has no unit: write one such as 500 GiB");
+      throw invalid("Enter the size with a unit, such as 500 GiB");
     }
     return Optional.of(text.isEmpty() ? QuotaOperations.NO_LIMIT : ByteUnits.parse(text));
   }

@@ -32,8 +32,7 @@ public final class SettingsPages {
   public record Entry(Bucket bucket, KeepRule rule) {
     /// How long current files are kept and locked, with one line for each rule.
     public List<String> files() {
-      String kept =
-          rule.byRequests() ? period(rule.periodMillis()) + " for each download" : "For ever";
+      String kept = rule.byRequests() ? period(rule.periodMillis()) + " per download" : "Forever";
       Optional<String> lock =
           bucket
               .settings()
@@ -53,7 +52,7 @@ public final class SettingsPages {
       String kept =
           rule.oldVersionsMillis()
               .map(SettingsPages::period)
-              .orElse(rule.byRequests() ? "Like files" : "For ever");
+              .orElse(rule.byRequests() ? "Same as files" : "Forever");
       return switch (bucket.settings().versioning()) {
         case ENABLED -> rule.limits(true, kept);
         case SUSPENDED ->
@@ -114,8 +113,7 @@ public final class SettingsPages {
     Form form = request.form();
     long days = form.number("days").orElse(0L);
     if (days > MAX_DAYS || (days == 0 && form.optional("days").isPresent())) {
-      throw invalid(
-          "days: not from 1 to " + MAX_DAYS + ": write another number, or leave it empty");
+      throw invalid("Enter a number of days from 1 to " + MAX_DAYS + ", or leave the field empty");
     }
     Function<Boolean, RuleEffect> set =
         dryRun ->
@@ -133,7 +131,7 @@ public final class SettingsPages {
         return;
       }
     }
-    request.done("Saved the rule of " + set.apply(false).rule().bucket() + ".", PATH);
+    request.done("Saved the retention rule for " + set.apply(false).rule().bucket() + ".", PATH);
   }
 
   private static void setCopies(ConsoleRequest request) {
@@ -144,7 +142,7 @@ public final class SettingsPages {
         .admin()
         .cluster()
         .setPolicy(bucket(request), policy, form.checked("full-writes"));
-    request.done("Saved. The copies of stored files follow in the background.", PATH);
+    request.done("Saved. Existing files will be updated in the background.", PATH);
   }
 
   private static void remove(ConsoleRequest request) {

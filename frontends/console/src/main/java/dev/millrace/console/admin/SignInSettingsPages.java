@@ -26,7 +26,7 @@ public final class SignInSettingsPages {
         PATH,
         request -> {
           request.call(SignInAdminOperations.CHANGE, new ChangeSignIn(values(request)));
-          request.done("Saved the settings for signing in.", PATH);
+          request.done("Saved the sign-in settings.", PATH);
         });
     routes.post(PATH + "/test", SignInSettingsPages::test);
   }

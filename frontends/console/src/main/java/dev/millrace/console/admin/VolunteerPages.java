@@ -63,8 +63,8 @@ public final class VolunteerPages {
   /// A volunteer's state for people.
   public static String stateText(Volunteer volunteer) {
     return switch (volunteer.state()) {
-      case OFFLINE -> volunteer.connection().isEmpty() ? "Invited" : "Off";
-      case READY -> "Waits for work";
+      case OFFLINE -> volunteer.connection().isEmpty() ? "Invited" : "Offline";
+      case READY -> "Idle";
       case WORKING -> "Working";
       case PAUSED -> "Paused";
       case SUSPENDED -> "Suspended";
@@ -93,9 +93,9 @@ public final class VolunteerPages {
     String name = request.path("name");
     new Confirmation(
             "Revoke " + name + "?",
-            "The PC is disconnected, and its token stops working. Its unchecked pieces in running jobs are computed again.",
+            "The PC is disconnected, and its token stops working. Its unverified tasks in running jobs will run again.",
             PATH + "/" + Url.encode(name) + "/revoke",
-            "Revoke the volunteer")
+            "Revoke volunteer")
         .ask(request);
   }
 
@@ -103,7 +103,7 @@ public final class VolunteerPages {
     var bucket = new BucketName(request.path("bucket"));
     new Confirmation(
             "Allow volunteers for " + bucket + "?",
-            "Everyone who may read its files can then start a job that sends them to volunteers. The owners of those PCs can read and keep what they get.",
+            "Anyone who can read its files can then start a job that sends them to volunteers. The owners of those PCs can read and keep the data that they receive.",
             PATH + "/buckets/" + bucket + "/allow",
             "Allow volunteers")
         .ask(request);
@@ -113,7 +113,7 @@ public final class VolunteerPages {
     var bucket = new BucketName(request.path("bucket"));
     var _ = request.call(VolunteerOperations.ALLOW_VOLUNTEERS, new Allowance(bucket, allowed));
     request.done(
-        (allowed ? "Jobs may send the files of " : "No job sends the files of ")
+        (allowed ? "Jobs can now send files in " : "Jobs can no longer send files in ")
             + bucket
             + " to volunteers.",
         PATH);

@@ -11,7 +11,7 @@ import java.util.Optional;
 public record Badge(String label, String tone, String icon) {
   public static Badge of(Assessment.Outcome outcome) {
     return switch (outcome) {
-      case NEEDS_LOOK -> new Badge("Needs a look", "warn", "warning");
+      case NEEDS_LOOK -> new Badge("Needs review", "warn", "warning");
       case NOT_JUDGED -> new Badge("Could not be judged", "unknown", "question");
       case NOTHING_STANDS_OUT -> new Badge("Nothing stands out", "ok", "check");
     };
@@ -28,7 +28,7 @@ public record Badge(String label, String tone, String icon) {
     }
     Badge worst = of(severity.orElseThrow());
     return new Badge(
-        "Needs a look: " + worst.label.toLowerCase(Locale.ROOT), worst.tone, worst.icon);
+        "Needs review: " + worst.label.toLowerCase(Locale.ROOT), worst.tone, worst.icon);
   }
 
   public static Badge of(Severity severity) {

@@ -74,7 +74,7 @@ public final class ChartData {
                 beats
                     .next(Double.NEGATIVE_INFINITY, early)
                     .orElseThrow(
-                        () -> invalid("chart: it has no early beat: load the page again")));
+                        () -> invalid("chart: it has no premature beat: reload the page")));
     send(request, Double.toString(seconds));
   }
 
@@ -93,7 +93,7 @@ public final class ChartData {
         report.charts().stream()
             .filter(one -> one.file().equals(request.query().text("chart")))
             .findAny()
-            .orElseThrow(() -> invalid("chart: not in this analysis: load the page again"));
+            .orElseThrow(() -> invalid("chart: not in this analysis: reload the page"));
     ChartView view = view(request, TABLE_ROWS);
     double from = seconds(request, "from");
     double to = seconds(request, "to");

@@ -70,7 +70,7 @@ public record ChartGroup(
             new ChartGroup("Vital signs", vitals, 0, Optional.empty()),
             new ChartGroup(waves, waveforms, WAVEFORM_SECONDS, report.ecg()),
             new ChartGroup(
-                "Rate from beat to beat",
+                "Beat-to-beat heart rate",
                 rates,
                 0,
                 waveforms.isEmpty() ? report.ecg() : Optional.empty()))

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class Deletions {
   /// What deleting an analysis does.
   public static final String EFFECT =
-      "The report, the charts and the cleaned data are deleted. The recording stays, and you can analyse it again.";
+      "The report, the charts and the cleaned data will be deleted. The recording is kept, and you can analyse it again.";
 
   /// Data that is about to be deleted, and the analyses that have read it.
   public record Dependents(Selection selection, List<ResultFolder> results) {
@@ -79,7 +79,7 @@ public final class Deletions {
             .distinct()
             .toList();
     if (results.isEmpty()) {
-      throw invalid("selection: it has no analysis: select a recording that was analysed");
+      throw invalid("Select a recording that has been analysed");
     }
     return results;
   }

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// Chooses the strips of a report, as a Holter report has them. Not thread-safe.
 final class EcgStrips {
   /// The title of the strip that shows the worst finding.
-  static final String FINDING = "The ECG at the finding";
+  static final String FINDING = "ECG at the time of the finding";
 
   /// A shorter time between two beats gets no strip of its own.
   private static final double MIN_PAUSE_SECONDS = 2;
@@ -121,7 +121,7 @@ final class EcgStrips {
 
   private void addRate(String which, Report.Point rate) {
     add(
-        which + " rate, " + Math.round(rate.value()) + " a minute",
+        which + " rate, " + Math.round(rate.value()) + " bpm",
         rate.seconds(),
         EcgStrip.SECONDS / 2.0);
   }

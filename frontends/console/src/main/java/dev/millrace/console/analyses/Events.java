@@ -69,7 +69,7 @@ public final class Events {
     report.ecg().flatMap(EcgSummary::atrialFibrillation).stream()
         .flatMap(found -> found.longest().stream())
         .forEach(one ->
-            events.add(one.from().seconds(), one.seconds(), "ECG: like atrial fibrillation"));
+            events.add(one.from().seconds(), one.seconds(), "ECG: possible atrial fibrillation"));
     return events;
   }
 

@@ -136,9 +136,9 @@ public final class ListPages {
           + formats.count(page.recordings().size(), "recording")
           + (complete ? "" : " on this page")
           + " analysed."
-          + (unfinished() > 0 ? " " + unfinished() + " under way." : "")
+          + (unfinished() > 0 ? " " + unfinished() + " in progress." : "")
           + (count(State.FAILED) > 0 ? " " + count(State.FAILED) + " failed." : "")
-          + (notable > 0 ? " " + notable + (notable == 1 ? " needs" : " need") + " a look." : "")
+          + (notable > 0 ? " " + notable + (notable == 1 ? " needs" : " need") + " review." : "")
           + (unknown > 0 ? " " + unknown + " could not be judged." : "");
     }
 
@@ -239,7 +239,7 @@ public final class ListPages {
     CohortTable table = new CohortTable();
     for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
       if (table.rows() > MAX_EXPORTED_ROWS) {
-        throw invalid("folder: its table has more than 20,000 rows: export the folders in it");
+        throw invalid("This table has more than 20,000 rows. Export each subfolder separately");
       }
       RecordingList page = RecordingList.of(request.millrace(), folder, after.get());
       for (RecordingRow row : page.recordings()) {

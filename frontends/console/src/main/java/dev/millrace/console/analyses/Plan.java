@@ -236,11 +236,11 @@ public final class Plan {
     Map<String, String> meanings = new LinkedHashMap<>();
     meanings.put("clock.column=" + name, "Time");
     meanings.put("person=" + name, "Person");
-    meanings.put("algorithm.lead=" + name, "Lead of an ECG");
+    meanings.put("algorithm.lead=" + name, "ECG lead");
     given
         .columns()
         .forEach(sign -> meanings.put("columns." + name + "=" + sign.name(), sign.name()));
-    meanings.put("columns." + name + "=" + Template.NONE, "Other numbers");
+    meanings.put("columns." + name + "=" + Template.NONE, "Other numeric data");
     return meanings;
   }
 

@@ -90,12 +90,12 @@ public final class Question {
 
   public String title() {
     return switch (doubt.id()) {
-      case "clock.format" -> "How is the time written?";
+      case "clock.format" -> "What is the date and time format?";
       case "clock.rate" -> "How many rows are there per second?";
       case "clock.zone" -> "In which time zone was it recorded?";
-      case "dialect.decimal" -> "How are decimals written?";
+      case "dialect.decimal" -> "What is the decimal separator?";
       case "dialect.sheet" -> "Which sheet has the recording?";
-      case "person" -> "Which column names the persons?";
+      case "person" -> "Which column identifies the person?";
       default -> "How should this be read?";
     };
   }

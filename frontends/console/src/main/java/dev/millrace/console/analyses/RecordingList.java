@@ -68,7 +68,9 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
               && Stream.ofNullable(analyses.get(key))
                   .anyMatch(one -> one.inputs().getFirst().key().value().equals(key));
       String note =
-          exists ? "The file has changed since its last analysis." : "The data is deleted.";
+          exists
+              ? "The file has changed since its last analysis."
+              : "The recording has been deleted.";
       rows.add(
           new RecordingRow(
               ObjectRef.current(folder.bucket(), new ObjectKey(key)),

@@ -35,7 +35,8 @@ record ResultFile(Millrace millrace, ResultFolder folder, String name, ResultPar
         part(millrace, folder, name, position, Math.min(length, ResultOperations.MOST_BYTES));
     if (!part.version().equals(head.version())) {
       throw new MillraceException(
-          ErrorCode.INPUT_CHANGED, "analysis: it was made again meanwhile: load the page again");
+          ErrorCode.INPUT_CHANGED,
+          "analysis: it has been run again since this page loaded: reload the page");
     }
     byte[] bytes = Base64.getDecoder().decode(part.bytes());
     System.arraycopy(bytes, 0, target, offset, bytes.length);

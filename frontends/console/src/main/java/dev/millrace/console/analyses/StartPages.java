@@ -69,7 +69,7 @@ public final class StartPages {
           item.template());
     }
     request.done(
-        "Started to analyse " + request.formats().count(plan.items().size(), "recording"),
+        "Started analysing " + request.formats().count(plan.items().size(), "recording"),
         ListPages.url(Folder.of(request), ""));
   }
 
@@ -82,7 +82,7 @@ public final class StartPages {
           files.put(Files.PutRequest.of(folder.bucket(), key), sample.stream(0)).ref();
       submit(request, List.of(StoredSource.of(files, stored)), BuiltIn.STANDARD);
     }
-    request.done("Stored the synthetic samples", ListPages.url(folder, ""));
+    request.done("Added the synthetic samples", ListPages.url(folder, ""));
   }
 
   private static void submit(ConsoleRequest request, List<StoredSource> files, Template template) {
@@ -140,12 +140,11 @@ public final class StartPages {
               .map(file -> " (" + Text.printable(file.getKey()) + ": " + file.getValue() + ")")
               .orElse("");
       throw invalid(
-          "selection: it has no recording" + why + ": select CSV, TSV, xlsx, EDF or WFDB files");
+          "No recordings are selected" + why + ". Select CSV, TSV, xlsx, EDF or WFDB files");
     }
     if (found.size() > MAX_RECORDINGS) {
       throw new MillraceException(
-          ErrorCode.TOO_LARGE,
-          "selection: more than " + MAX_RECORDINGS + " recordings: select fewer at a time");
+          ErrorCode.TOO_LARGE, "Select at most " + MAX_RECORDINGS + " recordings at a time");
     }
     return found;
   }

@@ -77,6 +77,6 @@ public record Timeline(Optional<LocalDateTime> start, Optional<ZoneOffset> offse
         ? "Times are hours, minutes and seconds on the recording’s own counter."
         : offset
             .map(known -> "Times are in UTC" + known.getId().replace("Z", "") + ".")
-            .orElse("Times are those of the recording’s clock.");
+            .orElse("Times are from the recording device’s clock.");
   }
 }

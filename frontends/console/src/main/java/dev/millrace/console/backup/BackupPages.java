@@ -51,11 +51,10 @@ public final class BackupPages {
         request -> request.dialog("backup/new-target", request.query().optional("s3").isPresent()));
     routes.post(PATH + "/targets", BackupPages::add);
     routes.post(PATH + "/begin", BackupPages::begin);
-    routes.post(
-        PATH + "/run", request -> start(request, BackupAction.RUN, "The backup has begun."));
+    routes.post(PATH + "/run", request -> start(request, BackupAction.RUN, "Started the backup."));
     routes.post(
         PATH + "/verify",
-        request -> start(request, BackupAction.VERIFY, "The verification has begun."));
+        request -> start(request, BackupAction.VERIFY, "Started the verification."));
     routes.get(
         PATH + "/snapshots",
         request ->
@@ -66,11 +65,11 @@ public final class BackupPages {
         PATH + "/remove",
         request ->
             new Confirmation(
-                    "Stop using this target?",
-                    "No more backups go to %s. Its snapshots stay there, and only its recovery key opens them."
+                    "Remove this target?",
+                    "Millrace will stop backing up to %s. Existing snapshots are kept, and you will need the recovery key to open them."
                         .formatted(target(request)),
                     url("remove", target(request)),
-                    "Stop using it")
+                    "Remove target")
                 .ask(request));
     routes.post(
         PATH + "/remove",
@@ -97,7 +96,7 @@ public final class BackupPages {
           var _ =
               request.call(
                   BackupOperations.RESUME, new ResumeStore(request.form().checked("access")));
-          request.done("The pause has ended.", PATH);
+          request.done("Confirmed the restore. The store is no longer paused.", PATH);
         });
   }
 
@@ -114,8 +113,8 @@ public final class BackupPages {
   public static String summary(BackupStatus status, ConsoleRequest request) {
     return status
         .lastGoodMillis()
-        .map(millis -> "The last good backup is " + age(millis, request) + " old.")
-        .orElse("There is no backup.");
+        .map(millis -> "The last successful backup is " + age(millis, request) + " old.")
+        .orElse("No backup yet.");
   }
 
   private static String age(long millis, ConsoleRequest request) {
@@ -158,7 +157,7 @@ public final class BackupPages {
     if (added.recoveryKey().isPresent()) {
       request.dialog("backup/recovery-key", added);
     } else {
-      request.done("This store continues the target's backups.", PATH);
+      request.done("Added the target. New backups will be added to its existing ones.", PATH);
     }
   }
 
@@ -170,7 +169,7 @@ public final class BackupPages {
               BackupOperations.SCHEDULE,
               new BackupSchedule(BackupInterval.DAILY, Optional.empty()));
     }
-    start(request, BackupAction.RUN, "The first backup has begun.");
+    start(request, BackupAction.RUN, "Started the first backup.");
   }
 
   private static void start(ConsoleRequest request, BackupAction action, String message) {
@@ -184,7 +183,7 @@ public final class BackupPages {
         Stream.of(BackupInterval.values())
             .filter(it -> it.name().equals(chosen))
             .findAny()
-            .orElseThrow(() -> invalid("Choose how often backups are made."));
+            .orElseThrow(() -> invalid("Choose a backup frequency"));
     var _ =
         request.call(
             BackupOperations.SCHEDULE,

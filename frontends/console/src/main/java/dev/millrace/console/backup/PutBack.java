@@ -162,7 +162,7 @@ public final class PutBack {
   private BackupTask task(String id) {
     BackupTask task = request.call(BackupOperations.TASK, new BackupOperations.OfBackupTask(id));
     if (task.request().files().filter(GetFiles::dryRun).flatMap(GetFiles::choices).isEmpty()) {
-      throw MillraceException.invalid("backup task: it is not a plan: choose the files again");
+      throw MillraceException.invalid("This restore preview is not valid. Select the files again");
     }
     return task;
   }

@@ -41,7 +41,7 @@ public record Comparison(ObjectInfo older, ObjectInfo newer, List<String> lines)
 
   private static List<String> read(Files files, ObjectInfo version) {
     if (version.sizeBytes() > MAX_BYTES) {
-      throw tooLarge("a version has more than 1 MiB");
+      throw tooLarge("a version is larger than 1 MiB");
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     files.get(version.ref(), new ByteRange.Between(0, MAX_BYTES), bytes);
@@ -50,7 +50,7 @@ public record Comparison(ObjectInfo older, ObjectInfo newer, List<String> lines)
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.BAD_INPUT,
-                    "comparison: this file is not a text: download both versions"));
+                    "comparison: this is not a text file: download both versions"));
     List<String> lines = text.lines().limit(MAX_LINES + 1).toList();
     if (lines.size() > MAX_LINES) {
       throw tooLarge("a version has more than " + MAX_LINES + " lines");

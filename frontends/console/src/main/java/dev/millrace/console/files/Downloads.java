@@ -38,7 +38,7 @@ public final class Downloads {
     String type =
         FileType.of(ref.key())
             .mediaType()
-            .orElseThrow(() -> invalid("file: not of a kind that a page shows: download it"));
+            .orElseThrow(() -> invalid("file: this type can’t be previewed: download it"));
     new VersionResponse(request.exchange()).inline(type).send(request.files(), ref);
   }
 

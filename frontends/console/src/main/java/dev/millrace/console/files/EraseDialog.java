@@ -43,7 +43,7 @@ public final class EraseDialog {
     Selection selection = Selection.of(request);
     List<String> paths = FileChanges.paths(selection).paths();
     if (paths.size() != 1) {
-      throw invalid("erase: it is for one file or folder: select only one");
+      throw invalid("Select a single file or folder to erase");
     }
     Form form = request.form();
     Group upTo =
@@ -68,7 +68,7 @@ public final class EraseDialog {
   private static KeyScope scope(String name) {
     String[] parts = name.split("/", 2);
     if (parts.length < 2) {
-      throw invalid("spared file: it has no bucket: open the dialog again");
+      throw invalid("excluded file: the bucket is missing: open the dialog again");
     }
     return new KeyScope(new BucketName(parts[0]), parts[1]);
   }

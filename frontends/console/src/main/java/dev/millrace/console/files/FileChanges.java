@@ -33,7 +33,7 @@ public final class FileChanges {
       boolean automatic) {
     /// The text of its button.
     public String button() {
-      return automatic ? "Go on" : "Undo";
+      return automatic ? "Continue" : "Undo";
     }
   }
 
@@ -125,7 +125,8 @@ public final class FileChanges {
 
   /// What became of links, as sentences to append to one without a full stop. Empty without links.
   static String linkNote(ConsoleRequest request, long moved, long suspended) {
-    return sentence(request, moved, "link", "follows to the new name", "follow to the new name")
+    return sentence(
+            request, moved, "link", "now points to the new name", "now point to the new name")
         + sentence(request, suspended, "link", "is suspended", "are suspended");
   }
 
@@ -157,7 +158,9 @@ public final class FileChanges {
     for (String part : name.split("/", -1)) {
       if (List.of("", ".", "..").contains(part)) {
         throw invalid(
-            "name '" + Text.printable(name) + "': a part is empty, '.' or '..': choose another");
+            "name '"
+                + Text.printable(name)
+                + "': a path segment is empty, '.' or '..': choose another name");
       }
     }
     return name;

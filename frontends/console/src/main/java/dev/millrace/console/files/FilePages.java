@@ -106,7 +106,7 @@ public final class FilePages {
     }
     files.restore(old.ref(), VersionId.parse(request.query().required("current")));
     request.done(
-        "Restored the version of " + request.formats().time(old.createdMillis()),
+        "Restored the version from " + request.formats().time(old.createdMillis()),
         Folder.urlOf(old.ref()));
   }
 }

@@ -115,7 +115,7 @@ public final class FolderPages {
   private static void createBucket(ConsoleRequest request) {
     BucketName name = new BucketName(request.form().required("name").strip());
     request.files().createBucket(name, Optional.empty());
-    request.done("Made the bucket " + name, new Folder(name, "").url());
+    request.done("Created the bucket " + name, new Folder(name, "").url());
   }
 
   private static void folder(ConsoleRequest request) {
@@ -174,7 +174,8 @@ public final class FolderPages {
       url = Url.of(url, "input", "mr://" + selection.folder().bucket() + "/" + key);
       if (url.length() > URL_CHARACTERS) {
         throw new MillraceException(
-            ErrorCode.TOO_LARGE, "selection: too many names: select fewer, or their folder");
+            ErrorCode.TOO_LARGE,
+            "Too many items are selected. Select fewer, or select the folder that contains them");
       }
     }
     request.redirect(url);

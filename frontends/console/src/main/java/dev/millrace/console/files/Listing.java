@@ -118,7 +118,7 @@ public record Listing(
         .mapToObj(number -> KeyPaths.numbered(path, number))
         .filter(free -> !exists(files, bucket, free))
         .findFirst()
-        .orElseThrow(() -> invalid("name: too many have it already: choose another folder"));
+        .orElseThrow(() -> invalid("Too many files already have this name. Choose another folder"));
   }
 
   public boolean empty() {

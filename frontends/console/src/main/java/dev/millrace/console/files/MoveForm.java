@@ -91,7 +91,7 @@ public final class MoveForm {
   private static Selection one(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     if (selection.size() != 1 || selection.keys().getFirst().isEmpty()) {
-      throw invalid("rename: it is for one file or folder: select only one");
+      throw invalid("Select a single file or folder to rename");
     }
     return selection;
   }
@@ -269,11 +269,7 @@ public final class MoveForm {
             + where
             + FileChanges.linkNote(request, progress.links(), progress.suspendedLinks())
             + FileChanges.sentence(
-                request,
-                progress.leftFiles(),
-                "file",
-                "stays at its old name",
-                "stay at their old names")
+                request, progress.leftFiles(), "file", "was not moved", "were not moved")
             + progress.problem().map(why -> ". " + why).orElse(""),
         selection.folder().url());
   }

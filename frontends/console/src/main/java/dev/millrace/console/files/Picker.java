@@ -50,12 +50,12 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
                 .optional("new-folder")
                 .map(name -> new Folder(open.bucket(), open.child(name)))
                 .orElse(open))
-        .orElseThrow(() -> invalid("folder: none is open: choose one from the list"));
+        .orElseThrow(() -> invalid("Choose a folder from the list"));
   }
 
   private static void makeFolder(ConsoleRequest request) {
     if (request.form().text("new-folder").isBlank()) {
-      throw invalid("new folder: it has no name: type one");
+      throw invalid("Enter a name for the new folder");
     }
     Folder folder = target(request);
     folder.keep(request.files());

@@ -152,7 +152,7 @@ public record Search(
           0,
           Optional.of(deleted));
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
-      throw invalid("search: its kind or one of its days is not valid: choose them again", e);
+      throw invalid("The file type or a date is not valid. Check the search filters", e);
     }
   }
 

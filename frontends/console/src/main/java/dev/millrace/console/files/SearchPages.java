@@ -67,7 +67,7 @@ public final class SearchPages {
 
   private static void selectAll(ConsoleRequest request) {
     if (Search.of(request.query()).deleted()) {
-      throw invalid("selection: deleted files can't be selected here: open their folder");
+      throw invalid("To select deleted files, open the trash in their folder");
     }
     List<String> items = new ArrayList<>();
     boolean complete =
@@ -79,7 +79,7 @@ public final class SearchPages {
                   Selection.requireFew(items.size());
                 });
     if (!complete) {
-      throw invalid("selection: the search takes too long: choose a folder under Where");
+      throw invalid("The search timed out. Choose a folder under Location to narrow it");
     }
     request.fragment("files/all", String.join(" ", items));
   }

@@ -61,8 +61,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
         items.stream().filter(Item::folder).map(Item::path).collect(Collectors.toSet());
     for (Item item : items) {
       if (!item.bucket().equals(folder.bucket())) {
-        throw invalid(
-            "selection: it is in several buckets: choose one under Where, and select again");
+        throw invalid("Select files from one bucket. You can choose the bucket under Location");
       }
       if (new KeyScope(item.bucket(), item.path())
           .withAncestors().stream().skip(1).noneMatch(it -> outer.contains(it.path()))) {
@@ -89,7 +88,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   }
 
   private static MillraceException empty() {
-    return invalid("selection: it is empty: select a file or a folder");
+    return invalid("Select at least one file or folder");
   }
 
   static void requireFew(int names) {
@@ -101,7 +100,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   static MillraceException tooMany() {
     return new MillraceException(
         ErrorCode.TOO_LARGE,
-        "selection: it has more than " + MAX_NAMES + " names: select fewer, or their folder");
+        "Select at most " + MAX_NAMES + " items, or select the folder that contains them");
   }
 
   /// Names a file or a folder with its bucket, in a text without spaces.
@@ -131,7 +130,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   /// Refuses a file with such a name.
   public List<String> paths() {
     if (files.stream().anyMatch(key -> key.value().endsWith("/"))) {
-      throw invalid("selection: the name of a file ends with '/': select its folder");
+      throw invalid("A selected file has a name that ends with '/'. Select its folder instead");
     }
     return keys();
   }

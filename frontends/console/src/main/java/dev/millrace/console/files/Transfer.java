@@ -109,7 +109,7 @@ public final class Transfer {
     for (Folder folder : selection.folders()) {
       if (target.path().startsWith(source + "/" + folder.prefix())) {
         throw invalid(
-            "'%s': a folder can’t go into itself: choose another folder"
+            "'%s': a folder can’t be placed inside itself: choose another folder"
                 .formatted(Text.printable(KeyPaths.name(folder.prefix()))));
       }
     }

@@ -63,14 +63,14 @@ public final class TrashPages {
     if (!FileChanges.continues(
         request,
         "/purge",
-        "Deleting for good",
+        "Deleting permanently",
         next,
         count,
         Map.of("locked", Long.toString(locked), "planned", form.text("planned")))) {
       request.done(
-          "Deleted %s for good".formatted(FileChanges.total(request, count))
+          "Permanently deleted %s".formatted(FileChanges.total(request, count))
               + FileChanges.sentence(
-                  request, locked, "file", "is locked, and stays", "are locked, and stay"),
+                  request, locked, "file", "is locked and was kept", "are locked and were kept"),
           selection.folder().url("", "deleted", 1));
     }
   }

@@ -81,8 +81,8 @@ final class TrashRestore {
             + FileChanges.total(request, count)
             + sentence(
                 beside,
-                "is a numbered copy, because its name is in use",
-                "are numbered copies, because their names are in use")
+                "was restored as a numbered copy, because its name is in use",
+                "were restored as numbered copies, because their names are in use")
             + sentence(
                 covered,
                 "stays in the trash, because its name is in use: select it there to restore a copy",

@@ -115,6 +115,6 @@ public final class Assets {
   private static MillraceException missing(String name) {
     return new MillraceException(
         ErrorCode.NO_SUCH_FILE,
-        "asset '" + Text.printable(name) + "': no such file: load the page again");
+        "asset '" + Text.printable(name) + "': no such file: reload the page");
   }
 }

@@ -75,7 +75,9 @@ public final class ConsoleRequest {
         exchange
             .cookie(Access.SESSION_COOKIE)
             .orElseThrow(() ->
-                new MillraceException(ErrorCode.UNAUTHENTICATED, "session: none given: sign in"));
+                new MillraceException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "session: you are not signed in: sign in to continue"));
     Caller found = callerOf(token, exchange.clientAddress());
     found.requireUnlimited("console");
     caller = found;

@@ -43,7 +43,8 @@ public final class Form {
   }
 
   public String required(String name) {
-    return optional(name).orElseThrow(() -> invalid(name + ": it is empty: fill it in"));
+    return optional(name)
+        .orElseThrow(() -> invalid(name + ": this field is required: enter a value"));
   }
 
   public List<String> all(String name) {
@@ -66,7 +67,8 @@ public final class Form {
     return optional(name)
         .map(text -> {
           if (!text.matches("[0-9]{1,18}")) {
-            throw invalid(name + " '" + Text.printable(text) + "': not a whole number: write one");
+            throw invalid(
+                name + " '" + Text.printable(text) + "': not a whole number: enter digits only");
           }
           return Long.parseLong(text);
         });

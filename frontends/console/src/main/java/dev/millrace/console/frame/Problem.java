@@ -26,27 +26,27 @@ public record Problem(
     String message = String.valueOf(failure.getMessage());
     String text = text(failure.code(), OptionLabels.ofJob(message));
     return switch (status) {
-      case 401, 403 -> new Problem(status, "You may not do this", text, "");
-      case 404 -> new Problem(status, "This is not here", text, "");
+      case 401, 403 -> new Problem(status, "Access denied", text, "");
+      case 404 -> new Problem(status, "Not found", text, "");
       case 503, 504 ->
           new Problem(
               status,
-              "Millrace can’t answer at the moment",
+              "Temporarily unavailable",
               "Millrace is busy, or a machine is starting. Try again in a moment.",
               message);
       case 507 ->
           new Problem(
               status,
-              "Nothing can be stored",
-              "The disks are full, or too many machines are off. You can still read and delete.",
+              "Storage unavailable",
+              "The disks are full, or too many machines are offline. You can still read and delete files.",
               message);
       case 500 ->
           new Problem(
               status,
               "Something went wrong",
-              "Something went wrong inside Millrace. Try again, or tell your administrator.",
+              "An internal error occurred. Try again, or contact your administrator.",
               message);
-      default -> new Problem(status, "That did not work", text, "");
+      default -> new Problem(status, "Request failed", text, "");
     };
   }
 
@@ -73,8 +73,8 @@ public record Problem(
                   folder.map(it -> trash(it.bucket(), "")).stream(),
                   Stream.of(
                       caller.administrator()
-                          ? new Breadcrumb("Change the quota", "/settings")
-                          : new Breadcrumb("Show my space", "/account")))
+                          ? new Breadcrumb("Change quota", "/settings")
+                          : new Breadcrumb("View storage usage", "/account")))
               .toList();
       case NO_SUCH_KEY, NO_SUCH_VERSION ->
           folder.map(it -> trash(it.bucket(), it.path())).stream().toList();
@@ -85,8 +85,7 @@ public record Problem(
   }
 
   private static Breadcrumb trash(BucketName bucket, String prefix) {
-    return new Breadcrumb(
-        "Show deleted files", Url.of("/files/" + bucket, "folder", prefix, "deleted", 1));
+    return new Breadcrumb("Open trash", Url.of("/files/" + bucket, "folder", prefix, "deleted", 1));
   }
 
   private static String text(ErrorCode code, String message) {
@@ -98,11 +97,11 @@ public record Problem(
     return switch (code) {
       case QUOTA_EXCEEDED ->
           sentence(plain.replaceFirst(": [^:]*$", ""))
-              + " Delete files for good, or ask an administrator for more room.";
+              + " Permanently delete some files, or ask an administrator for a larger quota.";
       case NO_SUCH_KEY, NO_SUCH_VERSION ->
           "“"
               + plain.replaceFirst(": [^:]*$", "")
-              + "” is not there. It may have been moved or deleted.";
+              + "” was not found. It may have been moved or deleted.";
       default ->
           sentence(plain)
               + (parts.length > 2

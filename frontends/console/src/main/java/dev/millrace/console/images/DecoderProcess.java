@@ -120,17 +120,17 @@ final class DecoderProcess {
     return switch (kind) {
       case DecoderMain.TOO_LARGE -> tooLarge();
       case DecoderMain.NO_SUCH_PAGE ->
-          MillraceException.invalid("image: it has no such page: choose an earlier one");
+          MillraceException.invalid("This image has no such page. Choose an earlier one");
       default ->
           new MillraceException(
               ErrorCode.BAD_INPUT,
-              "image: it is damaged, or of a kind that has no preview: download it");
+              "This image is damaged, or its format can’t be previewed. Download it instead");
     };
   }
 
   private static MillraceException tooLarge() {
     return new MillraceException(
-        ErrorCode.TOO_LARGE, "image: it is too large for a preview: download it");
+        ErrorCode.TOO_LARGE, "This image is too large for a preview. Download it instead");
   }
 
   private void acquire() {

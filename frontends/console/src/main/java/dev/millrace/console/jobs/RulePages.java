@@ -101,9 +101,9 @@ public final class RulePages {
         request ->
             new Confirmation(
                     "Delete these results?",
-                    "Their files are gone, so the rule can’t make them again.",
+                    "Their input files no longer exist, so the rule can’t recreate them.",
                     url(name(request).name()) + "/prune",
-                    "Delete the results")
+                    "Delete results")
                 .ask(request));
     routes.post("/rules/{name}/prune", RulePages::prune);
 
@@ -117,21 +117,21 @@ public final class RulePages {
     routes.get("/live/rules/{name}", RulePages::refresh);
     routes.post(
         "/rules/{name}/pause",
-        request -> change(request, RuleOperations.PAUSE_RULE, "New files wait"));
+        request -> change(request, RuleOperations.PAUSE_RULE, "Paused the rule"));
     routes.post(
         "/rules/{name}/resume",
-        request -> change(request, RuleOperations.RESUME_RULE, "The rule goes on"));
+        request -> change(request, RuleOperations.RESUME_RULE, "Resumed the rule"));
     routes.post(
         "/rules/{name}/retry",
-        request -> change(request, RuleOperations.RETRY_RULE, "The rule checks all files again"));
+        request -> change(request, RuleOperations.RETRY_RULE, "Checking all files again"));
     routes.get(
         "/rules/{name}/remove",
         request ->
             new Confirmation(
                     "Remove this rule?",
-                    "Its running jobs are cancelled. Its results stay.",
+                    "Its running jobs will be cancelled. Existing results are kept.",
                     url(name(request).name()) + "/remove",
-                    "Remove the rule")
+                    "Remove rule")
                 .ask(request));
     routes.post(
         "/rules/{name}/remove",
@@ -200,7 +200,7 @@ public final class RulePages {
         new RuleChange(
             name(request).name(), Optional.empty(), Optional.of(request.form().required("owner")));
     request.done(
-        "The rule acts as " + request.call(RuleOperations.EDIT_RULE, change).owner(),
+        "The rule now runs as " + request.call(RuleOperations.EDIT_RULE, change).owner(),
         url(change.name()));
   }
 
@@ -231,7 +231,8 @@ public final class RulePages {
     RuleDefinition definition =
         definition(request, input.bucket(), input.prefix(), Optional.empty());
     request.done(
-        "Added the rule " + request.call(RuleOperations.ADD_RULE, definition).name(), input.url());
+        "Created the rule " + request.call(RuleOperations.ADD_RULE, definition).name(),
+        input.url());
   }
 
   private static void edit(ConsoleRequest request) {

@@ -117,9 +117,9 @@ final class Snapshots<V> {
             : new IllegalStateException(e);
       } catch (TimeoutException e) {
         throw new MillraceException(
-            ErrorCode.UNAVAILABLE, "figures: no answer in time: try again", e);
+            ErrorCode.UNAVAILABLE, "status: the request timed out: try again", e);
       } catch (InterruptedException e) {
-        throw Waits.interrupted("figures: the node stops: try again", e);
+        throw Waits.interrupted("status: the node is shutting down: try again", e);
       }
     }
 

@@ -38,7 +38,7 @@ public record AttentionPanel(Optional<Items> items) {
           String back = Url.local(request.form().text("back"));
           request.call(AttentionOperations.MARK_SEEN, marks);
           if (marks.undo()) {
-            request.done("Marked as not seen", back);
+            request.done("Marked as unseen", back);
           } else {
             request.done("overview/marked", new Marked(marks, back), back);
           }
@@ -88,18 +88,16 @@ public record AttentionPanel(Optional<Items> items) {
     String recordings =
         (all.more() ? "At least " : "") + formats.count(all.recordings(), "recording");
     return (all.recordings() == 0
-            ? formats.count(others, "thing")
-            : others == 0
-                ? recordings
-                : recordings + " and " + formats.count(others, "other thing"))
-        + (all.recordings() + others == 1 ? " needs you." : " need you.");
+            ? formats.count(others, "item")
+            : others == 0 ? recordings : recordings + " and " + formats.count(others, "other item"))
+        + (all.recordings() + others == 1 ? " needs attention" : " need attention");
   }
 
   public static Badge badge(Item item) {
     return switch (item.topic()) {
       case NEEDS_LOOK -> Badge.of(Outcome.NEEDS_LOOK, item.severity());
       case NOT_JUDGED -> Badge.of(Outcome.NOT_JUDGED);
-      case QUESTION -> new Badge("Open question", "unknown", "question");
+      case QUESTION -> new Badge("Needs input", "unknown", "question");
       case FAILED_ANALYSIS -> new Badge("Analysis failed", "bad", "error");
       case STOPPED_RULE -> new Badge("Rule stopped", "bad", "pause");
       case FAILED_JOB -> new Badge("Job failed", "bad", "error");

@@ -29,17 +29,17 @@ public record FirstSteps(
         request -> request.page("overview/first-day", of(request, readState(request))));
     admin.get("/first-day/key", request -> request.dialog("overview/key", readState(request)));
     admin.post(
-        "/first-day/key", request -> confirm(request, false, "Noted your copy of the master key"));
+        "/first-day/key", request -> confirm(request, false, "Marked the master key as saved"));
     admin.post(
         "/first-day/hide",
-        request -> confirm(request, true, "You can find the first steps again under Settings"));
+        request -> confirm(request, true, "You can reopen Getting started from Settings"));
     admin.post(
         "/first-day/close",
         request -> {
           request.call(
               AccessOperations.WITHHOLD,
               new AccessOperations.Withhold(Optional.empty(), Set.of(Capability.PUBLIC), Set.of()));
-          request.done("Turned public access off", "/");
+          request.done("Blocked public access", "/");
         });
   }
 

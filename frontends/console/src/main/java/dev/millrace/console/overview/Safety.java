@@ -24,9 +24,9 @@ public record Safety(String tone, String sentence, String rest, String detail) {
     if (state.machines().stream().mapToLong(Machine::damagedChunks).sum() > 0) {
       return new Safety(
           "bad",
-          "Some stored bytes are damaged,",
+          "Some stored data is damaged,",
           "and there is no second copy.",
-          "Files without damage can still be read.");
+          "Undamaged files can still be read.");
     }
     Optional<Redundancy> copies = state.ledger().map(LedgerReport::redundancy);
     if (copies.isPresent() && copies.get().lost() > 0) {
@@ -34,14 +34,14 @@ public record Safety(String tone, String sentence, String rest, String detail) {
           "bad",
           "Some files can’t be read.",
           "",
-          versions(copies.get().lost()) + " no complete copy on the disks that are there.");
+          versions(copies.get().lost()) + " no complete copy on the available disks.");
     }
     if (!health.healthy() && !health.copiesComplete() && state.machines().isEmpty()) {
       return new Safety(
           "warn",
           "Millrace needs an administrator.",
           "Your files may be at risk.",
-          "A machine or a disk needs a look, or copies are missing or being counted. If this persists, tell your administrator.");
+          "A machine or a disk needs attention, or copies are missing or still being counted. If this persists, contact your administrator.");
     }
     return complete(state, health.healthy());
   }
@@ -63,28 +63,28 @@ public record Safety(String tone, String sentence, String rest, String detail) {
           "bad",
           "Some files can’t be read.",
           "",
-          versions(copies.lost()) + " no complete copy on the machines that are on.");
+          versions(copies.lost()) + " no complete copy on the machines that are online.");
     }
     if (copies.atRisk() > 0) {
       return new Safety(
           "warn",
           "Some files are at risk.",
           "One more failure would lose them.",
-          versions(copies.atRisk()) + " no copy to spare." + repair);
+          versions(copies.atRisk()) + " no redundancy left." + repair);
     }
     if (copies.counting()) {
       return new Safety(
           "plain",
-          "Millrace is counting the copies.",
+          "Checking file copies…",
           "",
-          "It can say whether the files are safe when all machines have reported.");
+          "The status will appear once all machines have reported.");
     }
     if (copies.belowTarget() > 0) {
       return new Safety(
           "warn",
           "Your files can be read,",
-          "but some lack a copy.",
-          versions(copies.belowTarget()) + " fewer copies than planned." + repair);
+          "but some copies are missing.",
+          versions(copies.belowTarget()) + " fewer copies than configured." + repair);
     }
     return complete(state, cluster.healthy());
   }
@@ -95,43 +95,43 @@ public record Safety(String tone, String sentence, String rest, String detail) {
       return new Safety(
           healthy && !state.backup().onStoreDisk() ? "plain" : "warn",
           "Your files are on one machine,",
-          healthy ? "as one copy each." : "and it needs a look.",
-          "No damage is known. If its disk fails, " + afterFailure(state));
+          healthy ? "with one copy of each." : "and it needs attention.",
+          "No damage has been detected. If the disk fails, " + afterFailure(state));
     }
     List<String> single = state.singleCopyBuckets();
     if (!single.isEmpty()) {
       String names = String.join(", ", single.subList(0, Math.min(NAMED_BUCKETS, single.size())));
       return new Safety(
           "plain",
-          "Your files have their copies,",
-          "but some have only one.",
-          "One copy is the setting for %s%s. The other files survive the loss of a machine."
+          "No copies are missing,",
+          "but some files have only one.",
+          "The storage policy keeps a single copy in %s%s. All other files can survive the loss of a machine."
               .formatted(names, single.size() > NAMED_BUCKETS ? " and more" : ""));
     }
     return new Safety(
         "ok",
         healthy ? "Your files are safe." : "Your files are safe,",
-        healthy ? "" : "but something needs a look.",
-        "Every file has all its copies, and survives the loss of a machine.");
+        healthy ? "" : "but something needs attention.",
+        "Every file is fully replicated and can survive the loss of a machine.");
   }
 
   private static String afterFailure(StoreState state) {
     if (state.backup().onStoreDisk()) {
-      return "the files are lost, because the backup is on the same disk. "
+      return "the files will be lost, because the backup is on the same disk. "
           + (state.ledger().isPresent() ? "Back up to another disk." : "Ask your administrator.");
     }
     if (state.backupMillis().isPresent() && state.backup().separateMillis().isEmpty()) {
       return "the files can be restored only if the backup is on another disk, which Millrace hasn’t been able to confirm.";
     }
     if (state.backupMillis().isPresent()) {
-      return "the files come back from the backup, without the changes since then.";
+      return "you can restore the files from the last backup, but later changes will be lost.";
     }
     return state.ledger().isPresent()
-        ? "the files are lost: keep a backup, or add a second machine."
-        : "the files are lost, because Millrace has no backup. Ask your administrator.";
+        ? "the files will be lost. Set up a backup or add a second machine."
+        : "the files will be lost, because Millrace has no backup. Ask your administrator.";
   }
 
   private static String versions(long count) {
-    return count == 1 ? "One version of a file has" : count + " versions of files have";
+    return count == 1 ? "1 file version has" : count + " file versions have";
   }
 }

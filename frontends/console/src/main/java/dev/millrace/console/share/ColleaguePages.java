@@ -39,16 +39,16 @@ public final class ColleaguePages {
         "/received/{id}/remove",
         request ->
             new Confirmation(
-                    "Give up this share?",
-                    "You lose your access. The files stay with your colleague.",
+                    "Remove your access?",
+                    "You will no longer be able to open these files. Your colleague keeps them.",
                     request.exchange().path(),
-                    "Give it up")
+                    "Remove access")
                 .ask(request));
     routes.post(
         "/received/{id}/remove",
         request -> {
           request.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(request.path("id")));
-          request.done("Gave up the share", "/files");
+          request.done("Removed your access", "/files");
         });
   }
 

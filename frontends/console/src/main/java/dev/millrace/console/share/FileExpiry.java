@@ -85,7 +85,7 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
                         file.bucket(), file.key(), file.version(), untilMillis)))
             .toList();
     if (kept.isEmpty()) {
-      throw invalid("link: none of its files expires before it: load the page again");
+      throw invalid("None of these files expires before the link does. Reload the page");
     }
     request.fragment("share/kept", Collections.min(kept, EARLIEST));
   }

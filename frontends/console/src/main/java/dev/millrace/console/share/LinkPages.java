@@ -61,7 +61,7 @@ public final class LinkPages {
     LinkOperations.Link link = link(request);
     int index = link.itemIds().indexOf(item.get());
     if (index < 0) {
-      throw MillraceException.invalid("link: it no longer has this item: reload the page");
+      throw MillraceException.invalid("The link no longer includes this item. Reload the page");
     }
     request.call(LinkOperations.REVOKE_LINK, new LinkId(item.get()));
     request.done(
@@ -80,15 +80,15 @@ public final class LinkPages {
             form.number("days").map(TimeUnit.DAYS::toMillis),
             Optional.of(form.number("limit").orElse(0L)),
             form.checked("no-password") ? Optional.of("") : form.optional("password")));
-    request.done("Changed the link.", PATH);
+    request.done("Updated the link.", PATH);
   }
 
   private static void askToRevoke(ConsoleRequest request) {
     new Confirmation(
             "Revoke this link?",
-            "It stops working for good. The files stay, and you can share them again with a new link.",
+            "The link will stop working permanently. The files aren’t deleted, and you can share them again with a new link.",
             PATH + "/" + Url.encode(request.path("id")) + "/revoke",
-            "Revoke the link")
+            "Revoke link")
         .ask(request);
   }
 }

@@ -136,7 +136,7 @@ public final class SharePages {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.ACCESS_DENIED,
-                    "link: it takes no files: ask the sender for an upload link"));
+                    "link: it doesn't accept uploads: ask the sender for an upload link"));
     Optional<Long> announced = request.query().number("room");
     if (announced.isPresent()) {
       inbox.requireRoom(announced.get());
@@ -246,7 +246,7 @@ public final class SharePages {
       request.page(problem.status(), "share/locked", new Shared.Locked(thisPage(), text));
     } else {
       boolean ended = code == ErrorCode.LINK_ENDED || code == ErrorCode.NO_SUCH_RECORD;
-      String heading = ended ? "This link does not work" : problem.heading();
+      String heading = ended ? "Link unavailable" : problem.heading();
       request.page(
           problem.status(),
           "share/refused",

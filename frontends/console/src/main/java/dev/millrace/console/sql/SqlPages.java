@@ -116,7 +116,7 @@ public final class SqlPages {
     List<String> chosen = request.form().decoded("input");
     if (chosen.isEmpty() || chosen.size() > MAX_CHOSEN) {
       throw invalid(
-          "files: %s are ticked: tick 1 to %s files or folders"
+          "You have selected %s items. Select 1 to %s files or folders"
               .formatted(chosen.size(), MAX_CHOSEN));
     }
     List<Columns> tables = new ArrayList<>();

@@ -205,7 +205,7 @@ async function update() {
     }
   } catch (error) {
     library = undefined;
-    showProblem(null, ["The charts could not be drawn. Load the page again."]);
+    showProblem(null, ["The charts could not be drawn. Reload the page."]);
     reportError(error);
   }
 }

@@ -122,7 +122,7 @@ onHtmx("beforeSwap", (detail) => {
 });
 
 onHtmx("sendError", ({ requestConfig }) =>
-  showProblem(requestConfig.elt, ["Millrace does not answer. Check your connection, and try again."]));
+  showProblem(requestConfig.elt, ["Millrace isn’t responding. Check your connection, and try again."]));
 
 onHtmx("afterSwap", ({ target }) => {
   if (target instanceof HTMLDialogElement && !target.open) {

@@ -124,7 +124,7 @@ document.addEventListener("drop", (event) => {
   if (document.querySelector("#inbox")) {
     void sendToInbox(found.length > 0 ? walk(found, () => Promise.resolve()) : files);
   } else if (!place) {
-    showProblem(null, ["To upload, open a folder in which you may store files."]);
+    showProblem(null, ["To upload, open a folder that you have write access to."]);
   } else {
     void upload(place.bucket, place.folder, found.length > 0 ? walk(found, (path) => makeFolder(place, path)) : files);
   }

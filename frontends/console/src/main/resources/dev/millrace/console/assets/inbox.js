@@ -19,16 +19,16 @@ export async function sendToInbox(chosen) {
     find(row, "b", HTMLElement).textContent = path;
     last = last.then(async () => {
       try {
-        state.textContent = "Sending";
+        state.textContent = "Uploading";
         if (!file) {
-          throw new Error("It can’t be read on this computer.");
+          throw new Error("Your browser couldn’t read this item.");
         }
         const folder = path.slice(0, path.lastIndexOf("/") + 1);
         await send(file, { folder, name: file.name, sender, batch }, (bytes) => (progress.value = bytes / (file.size || 1)));
-        state.textContent = "Received";
+        state.textContent = "Uploaded";
       } catch (error) {
         state.className = "is-warn";
-        state.textContent = `Not received. ${/** @type {Error} */ (error).message}`;
+        state.textContent = `Upload failed. ${/** @type {Error} */ (error).message}`;
       }
       progress.remove();
     });
@@ -49,11 +49,11 @@ async function send(file, query, onSent) {
   if (files < 0 || bytes < 0) {
     const probe = { method: "PUT", url: `${url}&room=${file.size}`, body: new Blob(), onSent };
     await request(probe, new AbortController().signal).catch(() => {
-      throw new Error("The link has no room for it. Ask the sender for more.");
+      throw new Error("This file exceeds the link’s upload limit. Ask the sender for a new link.");
     });
   }
   await file.slice(0, 1).arrayBuffer().catch(() => {
-    throw new Error("It can’t be read on this computer.");
+    throw new Error("Your browser couldn’t read this item.");
   });
   await request({ method: "PUT", url, headers: { Accept: "text/html" }, body: file, onSent }, new AbortController().signal);
   Object.assign(dataset, { files, bytes });

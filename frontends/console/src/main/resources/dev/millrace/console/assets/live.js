@@ -40,8 +40,8 @@ function showState() {
   const live = news.state === "open" && !fetchFailed && !digestsOf(element).includes(null);
   knownAt = live ? new Date() : knownAt;
   const time = knownAt.toLocaleTimeString("en-GB", { timeStyle: "short" });
-  const remedy = news.state === "ended" ? "Your session has ended: reload the page." : "Trying again.";
-  const text = live ? "Live" : `Not live: figures from ${time}. ${remedy}`;
+  const remedy = news.state === "ended" ? "Your session has expired. Reload the page." : "Trying again.";
+  const text = live ? "Live" : `Disconnected. Last updated at ${time}. ${remedy}`;
   label.className = `state state--${live ? "live" : "off"}`;
   if (label.textContent !== text) {
     label.textContent = text;

@@ -14,7 +14,7 @@ const TRANSIENT = [0, 408, 409, 423, 429, 502, 503, 504];
 export class Refusal extends Error {
   /** @param {XMLHttpRequest} xhr */
   constructor(xhr) {
-    super(xhr.status === 0 ? "Millrace does not answer." : messageOf(xhr));
+    super(xhr.status === 0 ? "Millrace isn’t responding." : messageOf(xhr));
     this.status = xhr.status;
     /** @type {Record<string, string> | null} the code and the message, if the API has answered */
     this.fields = xhr.getResponseHeader("Content-Type")?.includes("json") ? JSON.parse(xhr.responseText || "null") : null;
@@ -83,7 +83,7 @@ export async function persist(signal, attempt, onTrouble) {
         onTrouble?.("Sign in to continue.");
         await askToSignIn();
       } else if (TRANSIENT.includes(error.status)) {
-        onTrouble?.("Millrace does not answer. Trying again.");
+        onTrouble?.("Millrace isn’t responding. Trying again.");
       } else {
         throw error;
       }

@@ -213,7 +213,7 @@ export async function upload(bucket, folder, chosen) {
       own.keys.add(folder + path);
       own.unchecked.push({ path, transfer: new Transfer(file, bucket, folder + path) });
     } else {
-      own.failed.push({ path, why: "It can’t be read on this computer." });
+      own.failed.push({ path, why: "Your browser couldn’t read this item." });
     }
     if (own.count % NAMES_PER_CHECK === 0) {
       own.run();
@@ -272,7 +272,7 @@ function draw() {
   find(tray, "summary progress", HTMLProgressElement).value = (queue.sentBytes() + stored) / (queue.totalBytes + count || 1);
   const pause = find(tray, "[data-upload=pause]", HTMLElement);
   pause.hidden = !busy;
-  pause.textContent = paused ? "Go on" : "Pause";
+  pause.textContent = paused ? "Resume" : "Pause";
   find(tray, "[data-upload=stop]", HTMLElement).textContent = busy || existing.length > 0 ? "Stop" : "Close";
   const list = find(tray, "ul", HTMLElement);
   for (const [{ path, transfer }, row] of queue.active) {
@@ -284,8 +284,8 @@ function draw() {
   }
   const asked = existing[0]?.path;
   const replaces = existing[0]?.effect === "replace";
-  drawQuestion(list, "existing", replaces ? undefined : asked, "This name exists already");
-  drawQuestion(list, "replacing", replaces ? asked : undefined, "This name exists, and the bucket keeps no versions");
+  drawQuestion(list, "existing", replaces ? undefined : asked, "This name already exists");
+  drawQuestion(list, "replacing", replaces ? asked : undefined, "This name already exists, and the bucket doesn’t keep versions");
   drawQuestion(list, "failed", failed[0]?.path, failed[0]?.why);
 }
 

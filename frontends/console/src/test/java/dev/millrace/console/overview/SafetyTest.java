@@ -21,7 +21,7 @@ class SafetyTest {
     "3, 0, 0, 0, false, ok, Your files are safe",
     "1, 0, 0, 0, false, plain, on one machine",
     "3, 0, 0, 0, true, plain, counting",
-    "3, 0, 0, 5, false, warn, some lack a copy",
+    "3, 0, 0, 5, false, warn, some copies are missing",
     "3, 0, 2, 5, true, warn, at risk",
     "3, 1, 2, 5, true, bad, can’t be read"
   })
@@ -54,7 +54,7 @@ class SafetyTest {
     assertThat(of(healthy, List.of(), Optional.empty()).sentence())
         .isEqualTo("Your files are safe.");
     assertThat(of(healthy, List.of("scratch"), Optional.empty()).detail())
-        .startsWith("One copy is the setting for scratch.");
+        .startsWith("keeps a single copy in scratch.");
     assertThat(of(new Health(true, true, 3, 3, 1), List.of(), Optional.empty()).sentence())
         .contains("one machine");
     assertThat(of(new Health(false, true, 3, 2, 3), List.of(), Optional.empty()).tone())
@@ -78,14 +78,14 @@ class SafetyTest {
                         List.of()))
                 .detail();
     assertThat(detail.apply(new LastBackup(time, Optional.empty(), true)))
-        .contains("the files are lost", "same disk");
+        .contains("the files will be lost", "same disk");
     assertThat(detail.apply(new LastBackup(time)))
         .contains("only if the backup is on another disk");
     assertThat(detail.apply(new LastBackup(time, time, false)))
-        .contains("come back from the backup")
-        .doesNotContain("the files are lost");
+        .contains("restore the files from the last backup")
+        .doesNotContain("the files will be lost");
     assertThat(of(health, List.of(), Optional.empty()).detail())
-        .contains("the files are lost", "Ask your administrator");
+        .contains("the files will be lost", "Ask your administrator");
   }
 
   private static Safety of(

@@ -30,9 +30,9 @@ final class AccessInBrowserTest extends AbstractConsoleTest {
       Cli.Result published = cli.shell(PUBLISH);
       assertThat(published.out()).as(published.err()).isEqualTo("pulse");
       window.follow("Overview");
-      window.see("public access in anna/bed-1/ecg.csv");
+      window.see("Public access is enabled for anna/bed-1/ecg.csv");
       window.checkBothWidths("public");
-      window.follow("See what is open, and end it");
+      window.follow("Review public access");
       window.seePage("Access");
       window.checkBothWidths("access");
       window.open("/audit?file=anna/bed-1/");
@@ -42,26 +42,26 @@ final class AccessInBrowserTest extends AbstractConsoleTest {
           .content()
           .contains("\"download\",\"anna/bed-1/ecg.csv@");
       window.press("Verify");
-      window.see("The chain is intact");
+      window.see("Audit log verified");
       window.checkBothWidths("audit-verified");
       window.open("/account");
       window.press("New access key");
-      window.see("Only this bucket or folder");
+      window.see("Restrict to bucket or folder");
       window.checkBothWidths("new-key");
       window.open("/files/anna?folder=bed-1/");
       window.follow("ecg.csv");
-      window.see("Who can read it");
+      window.see("Manage access");
       window.checkBothWidths("file-links");
       window.open("/people/users/anna");
       window.see("the ACL of a version");
       window.see("Limit: anna/bed-1/ (read)");
       window.checkBothWidths("person-access");
-      window.press("Take away the rights on anna");
+      window.press("Revoke permissions on anna");
       window.seePage("Access");
       window.checkBothWidths("remaining");
-      window.press("End the access of (everyone) to anna/bed-1/ecg.csv");
-      window.press("End the access");
-      window.see("The access has ended");
+      window.press("Revoke the access of (everyone) to anna/bed-1/ecg.csv");
+      window.press("Revoke access");
+      window.see("Revoked the access");
       assertThat(cli.run("access", "anna").out()).contains("(home)").doesNotContain("public");
     }
   }

@@ -16,37 +16,37 @@ final class AdminInBrowserTest extends AbstractConsoleTest {
     try (Window window = firstRun()) {
       window.follow("People");
       window.press("New account");
-      window.fill("Name", "anna");
+      window.fill("Username", "anna");
       window.fill("Password", PASSWORD);
-      window.fill("Password again", PASSWORD);
+      window.fill("Confirm password", PASSWORD);
       window.check("new-account");
-      window.press("Make the account");
+      window.press("Create account");
       window.seePage("anna");
-      window.press("Give rights");
+      window.press("Grant access");
       window.find(AriaRole.COMBOBOX, "Bucket").selectOption(ADMINISTRATOR);
       window.check("give-rights");
-      window.press("Give the rights");
-      window.find(AriaRole.BUTTON, "Take away the rights on admin").waitFor();
+      window.press("Grant");
+      window.find(AriaRole.BUTTON, "Revoke permissions on admin").waitFor();
       window.check("person");
-      window.press("Attach a policy");
+      window.press("Attach policy");
       window.find(AriaRole.COMBOBOX, "Policy").selectOption("readonly");
-      window.press("Attach the policy");
+      window.press("Attach");
       window.find(AriaRole.BUTTON, "Detach readonly").waitFor();
       window.follow("readonly");
       window.seePage("Policies");
       window.press("Edit readonly");
-      window.find(AriaRole.TEXTBOX, "Policy, as JSON").waitFor();
+      window.find(AriaRole.TEXTBOX, "Policy document (JSON").waitFor();
       window.check("policy");
-      window.press("Save the policy");
+      window.press("Save policy");
       window.see("Saved the policy");
       window.check("policies");
 
       window.follow("People");
       window.press("New group");
       window.fill("Name", "nurses");
-      window.press("Make the group");
+      window.press("Create group");
       window.find(AriaRole.COMBOBOX, "Account").selectOption("anna");
-      window.press("Add to the group");
+      window.press("Add to group");
       window.see("has 1 member");
       window.check("group");
       window.follow("People");
@@ -54,10 +54,10 @@ final class AdminInBrowserTest extends AbstractConsoleTest {
       window.check("people");
 
       window.follow("Settings");
-      window.press("How long anna keeps files");
-      window.find(AriaRole.SPINBUTTON, "Days to keep an old version (optional)").fill("30");
+      window.press("Retention for anna");
+      window.find(AriaRole.SPINBUTTON, "Days to keep old versions (optional)").fill("30");
       window.check("keep");
-      window.press("Save the rule");
+      window.press("Save rule");
       window.find(AriaRole.CELL, "30 days").waitFor();
       window.check("settings");
 
@@ -72,11 +72,11 @@ final class AdminInBrowserTest extends AbstractConsoleTest {
                   .out())
           .contains("/s/");
       window.follow("Shared links");
-      window.follow("Links of all accounts");
+      window.follow("Show everyone’s links");
       window.see("admin/note.txt");
       window.check("links");
       window.press("Revoke the link to admin/note.txt");
-      window.press("Revoke the link");
+      window.press("Revoke link");
       window.see("No links yet");
 
       window.follow("Audit log");

@@ -48,7 +48,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.see("0 of 55 recordings analysed");
     window.select("all on this page");
     window.press("Analyse");
-    window.press("Start the analysis");
+    window.press("Start analysis");
     window.see("55 of 55 recordings analysed");
     window.see("HR over 100 for 8 min");
     window.page().locator(".toast").waitFor(Window.gone());
@@ -75,7 +75,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
         .hasSize(2274);
 
     assertThat(window.page().innerText(".page-header")).doesNotContain("Delete");
-    window.press("Delete the analysis");
+    window.press("Delete analysis");
     window.see("Delete this analysis?");
     window.press("Delete");
     window.see("54 of 55 recordings analysed");
@@ -83,7 +83,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.select("all on this page");
     window.press("Delete");
     window.see("54 analyses depend on this data");
-    window.press("Delete the data");
+    window.press("Delete data");
     window.see("This folder is empty");
     window.follow("Analyses");
     window.see("No recordings yet");
@@ -121,14 +121,14 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.see("0 of 12 recordings analysed");
     window.select("all on this page");
     window.press("Analyse");
-    window.press("Start the analysis");
+    window.press("Start analysis");
     window.see("12 of 12 recordings analysed");
     page.locator(".toast").waitFor(Window.gone());
     window.checkBothWidths("twelve-patients");
     assertThat(page.locator(".cohort .badge").allInnerTexts().stream().distinct())
         .containsExactly(
-            "Needs a look: severe",
-            "Needs a look: moderate",
+            "Needs review: severe",
+            "Needs review: moderate",
             "Could not be judged",
             "Nothing stands out");
     assertThat(
@@ -140,7 +140,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.see("Template: standard");
     window.check("standstill");
     assertThat(page.locator(".report .card").first().innerText())
-        .contains("The ECG at the finding");
+        .contains("ECG at the time of the finding");
   }
 
   private Path standstill() throws IOException {
@@ -174,8 +174,8 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     page.mouse().up();
     page.getByText("to 2 Jan").waitFor(Window.gone());
     page.getByText("Table").first().click();
-    window.see("Every value in the time that the chart shows");
-    window.see("A gap begins");
+    window.see("All values in the chart’s time range");
+    window.see("Start of gap");
     window.check("analysis-table");
     window.press("Close");
     Path cleaned = window.download(window.find(AriaRole.LINK, "Export as CSV"));
@@ -198,7 +198,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.check("ecg");
     window.press("1 s");
     window.see("08:00:44.5 to 1 Jan 08:00:45.5");
-    window.press("Next early beat");
+    window.press("Next premature beat");
     window.see("to 1 Jan 08:01:");
     window.press("1 Jan 2025, 08:06:40");
     window.see("08:06:35 to 1 Jan 08:06:45");
@@ -216,16 +216,16 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.select("bed-1.csv");
     window.select("bed-2.csv");
     window.press("Analyse");
-    window.see("1 question is open");
+    window.see("1 question to answer");
     window.check("template");
     window.page().getByLabel("day-first").check();
-    window.page().getByText("Answer for single files").click();
+    window.page().getByText("Answer for individual files").click();
     window.find(AriaRole.COMBOBOX, "bed-2.csv").selectOption("month-first");
-    window.press("Update the preview");
-    window.see("First times: 2025-02-01T08:00:00");
-    window.see("First times: 2025-01-02T08:00:00");
+    window.press("Update preview");
+    window.see("First timestamps: 2025-02-01T08:00:00");
+    window.see("First timestamps: 2025-01-02T08:00:00");
     window.check("template-answered");
-    window.press("Start the analysis");
+    window.press("Start analysis");
     window.see("4 of 4 recordings analysed");
     window.check("analyses");
   }
@@ -233,7 +233,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
   private static void deleteAnAnalysisAndData(Window window) {
     window.follow("bed-1.csv");
     window.see("1 Feb 08:00:00 to");
-    window.press("Delete the analysis");
+    window.press("Delete analysis");
     window.see("Delete this analysis?");
     window.press("Delete");
     window.see("3 of 4 recordings analysed");
@@ -243,11 +243,11 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.press("Delete");
     window.see("An analysis depends on this data");
     window.check("dependents");
-    window.press("Delete the data");
+    window.press("Delete data");
     window.see("Deleted 2 files");
     Locator deleted = window.find(AriaRole.CHECKBOX, "Select bed-2.csv");
     deleted.waitFor(Window.gone());
     window.follow("Analyses");
-    window.see("The data is deleted.");
+    window.see("The recording has been deleted.");
   }
 }

@@ -21,7 +21,7 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
     try (Window window = firstRun()) {
       window.follow("Backup");
       window.seePage("Backup");
-      window.see("There is no backup.");
+      window.see("No backup yet.");
       window.checkBothWidths("backup-none");
       window.press("Back up to an S3 server");
       window.see("Secret key");
@@ -29,15 +29,15 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.press("Cancel");
       window.press("Back up to a folder");
       window.fill("Folder", disk.resolve("millrace").toString());
-      window.press("Add the target");
+      window.press("Add target");
       window.find(AriaRole.CHECKBOX, "I have saved the key elsewhere").check();
       key = window.page().locator("#copy").inputValue();
       window.checkBothWidths("backup-key");
-      window.press("Make the first backup");
-      window.see("The last good backup is");
-      window.see("All data last read back: not yet");
+      window.press("Start first backup");
+      window.see("The last successful backup is");
+      window.see("Never fully verified");
       window.checkBothWidths("backup");
-      window.press("Get files back");
+      window.press("Restore files");
       window.see("00000001-");
       window.checkBothWidths("backup-snapshots");
       window.press("Close");
@@ -65,11 +65,11 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.follow("Review the restore");
       window.seePage("Backup");
       window.checkBothWidths("backup-paused");
-      window.press("What will expire?");
+      window.press("Preview expiry");
       window.see("nothing is due to expire");
       window.press("Close");
-      window.press("Confirm the restore");
-      window.see("The pause has ended.");
+      window.press("Confirm restore");
+      window.see("Confirmed the restore. The store is no longer paused.");
     }
   }
 
@@ -85,15 +85,15 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
               """);
       assertThat(saved.status()).as(saved.err()).isZero();
       window.follow("Backup");
-      window.press("Get files back");
+      window.press("Restore files");
       window.page().locator("#dialog td a").click();
       assertThat(cli.call("find", "NOTES", "--backup", "usb").out())
           .isEqualTo("lab/ward/notes.txt\n");
       window.follow("lab");
       window.seePage("lab");
-      window.fill("Find in this backup", "ward");
+      window.fill("Search this backup", "ward");
       window.page().keyboard().press("Enter");
-      window.see("Everything here is searched");
+      window.see("Search complete");
       window.checkBothWidths("backup-find");
       window.follow("ward");
       window.select("<b>pulse.csv");
@@ -103,7 +103,7 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.see("Restore 2 items");
       window.checkBothWidths("backup-put-back");
       window.press("Restore");
-      window.see("Put 2 files");
+      window.see("Restored 2 files");
       window.checkBothWidths("backup-files-restored");
       window.follow("lab/ward/");
       window.see("1 folder, 1 file");
@@ -113,7 +113,7 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
               "echo 99 | $MILLRACE put - 'lab/ward/<b>pulse.csv' && $MILLRACE mv --whole -r lab/ward/scans lab/home");
       assertThat(changed.status()).as(changed.err()).isZero();
       window.follow("Backup");
-      window.press("Get files back");
+      window.press("Restore files");
       window.page().locator("#dialog td a").click();
       window.follow("lab");
       window.press("Restore this folder");
@@ -124,9 +124,9 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.press("Restore");
       window.see("<b>pulse (from backup).csv");
       window.press("Restore");
-      window.see("Put 2 files");
+      window.see("Restored 2 files");
 
-      window.press("Get files back");
+      window.press("Restore files");
       window.page().locator("#dialog td a").click();
       window.follow("lab");
       window.press("Restore this folder");
@@ -134,7 +134,7 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.fill("New folder", "recovered");
       window.checkBothWidths("backup-picker");
       window.press("Restore");
-      window.see("back into lab/recovered/");
+      window.see(") to lab/recovered/");
     }
   }
 }

@@ -63,7 +63,7 @@ final class BasePathInBrowserTest {
     window.press("Sign out");
     window.page().waitForURL(url + "/sign-in");
     window.open(url + "/files/admin");
-    window.fill("Account", "admin");
+    window.fill("Username", "admin");
     window.fill("Password", PASSWORD);
     window.press("Sign in");
     window.page().waitForURL(url + "/files/admin");

@@ -55,8 +55,8 @@ final class BucketsInBrowserTest {
     window.page().getByText("My account").click();
     window.press("New access key");
     window.fill("Name", "backup");
-    window.press("Make the key");
-    window.page().getByText("Settings for tools").click();
+    window.press("Create key");
+    window.page().getByText("Client configuration").click();
     window.see("rclone");
     window.check("access-key");
     return "curl -sS --fail-with-body -X PUT -H x-amz-content-sha256:UNSIGNED-PAYLOAD --aws-sigv4 aws:amz:us-east-1:s3 -u %s:%s %s"
@@ -69,16 +69,16 @@ final class BucketsInBrowserTest {
   private static void replaceAndDelete(Window window, Path file) {
     window.open("/files/photos");
     window.page().setInputFiles("#choose-files", file);
-    window.see("the bucket keeps no versions");
+    window.see("the bucket doesn’t keep versions");
     window.check("replace-for-good");
-    window.press("Replace for good");
+    window.press("Replace permanently");
     window.see("Uploaded 1 file");
     window.open("/files/photos");
     window.select("cat.txt");
     window.press("Delete");
     window.see("Delete cat.txt for good?");
     window.check("delete-for-good");
-    window.press("Delete for good");
+    window.press("Delete permanently");
     window.see("This folder is empty");
   }
 
@@ -86,7 +86,7 @@ final class BucketsInBrowserTest {
     window.follow("Settings");
     window.find(AriaRole.CELL, "Not kept").waitFor();
     window.press("Copies of photos");
-    window.find(AriaRole.COMBOBOX, "Each file has").selectOption("erasure(2,1)");
+    window.find(AriaRole.COMBOBOX, "Store each file as").selectOption("erasure(2,1)");
     window.see("it takes writes only while all 3 machines are on");
     window.check("erasure");
     window.press("Save");

@@ -87,7 +87,7 @@ final class ClusterStoryTest {
     user.page().waitForURL(Pattern.compile("file="));
     reloadUntil(user, "2 of 3");
     // The lost machine is listed only until its volumes are fenced.
-    user.see("It gets its other copies when enough machines are on");
+    user.see("will create the missing copies when enough machines are online");
     user.check("copies");
   }
 

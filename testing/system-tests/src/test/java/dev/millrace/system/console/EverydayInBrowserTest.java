@@ -142,7 +142,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     awaitWidth(page, 500);
     window.checkBothWidths("tiff");
     keys(window, "ArrowRight");
-    window.see("of a kind that has no preview");
+    window.see("its format can’t be previewed");
     window.follow("Next");
     window.follow("Doses");
     window.see("Milligrams");
@@ -229,7 +229,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.see("Deleted 3 files");
 
     window.open("/find?find=run&in=admin/lab/Runs/Done/");
-    window.follow("Search deleted files");
+    window.follow("Search the trash");
     window.see("4 matches. Searched all deleted files");
     window.checkBothWidths("find-deleted");
     window.follow("run2.txt");
@@ -240,7 +240,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.open("/find?find=blot");
     window.select("all on this page");
     window.press("Share");
-    window.press("Make the link");
+    window.press("Create link");
     visitor.open(window.page().locator("dialog .copy input").inputValue());
     visitor.checkBothWidths("several-files");
     assertThat(visitor.download(visitor.find(AriaRole.LINK, "western blot.txt")))
@@ -259,14 +259,14 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.open("/files/admin");
     window.select("lab");
     window.press("Share");
-    window.press("Ask for files");
-    window.press("Make the upload link");
+    window.press("Request files");
+    window.press("Create upload link");
     visitor.open(window.page().locator("dialog .copy input").inputValue());
-    visitor.fill("Your name (optional)", "The imaging unit");
+    visitor.fill("Profile (optional)", "The imaging unit");
     Files.writeString(
         Files.createDirectories(folder.resolve("Scans/May")).resolve("scan.txt"), "scan");
     visitor.drop(folder.resolve("Scans"));
-    visitor.see("Received");
+    visitor.see("Uploaded");
     visitor.checkBothWidths("send-folder");
     window.open("/files/admin?folder=lab/Scans/May/");
     window.follow("scan.txt");
@@ -281,11 +281,11 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.see("scan (2).txt");
     cli.call("quota", "admin", "--size", "1KiB");
     window.drop(folder.resolve("lab/Cells/doses.xlsx"));
-    window.see("Delete files for good");
+    window.see("Permanently delete some files");
     assertThat(window.page().innerText("#tray")).doesNotContain("millrace");
     window.checkBothWidths("quota");
-    window.follow("Show deleted files");
-    window.see("Deleted in admin");
+    window.follow("Open trash");
+    window.see("Trash in admin");
   }
 
   private static void keys(Window window, String... keys) {

@@ -51,21 +51,21 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     window.select("jan");
     window.press("Rename");
     window.fill("New name", "feb");
-    window.find(AriaRole.CHECKBOX, "Merge with a folder of this name").check();
+    window.find(AriaRole.CHECKBOX, "Merge if a folder with this name exists").check();
     window.press("Rename");
     window.see("archive gains the right to read.");
     window.see("The right of doctor to read in ward/jan/meier/ follows.");
     window.checkBothWidths("move-question");
     window.press("Rename");
-    window.see("Renamed 1 file. 1 file stays at its old name");
+    window.see("Renamed 1 file. 1 file was not moved");
   }
 
   private static void share(Window window, String name) {
     window.select(name);
     window.press("Share");
     window.page().selectOption("#share-days", "30");
-    window.press("Make the link");
-    window.see("Your link");
+    window.press("Create link");
+    window.see("Link created");
   }
 
   private static void renameAndDelete(Window window) {
@@ -79,7 +79,7 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     window.select("January");
     window.select("notes.txt");
     window.press("Delete");
-    window.press("Delete the data");
+    window.press("Delete data");
     window.see("1 link is suspended");
     window.open("/links");
     window.see("Folder deleted");
@@ -95,21 +95,21 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     window.press("Restore");
     window.see("Restored 1 file. 1 link works again");
     window.open("/files/admin?deleted=1");
-    window.press("Empty the trash");
-    window.see("Files that are not deleted stay");
+    window.press("Empty trash");
+    window.see("Files outside the trash aren’t affected");
     window.checkBothWidths("empty-trash");
-    window.press("Empty the trash");
+    window.press("Empty trash");
     window.see("Deleted 1 file for good");
-    window.see("No deleted files here");
+    window.see("The trash is empty");
   }
 
   private static void erase(Window window) {
     window.open("/files/admin");
     window.select("January");
     window.press("Erase");
-    window.page().getByLabel("Destroy these results too").check();
+    window.page().getByLabel("Erase these results too").check();
     window.checkBothWidths("erase");
-    window.press("Erase for good");
+    window.press("Erase permanently");
     window.see("Erased January");
     window.checkBothWidths("erased");
     window.follow("Close");

@@ -68,13 +68,13 @@ final class FilesInBrowserTest extends AbstractConsoleTest {
   private static void addAVersion(Window window, Path table) throws IOException {
     Files.writeString(table, "Time,HR\n1:31,55\n1:32,65\n");
     window.page().setInputFiles("#choose-files", table);
-    window.see("This name exists already");
+    window.see("This name already exists");
     window.follow("vitals.csv");
     window.see("1:32");
     window.select("scan.png");
     window.see("1 selected");
     window.check("files");
-    window.press("Add as version");
+    window.press("Add as new version");
     window.see("Uploaded 1 file");
     window.press("Close");
   }
@@ -95,7 +95,7 @@ final class FilesInBrowserTest extends AbstractConsoleTest {
     window.check("compare");
     window.page().goBack();
     window.page().locator("[hx-post*=restore]").click();
-    window.see("Restored the version of Today");
+    window.see("Restored the version from Today");
     window.follow("Open");
     window.seePage("vitals.csv");
     window.check("view");
@@ -115,7 +115,7 @@ final class FilesInBrowserTest extends AbstractConsoleTest {
     window.fill("New name", "pulse.csv");
     window.page().context().clearCookies();
     window.press("Rename");
-    window.see("Your session has ended");
+    window.see("Session expired");
     window.fill("Password", "a slip");
     window.press("Sign in");
     window.see("wrong name or password");
@@ -134,12 +134,12 @@ final class FilesInBrowserTest extends AbstractConsoleTest {
     window.check("undo");
     window.press("Undo");
     window.find(AriaRole.LINK, "Night shifts").waitFor();
-    window.page().getByPlaceholder("Find files").fill("S/NOTE");
+    window.page().getByPlaceholder("Search files").fill("S/NOTE");
     window.page().keyboard().press("Enter");
     window.see("note-199");
     window.follow("Next page");
     window.see("note-229");
-    window.follow("Back to the folder");
+    window.follow("Back to folder");
   }
 
   private static void useAPhoneInTheDark(Window window) {
@@ -156,10 +156,10 @@ final class FilesInBrowserTest extends AbstractConsoleTest {
     window.page().getByText("My account").click();
     window.press("New token");
     window.fill("Name", "nightly backup");
-    window.press("Make the token");
-    window.see("It is not shown again");
+    window.press("Create token");
+    window.see("It won’t be shown again");
     window.follow("Close");
-    window.find(AriaRole.BUTTON, "End the token nightly backup").waitFor();
+    window.find(AriaRole.BUTTON, "Revoke the token nightly backup").waitFor();
     window.check("account");
     window.open("/files/no-such-bucket");
     window.check("error");

@@ -15,7 +15,7 @@ final class FirstDayInBrowserTest extends AbstractConsoleTest {
   void theListShowsWhatIsDoneAndReturnsForANewKey() throws Exception {
     try (Window window = firstRun()) {
       window.see("0 of 5 done");
-      window.see("There is no backup");
+      window.see("No backup yet");
       assertThat(saidByUp()).anyMatch(line -> line.contains("Keep a copy of the master key"));
       window.press("Save the master key");
       assertThat(Path.of(window.page().locator("dialog code").innerText()))
@@ -23,16 +23,16 @@ final class FirstDayInBrowserTest extends AbstractConsoleTest {
       window.checkBothWidths("master-key");
       window.press("I have saved a copy");
       window.see("1 of 5 done");
-      window.press("Turn public access off");
+      window.press("Block public access");
       window.see("2 of 5 done");
       new Story(folder).makeTheUser(window);
       Cli.Result backup = cli.shell("$MILLRACE backup init usb --json && $MILLRACE backup run");
       assertThat(backup.status()).as(backup.err()).isZero();
       window.open("/");
       window.see("4 of 5 done");
-      window.see("The last good backup is");
+      window.see("The last successful backup is");
       window.checkBothWidths("first-steps");
-      window.press("Hide the list");
+      window.press("Dismiss");
       window.page().locator("#first-steps").waitFor(Window.gone());
 
       assertThat(cli.run("key", "rotate").status()).isZero();

@@ -46,7 +46,7 @@ final class FoldersInBrowserTest extends AbstractConsoleTest {
       window.select("bed2 (2).csv");
       window.press("Move");
       window.press("Discharged");
-      window.see("There are no more folders");
+      window.see("No subfolders");
       window.checkBothWidths("move");
       window.press("Move here");
       window.see("Moved 1 file to Discharged");
@@ -63,7 +63,7 @@ final class FoldersInBrowserTest extends AbstractConsoleTest {
       window.page().locator("thead [type=checkbox]").check();
       window.press("Copy");
       window.press("out");
-      window.see("There are no more folders");
+      window.see("No subfolders");
       window.check("same-names");
       window.press("Copy here");
       window.see("admin/out/m2/weights.csv");

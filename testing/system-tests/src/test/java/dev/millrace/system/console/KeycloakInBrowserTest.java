@@ -59,7 +59,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
         anna.open("/account");
         anna.checkBothWidths("sign-in-openid");
         atProvider(anna, "anna");
-        anna.see("You are Anna Müller (anna).");
+        anna.see("Signed in as Anna Müller (anna).");
         anna.checkBothWidths("account-company");
         guest.open("/");
         atProvider(guest, "guest");
@@ -73,7 +73,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
 
         anna.page().context().clearCookies();
         anna.follow("Files");
-        anna.see("Your session has ended");
+        anna.see("Session expired");
         Page popup =
             anna.page().waitForPopup(() -> anna.follow("Sign in with your company account"));
         enter(popup, "anna");
@@ -91,7 +91,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
         anna.page().context().clearCookies();
         anna.open("/account");
         atProvider(anna, "anna");
-        anna.see("You are Anna Müller (anna).");
+        anna.see("Signed in as Anna Müller (anna).");
         assertThat(
                 logIn(
                     pc,
@@ -125,7 +125,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
     admin.press("Close");
     admin.fill("Client secret", "a secret: +/&");
     admin.press("Test");
-    admin.see("The test has passed");
+    admin.see("Test passed");
     admin.press("Close");
     admin.page().locator("#oidc [type=submit]").click();
     admin.see("People sign in with their company accounts.");

@@ -99,12 +99,12 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
       seeLive(window.page());
       window.check("jobs");
       killNode();
-      window.see("Not live: figures from");
+      window.see("Disconnected. Last updated at");
       restartNode();
       seeLive(window.page());
 
       window.page().evaluate("() => fetch('/sign-out', { method: 'POST' }).then(() => {})");
-      window.see("Your session has ended: reload");
+      window.see("Your session has expired. Reload");
     }
   }
 
@@ -119,10 +119,10 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
     window.page().locator("details:has([name=option-reverse]) summary").click();
     window.page().locator("[name=option-reverse]").waitFor();
     window.check("job-options");
-    window.find(AriaRole.COMBOBOX, "Program").selectOption("A shell command");
+    window.find(AriaRole.COMBOBOX, "Program").selectOption("Shell command");
     window.fill("Command", "tail -f /dev/null");
     window.check("job-command");
-    window.press("Start the job");
+    window.press("Start job");
   }
 
   private static void seeLive(Page tab) {

@@ -29,21 +29,21 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.select("holter.edf");
       assertThat(jane.page().getByLabel("level").isVisible()).isFalse();
       jane.checkBothWidths("pick-inputs");
-      jane.press("Start the job");
+      jane.press("Start job");
       jane.see("ward-3.zip");
       jane.checkBothWidths("result");
 
       jane.press("Save to Files");
       jane.press("Recordings");
-      jane.see("There are no more folders");
+      jane.see("No subfolders");
       jane.checkBothWidths("save-result");
       jane.press("Save");
       jane.seePage("Recordings");
       jane.press("Share");
-      jane.press("Make the link");
-      jane.see("This link works only on this PC");
+      jane.press("Create link");
+      jane.see("This link works only on this computer");
       jane.checkBothWidths("local-link");
-      jane.follow("Let other PCs in");
+      jane.follow("Enable network access");
       jane.see("api.host");
       jane.checkBothWidths("network");
 
@@ -58,9 +58,9 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.open("/jobs/new?input=ward-3/letter.txt");
       jane.find(AriaRole.CHECKBOX, "Save the result to Files").check();
       jane.press("Recordings");
-      jane.see("There are no more folders");
+      jane.see("No subfolders");
       jane.checkBothWidths("pick-output");
-      jane.press("Start the job");
+      jane.press("Start job");
       jane.follow("Show in Files");
       jane.seePage("Recordings");
       jane.see("letter.txt.zst");

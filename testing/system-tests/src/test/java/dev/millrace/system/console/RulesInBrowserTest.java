@@ -22,10 +22,10 @@ final class RulesInBrowserTest extends AbstractConsoleTest {
         """);
     try (Window window = firstRun()) {
       window.open("/files/ward?folder=in/");
-      window.follow("Do this for every new file");
+      window.follow("Automate");
       window.seePage("New rule");
       window.checkBothWidths("new-rule");
-      window.press("Add the rule");
+      window.press("Create rule");
       window.see("1 waiting, 0 running, 1 done, 1 failed");
       window.checkBothWidths("folder-with-rule");
       window.follow("ward-in");
@@ -34,31 +34,31 @@ final class RulesInBrowserTest extends AbstractConsoleTest {
       window.see("Paused");
       window.checkBothWidths("rule");
       window.press("Remove");
-      window.press("Remove the rule");
-      window.see("Open a folder to add one");
+      window.press("Remove rule");
+      window.see("To create one, open a folder and choose Automate");
 
       window.open("/files/ward/new-rule?folder=in/");
       window.page().selectOption("#program", "--exec");
       window.fill("Command", "wc -l");
-      window.press("Add the rule");
+      window.press("Create rule");
       window.see("3 done");
 
       shell("$MILLRACE rm mr://ward/in/wave.hea");
       window.see("2 done");
       window.follow("ward-in");
-      window.see("Results whose files are gone");
+      window.see("Results whose input files were deleted");
       window.checkBothWidths("rule-with-orphans");
       window.press("Delete these results");
-      window.press("Delete the results");
+      window.press("Delete results");
       window.see("Deleted 1 result");
       window.follow("Edit");
-      window.fill("Only files named (optional)", "bed-1.*");
+      window.fill("File name filter (optional)", "bed-1.*");
       window.checkBothWidths("edit-rule");
-      window.press("Save the rule");
+      window.press("Save rule");
       window.see("1 done");
       window.page().selectOption("#owner", ADMINISTRATOR);
-      window.press("Give the rule to this account");
-      window.see("The rule acts as " + ADMINISTRATOR);
+      window.press("Change owner");
+      window.see("The rule now runs as " + ADMINISTRATOR);
     }
   }
 

@@ -38,7 +38,7 @@ final class SharePageTest extends AbstractConsoleTest {
       window.check("share-folder");
       window.open(url + "?path=notes.txt");
       window.check("share-file");
-      window.follow("Folder above");
+      window.follow("Parent folder");
       window.follow("night");
       assertThat(window.download(window.find(AriaRole.LINK, "pulse.csv"))).hasContent("55\n");
       window.open(url);

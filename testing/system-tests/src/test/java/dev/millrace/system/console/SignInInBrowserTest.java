@@ -26,22 +26,22 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
       anna.see("Welcome, Anna <Müller>");
       anna.checkBothWidths("invitation");
       anna.fill("Password", PASSWORD);
-      anna.fill("Password again", PASSWORD);
-      anna.press("Set the password");
+      anna.fill("Confirm password", PASSWORD);
+      anna.press("Set password");
       anna.see("My account");
 
       admin.open("/account");
       admin.checkBothWidths("account");
       admin.press("Set up");
       admin.fill("Your password", PASSWORD);
-      admin.press("Go on");
-      enrol(admin, "Go on", "dialog");
-      admin.see("It is on");
+      admin.press("Continue");
+      enrol(admin, "Continue", "dialog");
+      admin.see("Enabled. Signing in");
       demand(admin);
 
       anna.open(link);
       anna.see("it was used");
-      anna.fill("Account", "Anna@Example.org");
+      anna.fill("Username", "Anna@Example.org");
       anna.fill("Password", PASSWORD);
       anna.press("Sign in");
       String recovery = enrol(anna, "Sign in", "page");
@@ -49,7 +49,7 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
 
       // The overview keeps its event stream open, and the session ends all the same.
       anna.page()
-          .getByText("Your session has ended: reload")
+          .getByText("Your session has expired. Reload")
           .waitFor(new Locator.WaitForOptions().setTimeout(150_000));
       anna.follow("Files");
       anna.see("Sign in again to continue");
@@ -79,8 +79,8 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
                   address -> {
                     admin.open(address);
                     admin.checkBothWidths("approve");
-                    admin.press("Refuse");
-                    admin.see("Refused the program");
+                    admin.press("Deny");
+                    admin.see("Denied the request");
                   }))
           .contains("it was refused");
       assertThat(
@@ -90,7 +90,7 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
                   0,
                   address -> {
                     other.open(address);
-                    other.fill("Account", ADMINISTRATOR);
+                    other.fill("Username", ADMINISTRATOR);
                     other.fill("Password", PASSWORD);
                     other.press("Sign in");
                     other.see("show the code " + address.substring(address.indexOf('=') + 1));
@@ -110,8 +110,8 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
           0,
           "head -c 950K /dev/zero > scan; $MILLRACE mb ward; $MILLRACE put scan ward/first");
       admin.open("/settings");
-      admin.press("Quota of ward");
-      admin.fill("Size (optional)", "1 MiB");
+      admin.press("Quota for ward");
+      admin.fill("Size limit (optional)", "1 MiB");
       admin.checkBothWidths("quota");
       admin.press("Save");
       admin.see("Saved the quota");
@@ -130,11 +130,11 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
   private static String invite(Window admin) {
     admin.open("/people");
     admin.press("New account");
-    admin.fill("Name", "anna");
+    admin.fill("Username", "anna");
     admin.fill("Full name (optional)", "Anna <Müller>");
-    admin.fill("E-mail address (optional)", "anna@example.org");
+    admin.fill("Email address (optional)", "anna@example.org");
     admin.checkBothWidths("new-account");
-    admin.press("Make the account");
+    admin.press("Create account");
     String link = admin.page().inputValue("#copy");
     admin.check("invitation-link");
     admin.follow("Close");
@@ -158,7 +158,7 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
     admin.page().selectOption("#sign-in-second-factor", "everyone");
     admin.fill("Idle limit in minutes", "1");
     admin.press("Save");
-    admin.see("Saved the settings");
+    admin.see("Saved the sign-in settings");
   }
 
   /// Scans the QR code, enters its first code, and returns a recovery code.

@@ -23,7 +23,7 @@ final class SqlInBrowserTest extends AbstractConsoleTest {
     try (Window window = firstRun()) {
       window.open("/files/ward?folder=in/");
       window.follow("a.csv");
-      window.follow("Ask in SQL");
+      window.follow("Query");
       window.see("DOUBLE");
       window.press("Run");
       window.see("all dates fit both orders");
@@ -50,7 +50,7 @@ final class SqlInBrowserTest extends AbstractConsoleTest {
       window.checkBothWidths("parquet");
 
       window.follow("SQL");
-      window.page().getByText("Choose a file, and see its columns").click();
+      window.page().getByText("Browse files and columns").click();
       window.press("ward");
       window.press("in");
       window.select("a.csv");

@@ -34,11 +34,11 @@ final class Story {
   void makeTheUser(Window administrator) {
     administrator.follow("People");
     administrator.press("New account");
-    administrator.fill("Name", USER);
+    administrator.fill("Username", USER);
     administrator.fill("Password", PASSWORD);
-    administrator.fill("Password again", PASSWORD);
+    administrator.fill("Confirm password", PASSWORD);
     administrator.check("new-account");
-    administrator.press("Make the account");
+    administrator.press("Create account");
     administrator.seePage(USER);
   }
 
@@ -53,7 +53,7 @@ final class Story {
     user.press("Run");
     user.seePage("New job");
     user.check("new-job");
-    user.press("Start the job");
+    user.press("Start job");
     user.see("Download the result");
     user.see("Recordings.zip");
     user.check("job");
@@ -63,9 +63,9 @@ final class Story {
   /// Shares the result that is on the screen, and returns the link.
   String share(Window user) {
     user.press("Share");
-    user.find(AriaRole.BUTTON, "Make the link").waitFor();
+    user.find(AriaRole.BUTTON, "Create link").waitFor();
     user.check("share");
-    user.press("Make the link");
+    user.press("Create link");
     String link = user.page().locator("dialog .copy input").inputValue();
     user.check("shared");
     user.press("Close");
@@ -77,7 +77,7 @@ final class Story {
   void download(Window stranger, String link) {
     stranger.open(link);
     stranger.check("link");
-    Locator button = stranger.page().getByText("Download,");
+    Locator button = stranger.page().getByText("Download (");
     assertCompressed(stranger.download(button));
   }
 
@@ -86,16 +86,16 @@ final class Story {
     openFiles(user);
     user.press("New folder");
     user.fill("Name", "Inbox");
-    user.press("Make the folder");
+    user.press("Create folder");
     user.seePage("Inbox");
     openFiles(user);
     user.select("Inbox");
     user.press("Share");
-    user.press("Ask for files");
-    user.fill("Most files", "1");
+    user.press("Request files");
+    user.fill("File limit", "1");
     user.fill("Password (optional)", PASSWORD);
     user.checkBothWidths("ask-for-files");
-    user.press("Make the upload link");
+    user.press("Create upload link");
     String link = user.page().locator("dialog .copy input").inputValue();
     user.press("Close");
     return link;
@@ -105,10 +105,10 @@ final class Story {
     stranger.open(link);
     stranger.fill("Password", PASSWORD);
     stranger.press("Open");
-    stranger.see("asks you for files");
+    stranger.see("has requested files from you");
     stranger.page().waitForLoadState();
     stranger.drop(recordings.resolve("holter.edf"), recordings.resolve("notes.txt"));
-    stranger.see("The link has no room for it");
+    stranger.see("exceeds the link’s upload limit");
     stranger.checkBothWidths("upload-link");
   }
 
@@ -117,7 +117,7 @@ final class Story {
   void shareInbox(Window user, Window colleague, String name) {
     user.press("Share");
     user.press("Colleague");
-    user.fill("Name, account or e-mail address", name);
+    user.fill("Name, username or email", name);
     user.checkBothWidths("colleague");
     user.press("Share");
     user.see("Shared with " + name);

@@ -31,7 +31,7 @@ final class WardInBrowserTest extends AbstractConsoleTest {
       restartNode();
       addRule();
       nurse.signIn("nurse", PASSWORD);
-      nurse.see("3 recordings need you");
+      nurse.see("3 recordings need attention");
       nurse.checkBothWidths("first-page");
       nurse.open(linkOfTheMessage(chat));
       nurse.seePage("night.csv");
@@ -90,7 +90,7 @@ final class WardInBrowserTest extends AbstractConsoleTest {
     nurse.page().getByText("Seen by nurse").waitFor(Window.gone());
     nurse.follow("Overview");
     nurse.press("Mark as seen: spot.csv");
-    nurse.see("2 recordings need you");
+    nurse.see("2 recordings need attention");
     nurse.open("/analyses");
     nurse.see("Nothing stands out");
     nurse.checkBothWidths("ward");
@@ -99,7 +99,7 @@ final class WardInBrowserTest extends AbstractConsoleTest {
 
   private static void useTheMenuOfARow(Window nurse) {
     nurse.open("/files/nurse?folder=ward/bed10/&file=ward/bed10/night.csv");
-    nurse.see("Open the report");
+    nurse.see("Open report");
     nurse.select("night.csv");
     nurse.press("Actions for spot.csv");
     nurse.check("row-menu");
@@ -108,7 +108,7 @@ final class WardInBrowserTest extends AbstractConsoleTest {
     nurse.press("Colleague");
     nurse.see("Choose from the list");
     nurse.press("Cancel");
-    nurse.press("Clear the selection");
+    nurse.press("Clear selection");
     nurse.checkBothWidths("file-with-analysis");
   }
 

@@ -125,16 +125,16 @@ final class Window implements AutoCloseable {
   void firstRun(URI link, String name, String password) {
     open(link.toString());
     check("first-run");
-    fill("Account", name);
+    fill("Username", name);
     fill("Password", password);
-    fill("Password again", password);
-    press("Make the account");
+    fill("Confirm password", password);
+    press("Create account");
     see("My account");
   }
 
   void signIn(String name, String password) {
     open("/sign-in");
-    fill("Account", name);
+    fill("Username", name);
     fill("Password", password);
     press("Sign in");
     see("My account");

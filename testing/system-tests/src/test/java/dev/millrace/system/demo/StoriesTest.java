@@ -88,7 +88,7 @@ final class StoriesTest {
       HttpRequest.Builder folder = HttpRequest.newBuilder(link.resolve("/files/lab"));
       assertThat(send(folder).headers().firstValue("Location").orElseThrow())
           .startsWith("/sign-in");
-      assertThat(send(HttpRequest.newBuilder(link)).body()).contains("Make the account");
+      assertThat(send(HttpRequest.newBuilder(link)).body()).contains("Create account");
 
       String password = URLEncoder.encode("correct horse battery", UTF_8);
       String form =
