@@ -2,7 +2,7 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.VolunteerOperations.Volunteer volunteer
 !{var formats = request.formats();}
-<section class="card card--padded stack" aria-label="Volunteer ${volunteer.name()}">
+<section class="card card--padded stack" id="volunteer-${volunteer.name()}" aria-label="Volunteer ${volunteer.name()}">
   <div class="row"><h2>${volunteer.name()}</h2><span class="badge push ${VolunteerPages.tone(volunteer)}">${VolunteerPages.stateText(volunteer)}</span></div>
   <dl class="facts">
     <dt>Roles</dt><dd>volunteer, ${volunteer.trusted() ? "trusted" : "every piece is checked"}</dd>

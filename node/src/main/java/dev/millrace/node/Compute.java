@@ -11,6 +11,7 @@ import dev.millrace.home.Home;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.task.Resources;
+import dev.millrace.model.task.TaskStatus;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LocalWorkers;
 import dev.millrace.net.duty.Duties;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// What a node needs to run jobs: its plug-ins, its sandbox and its slots.
@@ -57,6 +59,7 @@ final class Compute implements AutoCloseable {
   private final ShippedFiles shipped;
   private final Environments environments;
   private final Closer maintenance = new Closer();
+  private volatile Supplier<List<TaskStatus>> tasks = List::of;
 
   /// Asks the store about a version. Before there is a worker, there are no copies to ask about.
   private volatile Predicate<ObjectRef> stored = _ -> false;
@@ -117,6 +120,11 @@ final class Compute implements AutoCloseable {
 
   int slots() {
     return slots;
+  }
+
+  /// The number of tasks that this node's worker has started and not finished.
+  int runningTasks() {
+    return (int) tasks.get().stream().filter(it -> it.slot() > 0 && !it.waitsForRoom()).count();
   }
 
   OwnEquipment equipment() {
@@ -182,13 +190,16 @@ final class Compute implements AutoCloseable {
 
   private LocalWorker worker(TaskData.Source data, LocalPrograms programs) {
     stored = data::isStored;
-    return new LocalWorker(
-        data,
-        programs,
-        home.node(),
-        slots,
-        clock,
-        MachineReservations.open(capacity, home.folder()));
+    var worker =
+        new LocalWorker(
+            data,
+            programs,
+            home.node(),
+            slots,
+            clock,
+            MachineReservations.open(capacity, home.folder()));
+    tasks = worker::status;
+    return worker;
   }
 
   /// All that this node can run.

@@ -1,5 +1,7 @@
 package dev.millrace.gateway;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.client.ClusterAdmin;
@@ -44,6 +46,8 @@ final class FakeCluster implements ClusterAdmin {
   static final NodeId NODE = new NodeId(new Id128(1, 2));
   static final Endpoint ADDRESS = new Endpoint("127.0.0.1", 1);
 
+  volatile Runnable beforeStatus = () -> {};
+
   private final List<DiskInfo> disks;
 
   FakeCluster(List<DiskInfo> disks) {
@@ -52,6 +56,7 @@ final class FakeCluster implements ClusterAdmin {
 
   @Override
   public Optional<ClusterStatus> status() {
+    beforeStatus.run();
     var member =
         new Member(
             NODE,

@@ -31,6 +31,7 @@ public final class ConsoleNode implements AutoCloseable {
   private final Closer closer = new Closer();
   private final EmbeddedNode node;
   private final List<Route> routes;
+  private final ApiServer server;
   private final int port;
   private final HttpClient client;
 
@@ -47,7 +48,8 @@ public final class ConsoleNode implements AutoCloseable {
     BearerToken token = BearerToken.readOrCreate(home.resolve("token"));
     var config = TestServers.config(token);
     routes = Console.routes(node.service(), node.sandbox(), clockOfPages);
-    port = closer.add(ApiServer.start(config, node.service(), routes, Optional::empty)).port();
+    server = closer.add(ApiServer.start(config, node.service(), routes, Optional::empty));
+    port = server.port();
     client = closer.add(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
   }
 
@@ -58,6 +60,10 @@ public final class ConsoleNode implements AutoCloseable {
 
   public int port() {
     return port;
+  }
+
+  ApiServer server() {
+    return server;
   }
 
   List<Route> routes() {

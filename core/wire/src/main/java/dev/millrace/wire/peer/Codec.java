@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /// The bytes of a request or of an answer.
@@ -17,6 +18,12 @@ public final class Codec<T> {
 
   /// The codec for content that is bytes already.
   public static final Codec<Bytes> BYTES = new Codec<>(Bytes::toArray, Bytes::copyOf);
+
+  /// The codec for one number, as 8 big-endian bytes.
+  public static final Codec<Long> LONG =
+      new Codec<>(
+          it -> ByteBuffer.allocate(Long.BYTES).putLong(it).array(),
+          it -> ByteBuffer.wrap(it).getLong());
 
   private final Function<T, byte[]> writer;
   private final Function<byte[], T> reader;

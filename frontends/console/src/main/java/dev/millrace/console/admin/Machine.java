@@ -75,12 +75,12 @@ public record Machine(
   /// Returns the state of the machine in words for people.
   public String stateText() {
     return switch (state) {
-      case "open" -> leads ? "On, the leader" : "On";
+      case "open" -> leads ? "Online, leader" : "Online";
       case "joining" -> "Joining";
-      case "suspect" -> "Does not answer";
-      case "lost" -> "Off";
-      case "draining" -> "Handing over its files";
-      case "drained" -> "Empty, can be removed";
+      case "suspect" -> "Not responding";
+      case "lost" -> "Offline";
+      case "draining" -> "Draining";
+      case "drained" -> "Drained, ready to remove";
       default -> state;
     };
   }

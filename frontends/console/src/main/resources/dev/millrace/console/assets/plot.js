@@ -32,7 +32,7 @@ const SATURATIONS = [80, 100];
 const TICK_SECONDS = [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 14_400, 43_200, DAY];
 
 /** @param {string} name of a token in console.css */
-function token(name) {
+export function token(name) {
   return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 }
 

@@ -22,7 +22,6 @@ import dev.millrace.wire.member.LocalProblems;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -60,9 +59,7 @@ public final class LineProbe {
           "cross-check",
           new Codec<>(
               it -> it.name().getBytes(UTF_8), it -> Direction.valueOf(new String(it, UTF_8))),
-          new Codec<>(
-              it -> ByteBuffer.allocate(Long.BYTES).putLong(it).array(),
-              it -> ByteBuffer.wrap(it).getLong()));
+          Codec.LONG);
 
   private static final long NOT_SLOW = Long.MAX_VALUE;
 
