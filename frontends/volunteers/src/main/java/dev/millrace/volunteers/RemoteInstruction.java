@@ -55,7 +55,8 @@ record RemoteInstruction(Instruction own, RemoteTasks tasks) implements Instruct
                     new MillraceException(
                         ErrorCode.ACCESS_DENIED,
                         "piece: it may identify a person: the cluster's own workers compute it"));
-        return tasks.run(info().name(), arguments, shown, output, context);
+        return tasks.run(
+            info().name(), arguments, call.libraryFingerprint(), shown, output, context);
       }
     };
   }

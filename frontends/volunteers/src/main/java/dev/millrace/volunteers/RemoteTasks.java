@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,6 +72,7 @@ final class RemoteTasks {
   Bytes run(
       String program,
       List<String> arguments,
+      Optional<String> library,
       PieceInput input,
       OutputStream output,
       TaskContext context)
@@ -94,7 +96,8 @@ final class RemoteTasks {
               program,
               arguments,
               context.inputs(),
-              parts));
+              parts,
+              library));
       Bytes state = task.serve();
       finished = true;
       return state;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
@@ -27,11 +28,18 @@ record GzipCall(int level) implements Call {
   }
 
   @Override
+  public Optional<String> libraryFingerprint() {
+    return Optional.of(CompressorFingerprint.gzip(level));
+  }
+
+  @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     byte[] buffer = context.buffer();
     byte[] compressed = new byte[STEP_BYTES];
     CRC32 crc = new CRC32();
-    try (Deflater deflater = new Deflater(level, true)) {
+    // The Windows tests run on Java 24, where a Deflater isn't AutoCloseable.
+    Deflater deflater = new Deflater(level, true);
+    try {
       output.write(HEADER);
       for (Segment segment : input.segments()) {
         long position = 0;
@@ -50,6 +58,8 @@ record GzipCall(int level) implements Call {
       while (!deflater.finished()) {
         output.write(compressed, 0, deflater.deflate(compressed));
       }
+    } finally {
+      deflater.end();
     }
     ByteBuffer trailer = ByteBuffer.allocate(TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     trailer.putInt((int) crc.getValue()).putInt((int) input.sizeBytes());

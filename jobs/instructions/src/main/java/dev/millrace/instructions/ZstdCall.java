@@ -9,6 +9,7 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /// Compresses a piece to Zstandard frames (RFC 8878) with content size and checksum, as `zstd`
 /// does.
@@ -27,6 +28,11 @@ record ZstdCall(int level) implements Call {
   @Override
   public Split split() {
     return new Split.Bytes(MIN_PIECE_BYTES);
+  }
+
+  @Override
+  public Optional<String> libraryFingerprint() {
+    return Optional.of(CompressorFingerprint.zstd(level));
   }
 
   @Override

@@ -97,6 +97,13 @@ public interface Call {
     return Optional.of(input);
   }
 
+  /// Identifies the behaviour of the native library that produces the output, if other builds of it
+  /// may write different but equally valid bytes. Outputs from two machines can be compared only if
+  /// their fingerprints are equal.
+  default Optional<String> libraryFingerprint() {
+    return Optional.empty();
+  }
+
   /// Processes one piece. The memory use must be limited, whatever the size of the piece. So read a
   /// part, process it, and write the result before reading more.
   ///

@@ -13,12 +13,16 @@ import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.client.operation.VolunteerOperations.Name;
 import dev.millrace.client.operation.VolunteerOperations.State;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.plugin.Options;
+import dev.millrace.program.Call;
+import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
 import dev.millrace.testkit.TunnelProxy;
 import dev.millrace.volunteers.packet.Packet;
@@ -72,6 +76,39 @@ final class VolunteersTest {
     assertThat(lab.answer(job)).isEqualTo(counted);
     assertThat(lab.listed("liar").state()).isEqualTo(State.SUSPENDED);
     assertThat(lab.listed("honest").checkedPieces()).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
+  void aVolunteerWithAnotherCompressionLibraryDeclinesAndIsNotSuspended() {
+    Instruction compress = Instructions.load().find("compress");
+    // Another level stands in for another library: its output is valid, but different.
+    Instruction other =
+        new Instruction() {
+          @Override
+          public InstructionInfo info() {
+            return compress.info();
+          }
+
+          @Override
+          public Call call(Options options) {
+            return compress.parse(List.of("--format", "gzip", "--level", "1"));
+          }
+        };
+    var _ =
+        lab.start(lab.invite("pc"), new Instructions(List.of(other), List.of()), Optional.empty());
+
+    JobId job;
+    do { // The node's own slots are served first.
+      job = lab.submit(ALL, "text", "compress", "--format", "gzip");
+      assertThat(lab.answer(job)).isNotEmpty();
+      assertThat(lab.listed("pc").state()).isNotEqualTo(State.SUSPENDED);
+    } while (details(job).stream().noneMatch(text -> text.contains("library differs")));
+
+    do {
+      job = lab.submit(ALL, "text", "compress", "--format", "gzip", "--level", "1");
+      assertThat(details(lab.ended(job).job().id())).noneMatch(text -> text.contains("differs"));
+    } while (lab.listed("pc").checkedPieces() == 0);
   }
 
   @Test

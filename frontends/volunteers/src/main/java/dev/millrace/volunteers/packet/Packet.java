@@ -70,6 +70,7 @@ public sealed interface Packet {
   ///
   /// @param task its number in the job
   /// @param inputs of the job
+  /// @param library the fingerprint of the gateway's compression library, if the task uses one
   record Task(
       long attempt,
       JobId job,
@@ -78,7 +79,8 @@ public sealed interface Packet {
       String program,
       List<String> arguments,
       int inputs,
-      List<Part> segments)
+      List<Part> segments,
+      Optional<String> library)
       implements Packet {}
 
   /// A segment of a piece.

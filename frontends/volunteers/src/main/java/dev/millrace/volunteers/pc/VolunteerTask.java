@@ -80,6 +80,12 @@ final class VolunteerTask implements TaskContext {
     try {
       check();
       Call call = parts.instructions().find(order.program()).parse(order.arguments());
+      if (order.library().isPresent() && !order.library().equals(call.libraryFingerprint())) {
+        // A correct result would differ from the cluster's, and would get this volunteer suspended.
+        throw new MillraceException(
+            ErrorCode.UNSUPPORTED,
+            "task: this PC's compression library differs from the cluster's: other workers will compute it");
+      }
       Bytes state = call.run(streams.input(call.split()), streams.output(), this);
       streams.finish();
       channel.send(new Packet.Result(order.attempt(), state.toArray(), counters));

@@ -40,7 +40,8 @@ final class PacketFuzzTest extends FuzzTarget {
                 "grep",
                 List.of("a"),
                 1,
-                List.of(new Packet.Part(0, "in", 0, 9))))
+                List.of(new Packet.Part(0, "in", 0, 9)),
+                Optional.of("gzip 6 00")))
         .map(packet -> PacketCodec.write(1, packet).getBytes(UTF_8))
         .toList();
   }

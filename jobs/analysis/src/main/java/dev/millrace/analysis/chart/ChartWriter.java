@@ -123,6 +123,9 @@ public final class ChartWriter {
   }
 
   static float narrow(double value) {
+    if (Double.isNaN(value)) {
+      return Float.NaN; // The bits of a computed NaN differ between x86 and ARM.
+    }
     float stored = (float) value;
     return Float.isInfinite(stored) ? Math.copySign(Float.MAX_VALUE, stored) : stored;
   }

@@ -14,12 +14,14 @@ final class BannedCalls {
   enum Where {
     EVERYWHERE,
     MAIN,
+    ANALYSIS,
     TESTS;
 
     boolean holds(JavaSource source) {
       return switch (this) {
         case EVERYWHERE -> true;
         case MAIN -> source.isMain() && !source.module().equals("testkit");
+        case ANALYSIS -> source.isMain() && Set.of("analysis", "tables").contains(source.module());
         case TESTS -> !source.isMain() || source.module().equals("testkit");
       };
     }
@@ -76,6 +78,11 @@ final class BannedCalls {
               MAIN,
               Set.of("bench", "runner"),
               "use dev.millrace.base.EncryptedTempFile, or say why no user's bytes get there in clear text"),
+          Ban.of(
+              "Math\\.(?:a?(?:sin|cos|tan)h?|atan2|exp|expm1|log|log10|log1p|pow|cbrt|hypot)",
+              Where.ANALYSIS,
+              NONE,
+              "use StrictMath, so that volunteers with other CPUs get the same result"),
           Ban.of("UUID\\.randomUUID", EVERYWHERE, NONE, "take a dev.millrace.base.IdSource"),
           Ban.of("(?:.*\\.)?printStackTrace", EVERYWHERE, NONE, "log it once, with the exception"),
           Ban.of(
