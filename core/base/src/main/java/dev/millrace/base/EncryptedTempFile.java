@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Optional;
 
 /// A temporary file that can be read and written at any offset. It has no name, and its key is only
 /// in memory, so the blocks that it leaves on the disk can't be read. Thread-safe; an interrupt
@@ -22,13 +23,17 @@ public final class EncryptedTempFile implements Closeable {
 
   private final RandomAccessFile file;
 
+  /// The name to delete on closing. Only Windows needs it, because it can't delete an open file.
+  private final Optional<Path> name;
+
   @GuardedBy("this")
   private final EncryptedBlocks blocks = new EncryptedBlocks(RANDOM, BATCH_BLOCKS);
 
   @GuardedBy("this")
   private long sizeBytes;
 
-  private EncryptedTempFile(RandomAccessFile file) {
+  private EncryptedTempFile(RandomAccessFile file, Optional<Path> name) {
+    this.name = name;
     this.file = file;
   }
 
@@ -40,10 +45,13 @@ public final class EncryptedTempFile implements Closeable {
   /// Makes an empty file in `folder`, which must exist.
   public static EncryptedTempFile create(Path folder) throws IOException {
     Path path = Files.createTempFile(folder, "millrace-", ""); // house: this is the encrypted one
+    Optional<Path> name = Platform.of(path).isWindows() ? Optional.of(path) : Optional.empty();
     try {
-      return new EncryptedTempFile(new RandomAccessFile(path.toFile(), "rw"));
+      return new EncryptedTempFile(new RandomAccessFile(path.toFile(), "rw"), name);
     } finally {
-      Files.delete(path);
+      if (name.isEmpty()) {
+        Files.delete(path);
+      }
     }
   }
 
@@ -113,6 +121,9 @@ public final class EncryptedTempFile implements Closeable {
   public synchronized void close() {
     try {
       file.close();
+      if (name.isPresent()) {
+        Files.deleteIfExists(name.get());
+      }
     } catch (IOException _) {
       // Its bytes are not needed any more.
     }

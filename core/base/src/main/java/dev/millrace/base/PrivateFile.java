@@ -6,9 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /// A small file that only its owner can read, and that is replaced completely or not at all.
 public final class PrivateFile {
@@ -18,11 +16,7 @@ public final class PrivateFile {
   public static void replace(Path file, byte[] content) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
-    try (FileChannel channel =
-        FileChannel.open(
-            fresh,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+    try (FileChannel channel = Platform.of(fresh).createPrivateFile(fresh)) {
       ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);
@@ -52,8 +46,6 @@ public final class PrivateFile {
 
   /// Makes the name of a file or folder durable in the folder above it.
   public static void syncName(Path path) throws IOException {
-    try (FileChannel folder = FileChannel.open(path.toAbsolutePath().resolveSibling("."))) {
-      folder.force(true);
-    }
+    Platform.of(path).syncFolder(path.toAbsolutePath().resolveSibling("."));
   }
 }

@@ -41,6 +41,8 @@ public enum SystemError {
   NAME_TOO_LONG(Map.of(36, "File name too long")),
   LINK_LOOP(Map.of(40, "Too many levels of symbolic links")),
   NOT_SUPPORTED(Map.of(95, "Operation not supported")),
+  /// Another program has opened or locked the file. Only Windows reports this.
+  IN_USE(Map.of()),
   /// Another number, such as EIO, or a failure without one.
   OTHER(Map.of());
 
@@ -94,14 +96,28 @@ public enum SystemError {
   @SuppressWarnings("restricted") // only the C library knows its translations
   private static final class Local {
     static final Map<SystemError, List<String>> TEXTS =
-        Stream.of(values())
-            .collect(
-                Collectors.toMap(
-                    error -> error,
-                    error ->
-                        error.english.keySet().stream()
-                            .flatMap(number -> text(number).stream())
-                            .toList()));
+        Stream.of(values()).collect(Collectors.toMap(error -> error, Local::texts));
+
+    private static List<String> texts(SystemError error) {
+      return Platform.current().isWindows()
+          ? windowsNumbers(error)
+              .flatMap(number -> WindowsPlatform.errorText(number).stream())
+              .toList()
+          : error.english.keySet().stream().flatMap(number -> text(number).stream()).toList();
+    }
+
+    /// The numbers in `winerror.h` for which the JDK has no exception class.
+    private static Stream<Integer> windowsNumbers(SystemError error) {
+      return switch (error) {
+        case IN_USE -> Stream.of(32, 33, 1224);
+        case NO_SPACE -> Stream.of(39, 112);
+        case READ_ONLY -> Stream.of(19);
+        case BROKEN_PIPE -> Stream.of(109, 232, 233);
+        case NAME_TOO_LONG -> Stream.of(123, 206);
+        case FILE_TOO_LARGE -> Stream.of(223);
+        default -> Stream.empty();
+      };
+    }
 
     /// Returns the C library's text for an error number, or nothing where the numbers are not those
     /// of Linux, or native access is denied.

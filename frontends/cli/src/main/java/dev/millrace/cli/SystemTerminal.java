@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.base.Platform;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.cli.command.Terminal;
@@ -42,10 +43,12 @@ final class SystemTerminal implements Terminal.Interrupts {
   int run(String[] args, NodeAccess access) {
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("interrupt").unstarted(this::interrupted));
+    Runnable restoreConsole = Platform.current().useUtf8Console();
     try {
       status = CommandLine.run(RawArguments.arguments(args), access, terminal());
       return status;
     } finally {
+      restoreConsole.run();
       ended.countDown();
       while (stopping) {
         LockSupport.park();

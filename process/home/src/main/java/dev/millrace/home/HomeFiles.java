@@ -2,6 +2,7 @@ package dev.millrace.home;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.base.PrivateFile;
 import dev.millrace.base.SystemError;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// Small private files of a home. They have mode 0600, and are replaced completely or not at all.
 public final class HomeFiles {
@@ -26,9 +26,7 @@ public final class HomeFiles {
         if (parent != null) {
           Files.createDirectories(parent);
         }
-        Files.createDirectories(
-            folder,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Platform.of(folder).createPrivateFolder(folder);
       }
     } catch (IOException e) {
       throw failure("create the folder", folder, e);

@@ -208,7 +208,16 @@ public final class AnalyseCommand implements Command {
         .volunteers()
         .ifPresent(work -> volunteered = Optional.of(volunteered.map(work::plus).orElse(work)));
     JobId computed = progress.job().reusedFrom().orElse(oldest.job());
-    Report report = folder.receive(oldest.name(), oldest.job());
+    Report report;
+    try {
+      report = folder.receive(oldest.name(), oldest.job());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.INVALID_KEY && e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      fail(oldest.name(), e, session);
+      return;
+    }
     sum.add(oldest.name(), report);
     cohort.add(oldest.name(), report);
     report.failure().ifPresent(why -> session.report(ErrorCode.BAD_INPUT, why));

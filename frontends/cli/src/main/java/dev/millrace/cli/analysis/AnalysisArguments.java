@@ -19,6 +19,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.Values;
 import dev.millrace.cli.environments.EnvironmentNames;
 import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.PathNames;
 import dev.millrace.model.ListRequest;
 import dev.millrace.tables.Doubt;
 import dev.millrace.tables.Source;
@@ -85,7 +86,9 @@ final class AnalysisArguments {
   }
 
   private static boolean isFile(String word, Session session) {
-    return word.contains("/") || word.endsWith(".json") || Files.isRegularFile(session.path(word));
+    return session.terminal().paths().slashed(word).contains("/")
+        || word.endsWith(".json")
+        || Files.isRegularFile(session.path(word));
   }
 
   private static Template answered(Template given, Arguments arguments) {
@@ -126,7 +129,7 @@ final class AnalysisArguments {
   /// The recordings that files and folders have. At least one. Files that are left out are named.
   static Recordings recordings(List<String> words, Session session) {
     var recordings = new Recordings();
-    for (String word : words) {
+    for (String word : session.terminal().paths().expand(words)) {
       if (word.startsWith(ObjectName.SCHEME)) {
         addStored(recordings, ObjectName.parse(word), session);
       } else {
@@ -163,7 +166,7 @@ final class AnalysisArguments {
 
   private static void addLocal(Recordings recordings, Path path) {
     if (!Files.isDirectory(path)) {
-      recordings.add(path.toString(), String.valueOf(path.getFileName()), recording(path));
+      recordings.add(PathNames.slashed(path), String.valueOf(path.getFileName()), recording(path));
       return;
     }
     try {
@@ -171,9 +174,10 @@ final class AnalysisArguments {
       try (Stream<Path> all = Files.walk(folder)) {
         List<String> paths =
             all.filter(Files::isRegularFile)
-                .map(file -> folder.relativize(file).toString())
+                .map(file -> PathNames.slashed(folder.relativize(file)))
                 .toList();
-        recordings.addFolder(folder + "/", paths, file -> recording(folder.resolve(file)));
+        recordings.addFolder(
+            PathNames.slashed(folder) + "/", paths, file -> recording(folder.resolve(file)));
       }
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);

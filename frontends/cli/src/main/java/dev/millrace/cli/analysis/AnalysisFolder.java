@@ -16,6 +16,7 @@ import dev.millrace.cli.command.Values;
 import dev.millrace.cli.local.AtomicFile;
 import dev.millrace.cli.local.DataFolderGuard;
 import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.LocalNames;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations.Input;
 import dev.millrace.model.BucketName;
@@ -113,6 +114,7 @@ sealed interface AnalysisFolder {
     @Override
     public JobId start(
         String name, List<Input> inputs, Template template, VolunteerUse volunteers) {
+      requireOwnName(name);
       if (!folder.resolve(name).normalize().startsWith(folder)
           || folder.resolve(name).normalize().equals(folder)) {
         throw new MillraceException(
@@ -129,12 +131,14 @@ sealed interface AnalysisFolder {
     @Override
     public Report receive(String name, JobId job) {
       var files = session.files();
+      requireOwnName(name);
       Path target = folder.resolve(name);
       Set<String> received = new HashSet<>();
       boolean replaces = Files.exists(target.resolve(Report.FILE));
       Optional<Bytes> before = read(target.resolve(Report.FILE));
       for (StoredSource file : StoredSource.under(files, BucketName.RESULTS, job + "/")) {
         String path = file.ref().key().value().substring((job + "/").length());
+        refuse(path, LocalNames.forbidden(target, path));
         received.add(path);
         write(target.resolve(path), out -> files.get(file.ref(), ByteRange.whole(), out));
       }
@@ -165,6 +169,19 @@ sealed interface AnalysisFolder {
     @Override
     public Optional<Source> find(String name) {
       return Optional.of(folder.resolve(name)).filter(Files::isRegularFile).map(LocalSource::of);
+    }
+
+    private void requireOwnName(String name) {
+      refuse(name, new LocalNames(folder).conflict(name));
+    }
+
+    private static void refuse(String name, Optional<String> problem) {
+      if (problem.isPresent()) {
+        throw new MillraceException(
+            ErrorCode.INVALID_KEY,
+            "%s: %s: rename the recording, or store the results with -o mr://BUCKET/FOLDER/"
+                .formatted(Text.printable(name), problem.get()));
+      }
     }
 
     private interface Content {

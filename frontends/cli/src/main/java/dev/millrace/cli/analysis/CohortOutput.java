@@ -7,6 +7,7 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.CohortOperations.Assessment;
 import dev.millrace.client.operation.CohortOperations.PersonSummary;
@@ -90,7 +91,7 @@ final class CohortOutput {
     String path =
         file instanceof StoredSource stored
             ? stored.ref().bucket() + "/" + stored.ref().key()
-            : ((LocalSource) file).path().toAbsolutePath().toString();
+            : PathNames.slashed(((LocalSource) file).path().toAbsolutePath());
     int end = path.lastIndexOf('/');
     return path.substring(path.lastIndexOf('/', end - 1) + 1, end);
   }

@@ -1,5 +1,6 @@
 package dev.millrace.cli.analysis;
 
+import dev.millrace.base.Platform;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.DataFolderGuard;
@@ -35,7 +36,9 @@ record LocalSource(Path path, long sizeBytes) implements Source {
 
   /// Another file of the same folder. A header can't name a file elsewhere.
   Optional<Source> sibling(String name) {
-    return name.matches("[^/\\x00]+") && Files.isRegularFile(path.resolveSibling(name))
+    return name.matches("[^/\\x00]+")
+            && Platform.of(path).nameProblem(name).isEmpty()
+            && Files.isRegularFile(path.resolveSibling(name))
         ? Optional.of(of(path.resolveSibling(name)))
         : Optional.empty();
   }

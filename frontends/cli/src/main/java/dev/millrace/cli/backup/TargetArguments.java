@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.Timestamps;
@@ -56,6 +57,13 @@ public final class TargetArguments {
                       "the target names no server: write http[s]://HOST[:PORT]/BUCKET[/PREFIX], or set AWS_ENDPOINT_URL"));
       return S3Address.parse(endpoint.replaceFirst("/*$", "/") + word.substring("s3://".length()))
           .asFolder();
+    }
+    if (Platform.current().isWindows() && !word.contains("://")) {
+      if (!word.startsWith("/")) {
+        throw new UsageException(
+            "the target is a folder on the server: give its absolute path, such as /mnt/backup");
+      }
+      return word.replaceFirst("(?<=.)/+$", "");
     }
     return word.contains("://")
         ? S3Address.parse(word).asFolder()

@@ -1,5 +1,7 @@
 package dev.millrace.cli.command;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cli.local.StopSignal;
 import dev.millrace.client.Admin;
 import dev.millrace.client.LinkPlan;
@@ -39,6 +41,19 @@ public interface NodeAccess {
   ///
   /// @param open the node of this home, which has just answered
   default void refresh(Path home, Millrace open) {}
+
+  /// Whether this installation can run a node. The portable client can only connect to one.
+  default boolean runsNodes() {
+    return true;
+  }
+
+  /// The failure for something that the portable client leaves out.
+  static MillraceException needsNode(String what) {
+    return new MillraceException(
+        ErrorCode.UNSUPPORTED,
+        what
+            + ": this needs a local node, which the portable client doesn't include: run it on a Linux machine with the full Millrace package");
+  }
 
   /// Returns a reader that gets shared files from storage nodes.
   LinkPlan.Reader linkReader();

@@ -53,6 +53,12 @@ public final class Parallel implements AutoCloseable {
         });
   }
 
+  /// Waits for the transfers started so far. More can be started afterwards.
+  public void awaitRunning() {
+    permits.acquireUninterruptibly(PERMITS);
+    permits.release(PERMITS);
+  }
+
   /// Waits for all transfers.
   public void finish() {
     threads.close();

@@ -179,6 +179,9 @@ public final class Session implements AutoCloseable {
   /// The node.
   public Millrace millrace() {
     if (millrace == null) {
+      if (variable("MILLRACE_URL").isPresent() && !access.leadsToCluster(home())) {
+        hint("the command line ignores MILLRACE_URL: to use that server, run 'millrace login URL'");
+      }
       millrace = access.open(home(), waiting());
     }
     return millrace;

@@ -1,5 +1,6 @@
 package dev.millrace.cli.command;
 
+import dev.millrace.cli.local.PathArguments;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -39,6 +40,11 @@ public record Terminal(
     public Optional<String> variable(String name) {
       return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
+  }
+
+  /// Interprets the local paths that the user typed.
+  public PathArguments paths() {
+    return new PathArguments(context.workingDirectory());
   }
 
   /// Ctrl-C and SIGTERM.

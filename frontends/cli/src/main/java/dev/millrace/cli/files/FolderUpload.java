@@ -156,7 +156,7 @@ final class FolderUpload {
     if (stored.isPresent()
         && LocalCopy.sameBytes(file, stored.get(), settings.byTime(), session.stop())) {
       FileAttributes before = stored.get().file();
-      FileAttributes now = file.attributes().withSparse(before.sparse());
+      FileAttributes now = file.attributesLike(before).withSparse(before.sparse());
       if (now.equals(before)) {
         report.unchanged(file, bucket, key);
       } else if (settings.dryRun()) {

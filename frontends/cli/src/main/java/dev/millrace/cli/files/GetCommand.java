@@ -16,6 +16,7 @@ import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.AtomicFile;
 import dev.millrace.cli.local.DataFolderGuard;
 import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.PathArguments;
 import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.cli.local.WatchedOutput;
 import dev.millrace.cli.show.Progress;
@@ -244,6 +245,10 @@ public final class GetCommand implements Command {
           names,
           name -> {
             Selected selected = Selected.of(files, name, options, false);
+            if (!selected.selection().single()) {
+              // It may return to a subfolder, whose files must exist for collisions to be detected.
+              parallel.awaitRunning();
+            }
             Iterator<Listed> listing = selected.listOrFail(files);
             while (listing.hasNext()) {
               Listed listed = listing.next();
@@ -269,7 +274,7 @@ public final class GetCommand implements Command {
 
   // Whether a target is a folder into which objects go.
   private static boolean into(String typed, Path target) {
-    return typed.endsWith("/") || java.nio.file.Files.isDirectory(target);
+    return new PathArguments(target).namesFolder(typed) || java.nio.file.Files.isDirectory(target);
   }
 
   private static void many(Selected selected, Optional<String> output, Session session) {

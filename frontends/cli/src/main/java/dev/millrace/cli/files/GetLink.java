@@ -166,7 +166,7 @@ final class GetLink {
     if (SpecialFiles.isStandardOutput(named)) {
       return copy(link, plan, 0, "standard output", session.out());
     }
-    boolean folder = typed.endsWith("/") || Files.isDirectory(named);
+    boolean folder = session.terminal().paths().namesFolder(typed) || Files.isDirectory(named);
     Path target = folder ? new KeyFolder(named).place(plan.name().replace('/', '_')) : named;
     RemoteLink.Sources sources;
     if (plan.folder()

@@ -25,7 +25,7 @@ public final class LocalCopy {
 
   /// Whether the file has the stored time and mode, if they are stored.
   static boolean sameAttributes(LocalFile file, Listed stored) {
-    FileAttributes here = file.attributes();
+    FileAttributes here = file.attributesLike(stored.file());
     FileAttributes there = stored.file();
     return (there.modified().isEmpty() || there.modified().equals(here.modified()))
         && (there.mode().isEmpty() || there.mode().equals(here.mode()));
@@ -33,7 +33,7 @@ public final class LocalCopy {
 
   private static boolean sameTime(LocalFile file, Listed stored) {
     return stored.file().modified().isPresent()
-        && stored.file().modified().equals(file.attributes().modified());
+        && stored.file().modified().equals(file.attributesLike(stored.file()).modified());
   }
 
   // A file that can't be digested is transferred again, and the transfer then reports the problem.

@@ -43,7 +43,7 @@ public final class PutCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     List<String> words = arguments.words();
-    List<String> sources = words.subList(0, words.size() - 1);
+    List<String> sources = session.terminal().paths().expand(words.subList(0, words.size() - 1));
     ObjectName target = ObjectName.parse(words.getLast());
     check(sources, target);
     SymlinkMode links = LinkOptions.links(arguments);

@@ -2,6 +2,7 @@ package dev.millrace.cli.files;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.Session;
@@ -9,6 +10,7 @@ import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.local.KeyFolder;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalNames;
 import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.local.SymlinkMode;
@@ -39,6 +41,9 @@ final class Sync {
   private final dev.millrace.client.Files files;
   private final FolderUpload.Settings settings;
   private final boolean delete;
+
+  /// Whether a downloaded file may have been given a different name by the file system.
+  private boolean namesInDoubt;
 
   Sync(Session session, FolderUpload.Settings settings, boolean delete) {
     this.session = session;
@@ -79,10 +84,12 @@ final class Sync {
   /// Removes the objects that have no local file, except those whose relative path is `kept`.
   void removeStored(
       LocalTree tree, ObjectName target, Predicate<String> kept, TransferReport report) {
+    var names = new LocalNames(tree.root());
     FolderDiff sides =
         sides(tree, target)
             .onFolder((path, marker) -> {
-              if (!Files.isDirectory(PathNames.parse(tree.root(), path))) {
+              if (names.problem(path.substring(0, path.length() - 1)).isEmpty()
+                  && !Files.isDirectory(PathNames.parse(tree.root(), path))) {
                 remove(target, marker, report);
               }
             });
@@ -94,7 +101,17 @@ final class Sync {
           case FolderDiff.Step.Pair pair -> {
             if (pair.local().isEmpty() && !kept.test(pair.path())) {
               Listed listed = pair.stored().orElseThrow();
-              parallel.start(0, () -> remove(target, listed, report));
+              Optional<String> problem =
+                  listed.file().link() && Platform.of(tree.root()).isWindows()
+                      ? Optional.of("symbolic links aren't created on Windows")
+                      : names.problem(pair.path());
+              if (problem.isPresent()) {
+                session.remark(
+                    "%s%s: not deleted, because %s: use 'millrace rm' to delete it"
+                        .formatted(target, pair.path(), problem.get()));
+              } else {
+                parallel.start(0, () -> remove(target, listed, report));
+              }
             }
           }
         }
@@ -156,6 +173,9 @@ final class Sync {
       }
       parallel.finish();
       download.makeLinks(report);
+      if (delete && namesInDoubt && report.failures() == 0) {
+        reportRewrittenNames(source, target, report);
+      }
       if (mayDelete(report.failures())) {
         removeLocal(target, source, report);
         blocked.stream()
@@ -172,13 +192,32 @@ final class Sync {
     }
   }
 
+  /// Reports the downloads that are listed under another name, because they would otherwise be
+  /// deleted as files that the store doesn't have.
+  private void reportRewrittenNames(ObjectName source, Path target, TransferReport report) {
+    var names = new LocalNames(target);
+    sides(local(target), source)
+        .forEachRemaining(step -> {
+          if (step instanceof FolderDiff.Step.Pair pair && pair.local().isEmpty()) {
+            names
+                .conflict(pair.path())
+                .map(why ->
+                    MillraceException.invalid(
+                        "%s%s: %s: rename it, or sync without --delete"
+                            .formatted(source, pair.path(), why)))
+                .ifPresent(report::failed);
+          }
+        });
+  }
+
   /// Whether a local folder is in the place of a stored file, or anything else in the place of a
   /// folder above it.
   private boolean isBlocked(FolderDiff.Step.Pair pair, Path target) {
     if (!delete
         || settings.dryRun()
         || pair.local().isPresent()
-        || !KeyFolder.isPath(pair.path())) {
+        || !KeyFolder.isPath(pair.path())
+        || LocalNames.forbidden(target, pair.path()).isPresent()) {
       return false;
     }
     Path path = target;
@@ -251,6 +290,7 @@ final class Sync {
       if (settings.dryRun()) {
         report.wouldRead(source.bucket(), stored);
       } else {
+        namesInDoubt |= LocalNames.mayBeRewritten(pair.path());
         download.start(source.bucket(), stored, pair.path(), parallel, report);
       }
       return;
@@ -284,10 +324,14 @@ final class Sync {
         case FolderDiff.Step.Pair pair -> {
           if (pair.stored().isEmpty()) {
             Path path = pair.local().orElseThrow().path();
-            if (!settings.dryRun()) {
-              remove(path, target);
+            try {
+              if (!settings.dryRun()) {
+                remove(path, target);
+              }
+              report.removed(path);
+            } catch (MillraceException e) {
+              report.failed(e);
             }
-            report.removed(path);
           }
         }
       }

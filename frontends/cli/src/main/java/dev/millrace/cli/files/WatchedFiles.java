@@ -29,14 +29,14 @@ final class WatchedFiles {
     State(LocalFile file, long dueNanos) {
       this.sizeBytes = file.sizeBytes();
       this.modified = file.modified();
-      this.mode = file.mode();
+      this.mode = file.mode().orElse(0);
       this.dueNanos = dueNanos;
     }
 
     boolean matches(LocalFile file) {
       return sizeBytes == file.sizeBytes()
           && modified.equals(file.modified())
-          && mode == file.mode();
+          && mode == file.mode().orElse(0);
     }
   }
 

@@ -18,7 +18,10 @@ final class CopyKey {
 
   /// @param file absolute; of a path that is too long for a key the last names are kept
   static ObjectKey of(String id, Path file) {
-    String path = PathNames.shown(file);
+    String path = PathNames.slashed(file);
+    if (!path.startsWith("/")) {
+      path = "/" + path; // It begins with a drive letter.
+    }
     while ((id + path).getBytes(UTF_8).length > MAX_BYTES) {
       int slash = path.indexOf('/', 1);
       path = slash < 0 ? "" : path.substring(slash);

@@ -17,6 +17,7 @@ import dev.millrace.cli.files.TransferReport;
 import dev.millrace.cli.jobs.WrittenFiles.Written;
 import dev.millrace.cli.local.KeyFolder;
 import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalNames;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.client.Jobs;
 import dev.millrace.model.BucketName;
@@ -91,7 +92,9 @@ final class EachOutputs implements RunOutput {
       Session session) {
     InputNames names = inputs.names();
     Map<String, String> outputs = names.byOutput(program);
-    outputs.keySet().forEach(output -> inputs.refuseAsOutput(PathNames.parse(folder, output)));
+    outputs.keySet().stream()
+        .filter(output -> LocalNames.forbidden(folder, output).isEmpty())
+        .forEach(output -> inputs.refuseAsOutput(PathNames.parse(folder, output)));
     Path absolute = folder.toAbsolutePath().normalize();
     String job =
         String.join("\0", program.toString(), absolute.toString(), session.home().toString());
@@ -133,11 +136,12 @@ final class EachOutputs implements RunOutput {
     removeOutdated(written, current.keySet());
     handleOrphans(written, session);
     written.save(); // first, so that an interrupted download leaves no unknown file
+    var names = new LocalNames(folder);
     FolderDownload download = new FolderDownload(session, target);
     try (TransferReport report = TransferReport.ofFailures(session);
         Parallel parallel = new Parallel(session.stop())) {
       current.forEach((file, listed) -> {
-        if (!isThere(file.path(), listed, session)) {
+        if (!isThere(names, file.path(), listed, session)) {
           download.start(stored.bucket(), listed, file.path(), parallel, report);
         }
       });
@@ -185,10 +189,13 @@ final class EachOutputs implements RunOutput {
   /// An earlier output stays when it is an input of this command.
   private List<Written> removable(WrittenFiles written, Predicate<Written> selected) {
     return written.existing(
-        selected.and(file -> !inputs.has(PathNames.shown(written.place(file)))));
+        selected.and(file -> !inputs.has(PathNames.slashed(written.place(file)))));
   }
 
-  private boolean isThere(String path, Listed listed, Session session) {
+  private boolean isThere(LocalNames names, String path, Listed listed, Session session) {
+    if (names.conflict(path).isPresent()) {
+      return false; // The download reports it.
+    }
     Path file = PathNames.parse(folder, path);
     return Files.isRegularFile(file)
         && LocalCopy.sameBytes(LocalFile.at(file), listed, false, session.stop());

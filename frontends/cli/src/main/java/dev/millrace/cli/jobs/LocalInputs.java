@@ -56,7 +56,7 @@ final class LocalInputs {
         case LocalTree.Found.File file -> add(file, found, word);
         case LocalTree.Found.Skipped(Path path, String why) -> {
           if (emptyToo && why.equals(LocalTree.EMPTY_FOLDER)) {
-            empty.add(PathNames.shown(root.relativize(path)) + "/");
+            empty.add(PathNames.slashed(root.relativize(path)) + "/");
           } else if (!path.equals(root)) { // The error below says that.
             skip(path, why);
           }
@@ -95,7 +95,7 @@ final class LocalInputs {
 
   /// The files that a folder stands for, by their paths below its real path.
   KeySelection selection(String word) {
-    String root = PathNames.shown(real(session.path(word)));
+    String root = PathNames.slashed(real(session.path(word)));
     return KeySelection.literal(
         root.endsWith("/") ? root : root + "/", KeySelection.Reach.OBJECT, filter);
   }
@@ -118,7 +118,8 @@ final class LocalInputs {
     if ((namedFiles.contains(real) && Files.isRegularFile(real))
         || folders.stream()
             .anyMatch(root ->
-                real.startsWith(root) && filter.accepts(root.relativize(real).toString()))) {
+                real.startsWith(root)
+                    && filter.accepts(PathNames.slashed(root.relativize(real))))) {
       throw new UsageException(
           "'" + PathNames.shown(output) + "' would be input and output: choose another output");
     }

@@ -4,9 +4,11 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.local.PathArguments;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.sql.QueryText;
 import dev.millrace.sql.StoredName;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// Uploads the local files that a query names, as `run` does for its inputs.
 final class QueryUploads {
@@ -31,6 +34,25 @@ final class QueryUploads {
     this.session = session;
     this.checked = names.stream().filter(StoredName::local).map(this::check).toList();
     output.ifPresent(path -> checked.forEach(files -> files.inputs().refuseAsOutput(path)));
+  }
+
+  /// Rewrites the Windows paths in a query with `/`, the only separator that the server knows.
+  static String withSlashes(String sql, Session session) {
+    PathArguments paths = session.terminal().paths();
+    String allSlashed = paths.slashed(sql);
+    if (allSlashed.equals(sql)) {
+      return sql;
+    }
+    var result = new StringBuilder(sql);
+    for (StoredName name : new QueryText(allSlashed).names()) {
+      if (name.local()) {
+        Pattern.compile("(['\"])" + Pattern.quote(name.text().replace("'", "''")) + "\\1")
+            .matcher(allSlashed)
+            .results()
+            .forEach(path -> result.replace(path.start(), path.end(), path.group()));
+      }
+    }
+    return result.toString();
   }
 
   /// Returns the stored copies by their labels.

@@ -18,6 +18,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.files.Uploads;
+import dev.millrace.cli.local.FileDigest;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
 import dev.millrace.cli.local.LocalTree;
@@ -76,6 +77,9 @@ public final class RunInputs {
   /// first, so that a mistyped name costs nothing. Otherwise only the node looks it up.
   private boolean sends;
 
+  /// Whether the labels become paths in an archive, which can't have drive letters.
+  private boolean archives;
+
   /// @param filter selects among the objects under prefixes, and those that match wildcards
   /// @param each whether labels are the relative paths that outputs get
   public RunInputs(Session session, KeyFilter filter, boolean each) {
@@ -104,6 +108,7 @@ public final class RunInputs {
   /// @param emptyFolders whether empty local folders are inputs
   void check(List<String> words, List<String> choices, boolean emptyFolders) {
     checked.addAll(words);
+    archives = emptyFolders;
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
       sends |= !word.startsWith(ObjectName.SCHEME);
@@ -161,7 +166,7 @@ public final class RunInputs {
       } else if (local.under(word).isEmpty()) {
         all.add(
             label(word),
-            local(word) ? PathNames.shown(LocalInputs.real(session.path(word))) : word);
+            local(word) ? PathNames.slashed(LocalInputs.real(session.path(word))) : word);
       } else {
         KeySelection folder = local.selection(word);
         all.addSelection("", folder);
@@ -309,7 +314,7 @@ public final class RunInputs {
 
   private void take(ObjectRef ref, String label) {
     refs.add(ref);
-    labels.add(label);
+    labels.add(archives ? session.terminal().paths().withoutDrive(label) : label);
   }
 
   private ObjectInfo storeInput(Progress progress) {
@@ -344,6 +349,7 @@ public final class RunInputs {
 
   private ObjectKey key(LocalFile file) {
     FileTime changed = file.modified();
+    Object identity = file.identity();
     if (!file.regular()) {
       return CopyKey.of("stream-" + nonce(), file.path());
     }
@@ -358,12 +364,13 @@ public final class RunInputs {
       throw LocalErrors.reading(file.path(), e);
     } catch (UnsupportedOperationException | IllegalArgumentException e) {
       path = file.path().toAbsolutePath().normalize();
+      // Without a change time, only the content reveals a replacement with the same size and time.
+      identity = FileDigest.md5(file, session.stop());
     }
     boolean settled = Clock.system().currentMillis() - changed.toMillis() > RACY_MILLIS;
     MessageDigest digest = Digests.sha256();
     digest.update(path.toString().getBytes(UTF_8));
-    String state =
-        "\0" + file.sizeBytes() + " " + file.modified() + " " + changed + " " + file.identity();
+    String state = "\0" + file.sizeBytes() + " " + file.modified() + " " + changed + " " + identity;
     digest.update(state.getBytes(UTF_8));
     String id = Text.hex(digest.digest());
     return CopyKey.of(settled ? id : id + "-" + nonce(), path);

@@ -84,7 +84,7 @@ public final class SqlCommand implements Command {
     ResultFormat format = format(arguments, output, session);
     var query =
         new Query(
-            text(arguments, session),
+            QueryUploads.withSlashes(text(arguments, session), session),
             format,
             UsageException.parsing(() -> new Answers(arguments.values("--answer"))),
             flags(arguments, format),

@@ -9,6 +9,7 @@ import dev.millrace.cli.local.FileDigest;
 import dev.millrace.cli.local.KeyFolder;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalNames;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Printable;
 import java.io.IOException;
@@ -95,7 +96,7 @@ final class WrittenFiles {
   }
 
   void add(Written file) {
-    if (KeyFolder.isPath(file.path())) {
+    if (KeyFolder.isPath(file.path()) && LocalNames.forbidden(folder, file.path()).isEmpty()) {
       files.put(file.path(), file);
     }
   }

@@ -2,6 +2,7 @@ package dev.millrace.cli.local;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.model.FileAttributes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -101,13 +101,13 @@ public final class AtomicFile implements AutoCloseable {
   private static AtomicFile startTemporary(Path target, FileAttributes attributes)
       throws IOException {
     // The file gets a stored mode at the end. Until then only its owner may read it.
-    PartFiles.Part part = PartFiles.make(PartFiles.folder(target), attributes.mode().isPresent());
+    boolean hasMode = attributes.mode().isPresent() && !Platform.of(target).isWindows();
+    PartFiles.Part part = PartFiles.make(PartFiles.folder(target), hasMode);
     Path temporary = part.path();
     AtomicFile file = new AtomicFile(target, temporary, part.channel(), attributes);
     try {
-      // Keeps the mode of the file that is replaced, so that a private file stays private.
-      if (attributes.mode().isEmpty() && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
-        Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(target));
+      if (!hasMode && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
+        FileModes.copy(target, temporary);
       }
     } catch (UnsupportedOperationException e) {
       // The file system has no permissions.
@@ -169,6 +169,9 @@ public final class AtomicFile implements AutoCloseable {
       Files.move(
           temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       channel.close();
+      if (Platform.of(target).isWindows()) {
+        FileModes.apply(attributes, target); // Closing a file may update its time.
+      }
     } catch (IOException e) {
       discard();
       throw LocalErrors.writing(target, e);
@@ -183,8 +186,8 @@ public final class AtomicFile implements AutoCloseable {
     if (folder == null) {
       return;
     }
-    try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-      entries.force(true);
+    try {
+      Platform.of(folder).syncFolder(folder);
     } catch (IOException e) {
       throw LocalErrors.writing(target, e);
     }

@@ -1,14 +1,21 @@
 package dev.millrace.cli.local;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Platform;
 import dev.millrace.model.FileAttributes;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /// Sets modes and times of local files. It sets only permission bits, so that no one gets a file
@@ -17,6 +24,28 @@ final class FileModes {
   private static final PosixFilePermission[] FROM_LEFT = PosixFilePermission.values();
 
   private FileModes() {}
+
+  /// Reads a file's attributes, including its mode if the platform has modes.
+  static BasicFileAttributes read(Path path, LinkOption... options) throws IOException {
+    return Platform.of(path).isWindows()
+        ? Files.readAttributes(path, BasicFileAttributes.class, options)
+        : Files.readAttributes(path, PosixFileAttributes.class, options);
+  }
+
+  /// Gives a file the permissions of the one that it will replace, so that a private file stays
+  /// private.
+  static void copy(Path from, Path to) throws IOException {
+    if (!Platform.of(from).isWindows()) {
+      Files.setPosixFilePermissions(to, Files.getPosixFilePermissions(from));
+      return;
+    }
+    // Setting an equal list would turn inherited entries into explicit ones.
+    List<AclEntry> wanted = Files.getFileAttributeView(from, AclFileAttributeView.class).getAcl();
+    AclFileAttributeView view = Files.getFileAttributeView(to, AclFileAttributeView.class);
+    if (!wanted.isEmpty() && !wanted.equals(view.getAcl())) {
+      view.setAcl(wanted);
+    }
+  }
 
   static int bits(Set<PosixFilePermission> permissions) {
     int bits = 0;

@@ -22,7 +22,7 @@ public final class KeyFolder {
   private final DataFolders data = new DataFolders();
   // Earlier keys with which this one begins. Only these can be files where this key needs a folder.
   private final Deque<String> begunWith = new ArrayDeque<>();
-  private final CaseCollisions collisions = new CaseCollisions();
+  private final NameCollisions collisions = new NameCollisions();
   private Path lastParent;
 
   /// Creates the folder when it is missing.
@@ -97,13 +97,17 @@ public final class KeyFolder {
     make(key, names);
   }
 
-  private static void refuse(String key, String name) {
+  private void refuse(String key, String name) {
     switch (name) {
       case "" ->
           throw refused(key, "an empty name between slashes can't be a path: get it with -o FILE");
       case ".", ".." ->
           throw refused(key, "'" + name + "' would lead out of the folder: get it with -o FILE");
       default -> {}
+    }
+    Optional<String> problem = LocalNames.forbidden(root, name);
+    if (problem.isPresent()) {
+      throw refused(key, problem.get() + ": download it under another name with -o FILE");
     }
   }
 
@@ -140,7 +144,8 @@ public final class KeyFolder {
       refuseTwin(key, folder, names[i]);
       folder = PathNames.parse(folder, names[i]);
       try {
-        if (Files.isSymbolicLink(folder) && !folder.toRealPath().startsWith(realRoot)) {
+        if ((Files.isSymbolicLink(folder) || SymbolicLink.isJunction(folder))
+            && !folder.toRealPath().startsWith(realRoot)) {
           throw refused(
               key,
               PathNames.shown(folder) + " is a link that leads out of the folder: remove the link");

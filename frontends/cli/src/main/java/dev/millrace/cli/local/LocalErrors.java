@@ -2,6 +2,7 @@ package dev.millrace.cli.local;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.base.SystemError;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -41,7 +42,7 @@ public final class LocalErrors {
     ErrorCode code =
         switch (error) {
           case NO_SUCH_FILE -> ErrorCode.NO_SUCH_FILE;
-          case PERMISSION_DENIED -> ErrorCode.ACCESS_DENIED;
+          case PERMISSION_DENIED, IN_USE -> ErrorCode.ACCESS_DENIED;
           case NO_SPACE -> ErrorCode.DISK_FULL;
           case FILE_TOO_LARGE -> ErrorCode.TOO_LARGE;
           case READ_ONLY -> ErrorCode.READ_ONLY;
@@ -51,7 +52,11 @@ public final class LocalErrors {
     String whyAndRemedy =
         switch (error) {
           case NO_SUCH_FILE -> "no such file or folder: check the name";
-          case PERMISSION_DENIED -> "permission denied: change its permissions or run as its owner";
+          case IN_USE -> "another program has it open: close it there and try again";
+          case PERMISSION_DENIED ->
+              Platform.current().isWindows()
+                  ? "permission denied, or another program has it open: close it there, or check its permissions"
+                  : "permission denied: change its permissions or run as its owner";
           case NO_SPACE -> reason + ": free some space or choose another place";
           case FILE_TOO_LARGE ->
               "larger than a file may be there: raise the limit (ulimit -f), or choose another file system";

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +24,17 @@ import org.jspecify.annotations.Nullable;
 /// @param path as written on the command line, resolved against the working folder
 /// @param identity device and inode, if the system has them
 /// @param kind how it is stored. Of pipes and devices only the bytes are stored
-/// @param mode its permission bits
+/// @param mode its permission bits; absent on Windows
 public record LocalFile(
-    Path path, long sizeBytes, FileTime modified, @Nullable Object identity, Kind kind, int mode) {
+    Path path,
+    long sizeBytes,
+    FileTime modified,
+    @Nullable Object identity,
+    Kind kind,
+    Optional<Integer> mode) {
+  /// The resolution of file times on Windows.
+  private static final int WINDOWS_TICK_NANOS = 100;
+
   /// The kinds of things at a path, except folders.
   public enum Kind {
     REGULAR,
@@ -39,9 +49,9 @@ public record LocalFile(
   /// for a folder, and for a file in a home or disk of Millrace.
   public static LocalFile at(Path path) {
     DataFolderGuard.require(path);
-    PosixFileAttributes attributes;
+    BasicFileAttributes attributes;
     try {
-      attributes = Files.readAttributes(path, PosixFileAttributes.class);
+      attributes = FileModes.read(path);
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);
     }
@@ -56,14 +66,13 @@ public record LocalFile(
   public static LocalFile link(Path path) {
     DataFolderGuard.requireName(path);
     try {
-      return of(
-          path, Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
+      return of(path, FileModes.read(path, LinkOption.NOFOLLOW_LINKS));
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);
     }
   }
 
-  static LocalFile of(Path path, PosixFileAttributes attributes) {
+  static LocalFile of(Path path, BasicFileAttributes attributes) {
     Kind kind =
         attributes.isRegularFile()
             ? Kind.REGULAR
@@ -76,7 +85,9 @@ public record LocalFile(
         attributes.lastModifiedTime(),
         attributes.fileKey(),
         generated.isPresent() ? Kind.SPECIAL : kind,
-        FileModes.bits(attributes.permissions()));
+        attributes instanceof PosixFileAttributes posix
+            ? Optional.of(FileModes.bits(posix.permissions()))
+            : Optional.empty());
   }
 
   /// The attributes that are stored with its bytes. Its holes are found when it is read.
@@ -84,15 +95,29 @@ public record LocalFile(
     return switch (kind) {
       case REGULAR ->
           new FileAttributes(
-              FileAttributes.Kind.FILE,
-              Optional.of(modified.toInstant()),
-              Optional.of(mode),
-              false);
+              FileAttributes.Kind.FILE, Optional.of(modified.toInstant()), mode, false);
       case LINK ->
           new FileAttributes(
               FileAttributes.Kind.LINK, Optional.of(modified.toInstant()), Optional.empty(), false);
       case SPECIAL -> FileAttributes.NONE;
     };
+  }
+
+  /// Returns its attributes for comparison with a stored file. Whatever Windows can't record (the
+  /// mode, and the last digits of the time) is taken from `stored`, so it doesn't count as a
+  /// change.
+  public FileAttributes attributesLike(FileAttributes stored) {
+    FileAttributes own = attributes();
+    if (mode.isPresent() || !regular()) {
+      return own;
+    }
+    Optional<Instant> sameTime =
+        stored
+            .modified()
+            .filter(time ->
+                time.minusNanos(time.get(ChronoField.NANO_OF_SECOND) % WINDOWS_TICK_NANOS)
+                    .equals(modified.toInstant()));
+    return new FileAttributes(own.kind(), sameTime.or(own::modified), stored.mode(), false);
   }
 
   /// Whether this is an ordinary file, and not a link, pipe or device.

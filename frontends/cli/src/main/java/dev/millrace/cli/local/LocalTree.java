@@ -4,6 +4,7 @@ import dev.millrace.base.DataFolders;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ExternalSort;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.model.KeyFilter;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -15,7 +16,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -38,7 +38,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     /// An entry that is not a file and has no bytes to store.
     record Skipped(Path path, String why) implements Found {}
 
-    /// A home or disk of Millrace, or a link into one. Nothing is copied or removed in its place.
+    /// A home or disk of Millrace, a link into one, or a junction. Nothing is copied or removed in
+    /// its place.
     ///
     /// @param key its path below the root; that of a folder ends with `/`
     record Reserved(String key, Path path, String why) implements Found {}
@@ -217,13 +218,28 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     if (PartFiles.isPart(name)) {
       return new Entry(name, new Found.Skipped(child, "a temporary file of 'get'"), null);
     }
-    PosixFileAttributes attributes;
+    Optional<String> problem = Platform.of(child).nameProblem(name);
+    if (problem.isPresent()) {
+      String why = PathNames.shown(child) + ": " + problem.get() + ": rename it";
+      return new Entry(name, new Found.Failed(MillraceException.invalid(why)), null);
+    }
+    return describe(folder, child, name);
+  }
+
+  private Entry describe(Folder folder, Path child, String name) {
+    BasicFileAttributes attributes;
     Optional<DataFolders.Found> entered = Optional.empty();
     try {
-      attributes =
-          Files.readAttributes(child, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-      if (attributes.isSymbolicLink() && links == SymlinkMode.FOLLOW) {
-        attributes = Files.readAttributes(child, PosixFileAttributes.class);
+      attributes = FileModes.read(child, LinkOption.NOFOLLOW_LINKS);
+      boolean junction = attributes.isOther() && SymbolicLink.isJunction(child);
+      if (junction && links != SymlinkMode.FOLLOW) {
+        return new Entry(
+            name + "/",
+            new Found.Reserved(folder.prefix() + name + "/", child, "a junction"),
+            null);
+      }
+      if ((junction || attributes.isSymbolicLink()) && links == SymlinkMode.FOLLOW) {
+        attributes = FileModes.read(child);
         entered = data.around(child);
       }
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.millrace.cli.local;
 
+import dev.millrace.base.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Set;
@@ -29,8 +28,6 @@ public final class PartFiles {
   private static final Pattern NAME = Pattern.compile("\\.millrace-[0-9a-f]{16}\\.part");
   private static final Set<StandardOpenOption> NEW =
       Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-  private static final FileAttribute<?> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   /// How the names of this process begin. It must not test the locks of its own files: closing any
   /// descriptor of a file releases them, and Java refuses two locks on one file.
@@ -59,7 +56,7 @@ public final class PartFiles {
     while (true) {
       Path path = folder.resolve(name());
       FileChannel channel =
-          ownerOnly ? FileChannel.open(path, NEW, OWNER_ONLY) : FileChannel.open(path, NEW);
+          ownerOnly ? Platform.of(path).createPrivateFile(path) : FileChannel.open(path, NEW);
       // Another process may have deleted the file between the two steps.
       if (lock(channel) && Files.exists(path)) {
         return new Part(path, channel);

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.base.RawText;
 import dev.millrace.base.Text;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
+import java.nio.file.FileSystems;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -28,13 +30,26 @@ public final class PathNames {
   /// @param folder absolute
   public static Path parse(Path folder, String text) {
     try {
-      return RawText.isIn(text) ? raw(folder, text) : folder.resolve(text);
+      return RawText.isIn(text) && hasByteNames(folder) ? raw(folder, text) : folder.resolve(text);
     } catch (InvalidPathException e) {
       throw MillraceException.invalid(
-          "'%s': no file can have this name here (%s): check the name, and that LC_ALL is a UTF-8 locale"
-              .formatted(Text.printable(text), e.getReason()),
+          "'%s': no file can have this name here (%s): check the name%s"
+              .formatted(
+                  Text.printable(text),
+                  e.getReason(),
+                  Platform.of(folder).isWindows() ? "" : ", and that LC_ALL is a UTF-8 locale"),
           e);
     }
+  }
+
+  /// Names on Windows and in simulated file systems are text, and need no decoding.
+  private static boolean hasByteNames(Path path) {
+    return !Platform.of(path).isWindows() && path.getFileSystem().equals(FileSystems.getDefault());
+  }
+
+  /// Formats a path like [#shown], but with `/` as the separator on every platform.
+  public static String slashed(Path path) {
+    return shown(path).replace(path.getFileSystem().getSeparator(), "/");
   }
 
   // A path from a URI keeps the exact bytes.
@@ -64,13 +79,15 @@ public final class PathNames {
   static String rawLastName(Path path) {
     Path last = path.getFileName();
     String name = last == null ? "" : last.toString();
-    return name.chars().allMatch(c -> c < 0x80) ? name : RawText.of(lastNameBytes(path));
+    return name.chars().allMatch(c -> c < 0x80) || !hasByteNames(path)
+        ? name
+        : RawText.of(lastNameBytes(path));
   }
 
   /// A path for people, with bytes that are not UTF-8 as `\xNN`.
   public static String shown(Path path) {
     String text = path.toString();
-    if (text.indexOf(REPLACEMENT) < 0) {
+    if (text.indexOf(REPLACEMENT) < 0 || !hasByteNames(path)) {
       return text;
     }
     return RawText.shown(RawText.of(bytes(path)));
@@ -85,8 +102,8 @@ public final class PathNames {
   /// The bytes of a path on the disk, relative or absolute.
   static byte[] bytes(Path path) {
     String shown = path.toString();
-    if (shown.chars().allMatch(c -> c < 0x80)) {
-      return shown.getBytes(UTF_8);
+    if (shown.chars().allMatch(c -> c < 0x80) || !hasByteNames(path)) {
+      return shown.replace(path.getFileSystem().getSeparator(), "/").getBytes(UTF_8);
     }
     String raw = path.getFileSystem().getPath("/").resolve(path).toUri().getRawPath();
     int end = raw.endsWith("/") && !shown.endsWith("/") ? raw.length() - 1 : raw.length();

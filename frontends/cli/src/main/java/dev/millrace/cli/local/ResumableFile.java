@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.PrivateFile;
 import dev.millrace.model.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -61,8 +62,8 @@ public final class ResumableFile implements AutoCloseable {
         if (channel.tryLock() == null) {
           throw new OverlappingFileLockException();
         }
-        if (Files.exists(target)) { // A private file stays private.
-          Files.setPosixFilePermissions(part, Files.getPosixFilePermissions(target));
+        if (Files.exists(target)) {
+          FileModes.copy(target, part);
         }
         // The last byte is fetched again, so that there is always something to ask for.
         long kept = Math.min(channel.size(), Math.max(0, sizeBytes - 1));
@@ -106,10 +107,7 @@ public final class ResumableFile implements AutoCloseable {
       }
       channel.force(true);
       Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      try (FileChannel folder =
-          FileChannel.open(PartFiles.folder(target), StandardOpenOption.READ)) {
-        folder.force(true);
-      }
+      PrivateFile.syncName(target);
     } catch (IOException e) {
       throw LocalErrors.writing(target, e);
     }

@@ -3,6 +3,7 @@ package dev.millrace.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.base.Text;
 import dev.millrace.model.FileAttributes;
 import java.io.IOException;
@@ -39,12 +40,28 @@ public final class SymbolicLink {
     }
   }
 
+  /// Whether a path is a Windows junction: a link to a folder, which Java doesn't report as a link.
+  static boolean isJunction(Path path) throws IOException {
+    return Platform.of(path).isWindows()
+        && Files.isDirectory(path)
+        && FileModes.read(path, LinkOption.NOFOLLOW_LINKS).isOther()
+        && !PartFiles.folder(path)
+            .toRealPath()
+            .resolve(path.getFileName())
+            .equals(path.toRealPath());
+  }
+
   /// Creates a link. Replaces a file or link with the same name. The link may lead anywhere, also
   /// to nothing, because nothing is written through it.
   ///
   /// @param target the path to which it leads, as UTF-8
   /// @throws MillraceException INVALID_ARGUMENT when no link can lead there
   public static void make(Path place, byte[] target, FileAttributes attributes) {
+    if (Platform.of(place).isWindows()) {
+      throw MillraceException.invalid(
+          place
+              + ": symbolic links aren't created on Windows: skip it with --exclude, or read its target with 'cat'");
+    }
     Path leadsTo = PathNames.parse(place.getFileSystem().getPath(""), text(place, target));
     Path temporary = AtomicFile.temporary(place);
     try {

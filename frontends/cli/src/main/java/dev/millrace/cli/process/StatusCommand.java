@@ -25,10 +25,11 @@ public final class StatusCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     Path home = session.home();
-    List<HomeProcess> processes = session.access().supervision().processes(home);
+    List<HomeProcess> processes =
+        session.access().runsNodes() ? session.access().supervision().processes(home) : List.of();
     List<String> lines = new ArrayList<>();
     processes.forEach(process -> lines.addAll(describe(process)));
-    boolean client = isClient(home);
+    boolean client = isClient(home) || !session.access().runsNodes();
     boolean runs = !processes.isEmpty();
     if (client
         || processes.stream()

@@ -3,6 +3,7 @@ package dev.millrace.volunteers.pc;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Platform;
 import dev.millrace.base.Slots;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
@@ -100,12 +101,12 @@ public final class Volunteer {
   public void run() {
     VolunteerLimits limits = settings.limits();
     Optional<OwnGroup> group =
-        settings.controlGroup()
+        settings.controlGroup() && System.getProperty("os.name", "").equals("Linux")
             ? Optional.of(OwnGroup.enter(limits.cores(), limits.memoryBytes()))
             : Optional.empty();
     try {
       boolean grouped = group.filter(OwnGroup::limitsCores).isPresent();
-      var throttle = new CpuThrottle(limits.cores(), Usage::ownCpu, clock);
+      var throttle = new CpuThrottle(limits.cores(), Platform.CpuUsage::ofProcess, clock);
       var parts =
           new VolunteerTask.Parts(
               instructions,

@@ -1,0 +1,133 @@
+package dev.millrace.base;
+
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Linux and macOS. Measurements come from `/proc` where it exists.
+final class UnixPlatform implements Platform {
+  static final Platform INSTANCE = new UnixPlatform(Path.of("/proc"));
+
+  /// `/proc/stat` counts in hundredths of a second (proc(5), USER_HZ).
+  private static final long TICK_NANOS = 10_000_000;
+
+  /// The columns user, nice, system, irq and softirq of its first line.
+  private static final List<Integer> BUSY_COLUMNS = List.of(1, 2, 3, 6, 7);
+
+  /// The shortest period over which the JVM is asked for the average CPU load.
+  private static final long SAMPLE_NANOS = 1_000_000_000;
+
+  /// The size of macOS's `rusage_info_v0`, and the offset of `ri_resident_size` in it.
+  private static final long RUSAGE_BYTES = 96;
+
+  private static final long RESIDENT_OFFSET = 64;
+
+  private final Path proc;
+
+  @GuardedBy("this")
+  private CpuUsage sample = new CpuUsage(0, 0);
+
+  @GuardedBy("this")
+  private long sampledNanos = System.nanoTime() - SAMPLE_NANOS;
+
+  UnixPlatform(Path proc) {
+    this.proc = proc;
+  }
+
+  @Override
+  public boolean isWindows() {
+    return false;
+  }
+
+  @Override
+  public FileChannel createPrivateFile(Path file) throws IOException {
+    return FileChannel.open(
+        file,
+        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+  }
+
+  @Override
+  public void createPrivateFolder(Path folder) throws IOException {
+    Files.createDirectories(
+        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  }
+
+  @Override
+  public void syncFolder(Path folder) throws IOException {
+    try (FileChannel entries = FileChannel.open(folder)) {
+      entries.force(true);
+    }
+  }
+
+  @Override
+  public CpuUsage cpuUsage() {
+    return line("stat", "cpu ")
+        .map(words -> BUSY_COLUMNS.stream().mapToLong(i -> Long.parseLong(words[i])).sum())
+        .map(ticks -> new CpuUsage(CpuUsage.ofProcess(), ticks * TICK_NANOS))
+        .orElseGet(this::sampledCpuUsage);
+  }
+
+  /// The JVM reports only the average load since its previous call, so this method adds it up.
+  private synchronized CpuUsage sampledCpuUsage() {
+    long elapsed = System.nanoTime() - sampledNanos;
+    if (elapsed >= SAMPLE_NANOS) {
+      var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+      double cores = Math.max(0, system.getCpuLoad()) * system.getAvailableProcessors();
+      sample =
+          new CpuUsage(CpuUsage.ofProcess(), sample.machineNanos() + Math.round(cores * elapsed));
+      sampledNanos += elapsed;
+    }
+    return sample;
+  }
+
+  @Override
+  public long residentBytes() {
+    return line("self/status", "VmRSS:")
+        .map(words -> Long.parseLong(words[1]) * ByteUnits.KIB)
+        .orElseGet(UnixPlatform::residentWithoutProc);
+  }
+
+  /// Asks macOS. Elsewhere, the memory that the JVM has committed serves as an estimate.
+  private static long residentWithoutProc() {
+    SymbolLookup system = Linker.nativeLinker().defaultLookup();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment usage = arena.allocate(RUSAGE_BYTES, Long.BYTES);
+      int pid = (int) ProcessHandle.current().pid();
+      if (system.find("proc_pid_rusage").isPresent()
+          && NativeCall.forInt(system, "proc_pid_rusage", pid, 0, usage) == 0) {
+        return usage.get(JAVA_LONG, RESIDENT_OFFSET);
+      }
+    }
+    var memory = ManagementFactory.getMemoryMXBean();
+    return memory.getHeapMemoryUsage().getCommitted()
+        + memory.getNonHeapMemoryUsage().getCommitted();
+  }
+
+  private Optional<String[]> line(String file, String beginning) {
+    try (Stream<String> lines = Files.lines(proc.resolve(file))) {
+      return lines
+          .filter(line -> line.startsWith(beginning))
+          .findFirst()
+          .map(line -> line.split("\\s+", -1));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+}

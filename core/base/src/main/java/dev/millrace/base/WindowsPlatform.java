@@ -1,0 +1,196 @@
+package dev.millrace.base;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.foreign.ValueLayout;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryFlag;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
+import java.nio.file.attribute.AclFileAttributeView;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// 64-bit Windows.
+final class WindowsPlatform implements Platform {
+  static final Platform INSTANCE = new WindowsPlatform();
+
+  private static final Pattern FORBIDDEN = Pattern.compile("[\\\\:*?\"<>|\\x00-\\x1f]");
+  private static final Pattern DEVICE =
+      Pattern.compile("(?is)(CON|PRN|AUX|NUL|CONIN\\$|CONOUT\\$|(COM|LPT)[1-9¹²³]) *(\\..*)?");
+
+  private static final int UTF_8_CODE_PAGE = 65_001;
+  private static final long FILETIME_NANOS = 100;
+
+  /// The size of `PROCESS_MEMORY_COUNTERS`, and the offset of `WorkingSetSize` in it.
+  private static final int COUNTERS_BYTES = 72;
+
+  private static final long WORKING_SET_OFFSET = 16;
+
+  /// `FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS`.
+  private static final int SYSTEM_MESSAGE = 0x1200;
+
+  private static final int MESSAGE_CHARS = 512;
+
+  /// Loaded on first use, so that the file rules can be tested on other systems.
+  private static final class Kernel32 {
+    static final SymbolLookup LIBRARY = NativeCall.library("kernel32");
+
+    static int call(String name, Object... arguments) {
+      return NativeCall.forInt(LIBRARY, name, arguments);
+    }
+  }
+
+  private WindowsPlatform() {}
+
+  @Override
+  public boolean isWindows() {
+    return true;
+  }
+
+  @Override
+  public Optional<String> nameProblem(String name) {
+    Matcher forbidden = FORBIDDEN.matcher(name);
+    if (forbidden.find()) {
+      return Optional.of("Windows doesn't allow '" + forbidden.group() + "' in file names");
+    }
+    if (name.endsWith(".") || name.endsWith(" ")) {
+      return Optional.of("Windows drops dots and spaces from the end of file names");
+    }
+    return DEVICE.matcher(name).matches()
+        ? Optional.of("Windows reserves the name '" + name + "' for a device")
+        : Optional.empty();
+  }
+
+  @Override
+  public FileChannel createPrivateFile(Path file) throws IOException {
+    restrict(Files.createFile(file));
+    return FileChannel.open(file, StandardOpenOption.WRITE);
+  }
+
+  @Override
+  public void createPrivateFolder(Path folder) throws IOException {
+    restrict(
+        Files.createDirectories(folder), AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT);
+  }
+
+  /// Replaces the whole access control list. One that is given at creation would be merged with the
+  /// entries inherited from the folder.
+  private static void restrict(Path path, AclEntryFlag... flags) throws IOException {
+    AclFileAttributeView view = Files.getFileAttributeView(path, AclFileAttributeView.class);
+    view.setAcl(
+        List.of(
+            AclEntry.newBuilder()
+                .setType(AclEntryType.ALLOW)
+                .setPrincipal(creator(path))
+                .setPermissions(AclEntryPermission.values())
+                .setFlags(flags)
+                .build()));
+  }
+
+  /// Files that an elevated process creates belong to the Administrators group, not to its user.
+  private static UserPrincipal creator(Path path) throws IOException {
+    UserPrincipal owner = Files.getOwner(path);
+    if (!(owner instanceof GroupPrincipal)) {
+      return owner;
+    }
+    try {
+      return path.getFileSystem()
+          .getUserPrincipalLookupService()
+          .lookupPrincipalByName(
+              System.getenv("USERDOMAIN") + "\\" + System.getProperty("user.name"));
+    } catch (UserPrincipalNotFoundException _) {
+      return owner; // A service that runs as the system has no user account.
+    }
+  }
+
+  /// Does nothing, because Java can't open a folder on Windows.
+  @Override
+  public void syncFolder(Path folder) {}
+
+  /// `java.exe` converts its arguments to the ANSI code page, which loses characters. It also
+  /// expands wildcards in all of them, including patterns that are meant for the server.
+  @Override
+  public String[] originalArguments(Class<?> main, String[] received) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment count = arena.allocate(JAVA_INT);
+      MemorySegment line = NativeCall.forPointer(Kernel32.LIBRARY, "GetCommandLineW");
+      MemorySegment pointers =
+          NativeCall.forPointer(NativeCall.library("shell32"), "CommandLineToArgvW", line, count);
+      List<String> words =
+          IntStream.range(0, count.get(JAVA_INT, 0))
+              .mapToObj(
+                  i -> NativeCall.unbounded(pointers.getAtIndex(ADDRESS, i)).getString(0, UTF_16LE))
+              .toList();
+      int first = words.indexOf(main.getName()) + 1;
+      return first == 0 ? received : words.subList(first, words.size()).toArray(String[]::new);
+    }
+  }
+
+  @Override
+  public Runnable useUtf8Console() {
+    int previous = Kernel32.call("GetConsoleOutputCP");
+    if (previous == 0 || previous == UTF_8_CODE_PAGE) {
+      return () -> {};
+    }
+    Kernel32.call("SetConsoleOutputCP", UTF_8_CODE_PAGE);
+    return () -> Kernel32.call("SetConsoleOutputCP", previous);
+  }
+
+  @Override
+  public CpuUsage cpuUsage() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment idle = arena.allocate(JAVA_LONG);
+      MemorySegment kernel = arena.allocate(JAVA_LONG); // includes the idle time
+      MemorySegment user = arena.allocate(JAVA_LONG);
+      Kernel32.call("GetSystemTimes", idle, kernel, user);
+      long busy = kernel.get(JAVA_LONG, 0) + user.get(JAVA_LONG, 0) - idle.get(JAVA_LONG, 0);
+      return new CpuUsage(CpuUsage.ofProcess(), busy * FILETIME_NANOS);
+    }
+  }
+
+  @Override
+  public long residentBytes() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment counters = arena.allocate(COUNTERS_BYTES, Long.BYTES);
+      MemorySegment thisProcess = MemorySegment.ofAddress(-1);
+      Kernel32.call("K32GetProcessMemoryInfo", thisProcess, counters, COUNTERS_BYTES);
+      return counters.get(JAVA_LONG, WORKING_SET_OFFSET);
+    }
+  }
+
+  /// The message for an error number in the user's language, as the JDK puts it into exceptions.
+  static Optional<String> errorText(int number) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment text = arena.allocate(ValueLayout.JAVA_CHAR, MESSAGE_CHARS);
+      Kernel32.call(
+          "FormatMessageW",
+          SYSTEM_MESSAGE,
+          MemorySegment.NULL,
+          number,
+          0,
+          text,
+          MESSAGE_CHARS,
+          MemorySegment.NULL);
+      return Optional.of(text.getString(0, UTF_16LE).replaceFirst("[.\\s]+$", ""))
+          .filter(message -> !message.isEmpty());
+    }
+  }
+}

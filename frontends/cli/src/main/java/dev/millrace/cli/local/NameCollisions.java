@@ -1,0 +1,128 @@
+package dev.millrace.cli.local;
+
+import dev.millrace.base.Platform;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds different names that a file system treats as one file. Windows, macOS, exFAT and most SMB
+/// shares ignore letter case, and some of them also merge the Unicode forms of an accented letter.
+/// The exact rules vary, so similar names are tried out on the file system itself.
+///
+/// Claimed names are remembered because their files may still be downloading. Paths must come in
+/// listing order. Not thread-safe.
+final class NameCollisions {
+  private static final Pattern IGNORABLE = Pattern.compile("\\p{Cf}|[. ]+$");
+
+  /// The names in each folder above the latest name, by folded form. Other folders are forgotten.
+  private final Map<Path, Map<String, List<String>>> folders = new HashMap<>();
+
+  private @Nullable Boolean ignoresCase;
+  private @Nullable Boolean normalizes;
+
+  /// Reserves a name in a folder, or returns the other name that refers to the same file.
+  Optional<String> claim(Path folder, String name) throws IOException {
+    if (!canCollide(folder, name)) {
+      return Optional.empty();
+    }
+    List<String> similar = similar(folder, name);
+    if (similar.contains(name)) {
+      return Optional.empty();
+    }
+    Optional<String> twin =
+        similar.stream().filter(other -> merges(folder, other, name)).findFirst();
+    if (twin.isEmpty()) {
+      similar.add(name);
+    }
+    return twin;
+  }
+
+  /// Returns the differently spelled file that a name refers to, if any. Writes nothing.
+  Optional<String> existingTwin(Path folder, String name) throws IOException {
+    // The extra lookups avoid listing folders on a case-sensitive file system.
+    if (!exists(folder, name)
+        || (isAscii(name)
+            && !(exists(folder, name.toUpperCase(Locale.ROOT))
+                && exists(folder, name.toLowerCase(Locale.ROOT))))) {
+      return Optional.empty();
+    }
+    List<String> similar = similar(folder, name);
+    return similar.contains(name) ? Optional.empty() : similar.stream().findFirst();
+  }
+
+  private boolean canCollide(Path folder, String name) {
+    if (ignoresCase == null) {
+      ignoresCase = Platform.of(folder).isWindows() || merges(folder, "a", "A");
+    }
+    if (ignoresCase || isAscii(name)) {
+      return ignoresCase;
+    }
+    if (normalizes == null) {
+      normalizes = merges(folder, "é", Normalizer.normalize("é", Normalizer.Form.NFD));
+    }
+    return normalizes;
+  }
+
+  /// Tries two names in a temporary subfolder. If that fails, they are assumed to collide.
+  private static boolean merges(Path folder, String one, String other) {
+    Path probe = folder.resolve(PartFiles.name());
+    Path file = PathNames.parse(probe, one);
+    try {
+      Files.createDirectory(probe);
+      Files.createFile(file);
+      return exists(probe, other);
+    } catch (IOException _) {
+      return true;
+    } finally {
+      AtomicFile.remove(file);
+      AtomicFile.remove(probe);
+    }
+  }
+
+  private List<String> similar(Path folder, String name) throws IOException {
+    Map<String, List<String>> names = folders.get(folder);
+    if (names == null) {
+      folders.keySet().removeIf(other -> !folder.startsWith(other));
+      try (Stream<Path> entries = Files.list(folder)) {
+        names =
+            entries
+                .map(PathNames::rawLastName)
+                .collect(Collectors.groupingBy(NameCollisions::fold));
+      } catch (UncheckedIOException e) {
+        throw Objects.requireNonNull(e.getCause());
+      }
+      folders.put(folder, names);
+    }
+    return names.computeIfAbsent(fold(name), _ -> new ArrayList<>(1));
+  }
+
+  private static boolean exists(Path folder, String name) {
+    return Files.exists(PathNames.parse(folder, name), LinkOption.NOFOLLOW_LINKS);
+  }
+
+  private static boolean isAscii(String name) {
+    return name.chars().allMatch(c -> c < 0x80);
+  }
+
+  /// Removes every difference that some file system ignores.
+  private static String fold(String name) {
+    String decomposed = Normalizer.normalize(name, Normalizer.Form.NFD);
+    return IGNORABLE
+        .matcher(decomposed.toLowerCase(Locale.ROOT).toUpperCase(Locale.ROOT))
+        .replaceAll("");
+  }
+}
