@@ -36,6 +36,61 @@ jobs:
           name: test-reports-maven
           path: '**/target/surefire-reports'
 
+  client-zip:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: ./package --client target/client
+      - uses: actions/upload-artifact@v7
+        with:
+          name: client
+          path: target/client
+          if-no-files-found: error
+
+  # These runners can't host a node, so they check the launchers and the platform code.
+  client:
+    needs: client-zip
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {runner: windows-2025, launcher: millrace.cmd}
+          - {runner: macos-15, launcher: millrace}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 10
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/download-artifact@v7
+        with:
+          name: client
+      - run: unzip -q millrace-client-*.zip && mv millrace-client-*/ client
+      - name: Check the launcher
+        run: |
+          client/${{ matrix.launcher }} help compress
+          if client/${{ matrix.launcher }} help 心電図 2> error; then exit 1; fi
+          grep 心電図 error
+      - name: Check file names, permissions and measurements
+        run: >
+          java @client/lib/jvm.options -cp client/lib/millrace-node.jar
+          testing/system-tests/src/test/java/dev/millrace/system/clients/PlatformCheck.java
+
   # The linters with the slow tier, and the twelve slices of the full tier.
   check:
     strategy:

@@ -31,7 +31,6 @@ import dev.millrace.net.member.Enrollment;
 import dev.millrace.node.EmbeddedNode.Resume;
 import dev.millrace.node.HomeOpener.Found;
 import dev.millrace.program.Instructions;
-import dev.millrace.volunteers.pc.Volunteer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -152,13 +151,7 @@ public final class HomeAccess implements NodeAccess {
 
   @Override
   public void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal) {
-    var settings =
-        new Volunteer.Settings(
-            request.gateway(), request.token(), request.limits(), request.controlGroup());
-    var volunteer = new Volunteer(settings, Instructions.load(), owner, clock);
-    try (var _ = terminal.interrupts().on(volunteer::stop)) {
-      volunteer.run();
-    }
+    new ClientAccess(clock).volunteer(request, owner, terminal);
   }
 
   @Override

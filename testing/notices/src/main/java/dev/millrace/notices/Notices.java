@@ -34,7 +34,9 @@ record Notices(Path records) {
         }
       }
     }
-    components.add(JavaRuntime.describe(runtime));
+    if (Files.exists(runtime)) { // The portable client has none.
+      components.add(JavaRuntime.describe(runtime));
+    }
     String notices = NoticeText.of(components, records.resolve("licences"));
     Files.writeString(output.resolve("THIRD-PARTY-NOTICES.txt"), notices);
     Files.writeString(output.resolve("sbom.cdx.json"), Sbom.of(version, components));

@@ -1,0 +1,146 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.DataFolders;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.BackupReader;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.Supervision;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.client.Admin;
+import dev.millrace.client.LinkPlan;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.login.Login;
+import dev.millrace.client.operation.BackupOperations.SealedTarget;
+import dev.millrace.content.LinkNodes;
+import dev.millrace.home.HomeFiles;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.program.Instructions;
+import dev.millrace.volunteers.pc.Volunteer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Connects the portable client to a server. It must not refer to any class that only a node needs,
+/// because the client's ZIP doesn't contain them.
+final class ClientAccess implements NodeAccess {
+  private final Clock clock;
+
+  ClientAccess(Clock clock) {
+    this.clock = clock;
+  }
+
+  @Override
+  public boolean runsNodes() {
+    return false;
+  }
+
+  @Override
+  public Millrace open(Path home, LockTimeout waiting) {
+    return Login.find(home)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.UNAUTHENTICATED,
+                "not logged in: this client needs a server: run 'millrace login https://HOST:9001'"))
+        .connect(home);
+  }
+
+  @Override
+  public void prepareLogin(Path home, LockTimeout waiting) {
+    if (!Files.exists(home.resolve(Login.FILE)) && DataFolders.at(home).isPresent()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "home %s: it belongs to a node, which a login would hide: set MILLRACE_HOME to a new folder, and log in there"
+              .formatted(home));
+    }
+    HomeFiles.makePrivateFolder(home);
+  }
+
+  @Override
+  public <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
+    return Optional.empty();
+  }
+
+  @Override
+  public LinkPlan.Reader linkReader() {
+    return LinkNodes::read;
+  }
+
+  @Override
+  public List<InstructionInfo> programs() {
+    return Instructions.load().infos();
+  }
+
+  @Override
+  public boolean hasPlugins(Path home) {
+    return false;
+  }
+
+  @Override
+  public boolean leadsToCluster(Path home) {
+    return Files.exists(home.resolve(Login.FILE));
+  }
+
+  @Override
+  public void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal) {
+    var settings =
+        new Volunteer.Settings(
+            request.gateway(), request.token(), request.limits(), request.controlGroup());
+    var volunteer = new Volunteer(settings, Instructions.load(), owner, clock);
+    try (var _ = terminal.interrupts().on(volunteer::stop)) {
+      volunteer.run();
+    }
+  }
+
+  @Override
+  public Supervision supervision() {
+    throw NodeAccess.needsNode("process supervision");
+  }
+
+  @Override
+  public int up(UpRequest request, LockTimeout waiting, Terminal terminal) {
+    throw NodeAccess.needsNode("up");
+  }
+
+  @Override
+  public CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout waiting) {
+    throw NodeAccess.needsNode("catalog restore");
+  }
+
+  @Override
+  public CatalogReport restoreCluster(
+      Path home, Optional<Instant> upTo, boolean forced, LockTimeout waiting) {
+    throw NodeAccess.needsNode("catalog restore");
+  }
+
+  @Override
+  public CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout waiting) {
+    throw NodeAccess.needsNode("catalog rebuild");
+  }
+
+  @Override
+  public CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout waiting) {
+    throw NodeAccess.needsNode("catalog undo");
+  }
+
+  @Override
+  public long recoverMasters(Path home, LockTimeout waiting) {
+    throw NodeAccess.needsNode("masters recover");
+  }
+
+  @Override
+  public BackupReader backup(String target, Map<String, String> variables, String recoveryKey) {
+    throw NodeAccess.needsNode("reading a backup directly");
+  }
+
+  @Override
+  public BackupReader backup(SealedTarget target, Path home) {
+    throw NodeAccess.needsNode("reading a backup directly");
+  }
+}

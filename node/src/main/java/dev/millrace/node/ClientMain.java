@@ -1,0 +1,17 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Platform;
+import dev.millrace.cli.CommandLine;
+
+/// The main class of the portable client.
+public final class ClientMain {
+  private ClientMain() {}
+
+  /// Runs one command and ends the process with its exit status.
+  public static void main(String[] args) {
+    String[] typed = Platform.current().originalArguments(ClientMain.class, args);
+    // Unlike halt, exit deletes the native library that zstd unpacks into the temporary folder.
+    System.exit(CommandLine.run(typed, new ClientAccess(Clock.system())));
+  }
+}

@@ -1,0 +1,2 @@
+dependencies:
+  - openjdk=24.0.2
