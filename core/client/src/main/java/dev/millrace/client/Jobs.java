@@ -14,11 +14,20 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.TaskId;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskLog;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -236,6 +245,36 @@ public interface Jobs {
   ///
   /// @param from 0, or [JobHistory#next] of the page before
   JobHistory pieces(JobId id, int from);
+
+  /// Lists the tasks that are running now, with their CPU and memory use. To read logs line by
+  /// line, use [JobLogReader]. Fails with NO_SUCH_JOB.
+  ///
+  /// A server of release 0.5 or earlier reports only their nodes and times.
+  default List<RunningTask> running(JobId id, LogRequest logs) {
+    Map<TaskId, Integer> tries = new HashMap<>();
+    List<RunningTask> running = new ArrayList<>();
+    for (TaskAttempt one : JobHistory.whole(from -> pieces(id, from)).attempts()) {
+      int attempt = tries.merge(one.task(), 1, Integer::sum);
+      if (one.outcome() == TaskAttempt.Outcome.RUNNING && one.slot() != TaskAttempt.NO_SLOT) {
+        running.add(
+            new RunningTask(
+                one.id(),
+                one.task(),
+                attempt,
+                one.node(),
+                "",
+                one.elapsedMillis(),
+                Optional.empty(),
+                TaskLog.EMPTY));
+      }
+    }
+    return running;
+  }
+
+  /// The CPU time and peak memory of the job's attempts that have ended. Fails with NO_SUCH_JOB.
+  default ResourceUsage usage(JobId id) {
+    return pieces(id, Integer.MAX_VALUE).usage();
+  }
 
   /// Explains where a job's answer comes from. Fails with NO_SUCH_JOB.
   ///

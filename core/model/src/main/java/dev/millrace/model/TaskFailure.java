@@ -1,5 +1,7 @@
 package dev.millrace.model;
 
+import java.util.List;
+
 /// Explains to a person how an attempt of a task failed.
 ///
 /// @param attempt the number of the attempt, from 1
@@ -7,6 +9,7 @@ package dev.millrace.model;
 /// @param inputBytes length of its piece
 /// @param message `what: why: what to do`
 /// @param log the end of the attempt's standard error
+
 public record TaskFailure(
     TaskId task,
     int attempt,
@@ -16,6 +19,18 @@ public record TaskFailure(
     FailureKind kind,
     String message,
     String log) {
+  private static final int LAST_LINES = 10;
+  private static final int LINE_CHARS = 1000;
+
+  /// The last few lines of the log. Very long ones are shortened.
+  public List<String> lastLines() {
+    List<String> lines = log.stripTrailing().lines().toList();
+    return lines.stream()
+        .skip(Math.max(0, lines.size() - LAST_LINES))
+        .map(line -> line.length() > LINE_CHARS ? line.substring(0, LINE_CHARS) + "…" : line)
+        .toList();
+  }
+
   TaskFailure withMessage(String other) {
     return new TaskFailure(task, attempt, node, inputOffset, inputBytes, kind, other, log);
   }

@@ -8,6 +8,8 @@ import dev.millrace.model.ProgramShape;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
@@ -51,6 +53,12 @@ public interface Worker extends AutoCloseable {
 
   /// The attempts that are under way.
   List<TaskStatus> status();
+
+  /// The attempts of a job that have started to compute. Waits for the network. Fails if the worker
+  /// can't be reached, or runs release 0.5 or earlier.
+  default List<RunningTask> running(JobId job, LogRequest logs) {
+    return List.of();
+  }
 
   /// Forgets results and leaves their chunks alone, because they are recorded or may be.
   void release(List<AttemptId> attempts);

@@ -46,6 +46,8 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.AnswerUpdate;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.SandboxSettings;
@@ -447,6 +449,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   private boolean isPostponed(JobId id) {
     return inCluster && starts.whyPostponed(id).isPresent();
+  }
+
+  @Override
+  public List<RunningTask> running(JobId id, LogRequest logs) {
+    var _ = progress(id); // fails if there is no such job
+    return live.running(id, logs).orElse(List.of());
   }
 
   @Override

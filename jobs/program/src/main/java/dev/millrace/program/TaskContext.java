@@ -73,6 +73,10 @@ public interface TaskContext {
   /// logs` shows them. Other threads than the task's may call this, too.
   void log(byte[] source, int offset, int length);
 
+  /// Names the input or key range that the task works on from now, for its log lines and for the
+  /// list of running tasks.
+  default void workingOn(String input) {}
+
   /// Adds to one of the counters that the combining step receives.
   void add(String counter, long amount);
 

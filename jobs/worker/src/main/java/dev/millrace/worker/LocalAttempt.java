@@ -9,7 +9,11 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.Resources;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskLog;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
@@ -69,6 +73,7 @@ final class LocalAttempt implements Runnable {
   private final LogTail log = new LogTail();
   private final Parts parts;
   private final Pipeline pipeline;
+  private final TaskMeter meter;
   private volatile boolean cancelled;
   private volatile Consumer<MillraceException> cancelListener = _ -> {};
   private volatile boolean givenUp;
@@ -84,6 +89,7 @@ final class LocalAttempt implements Runnable {
     this.reports = reports;
     this.parts = parts;
     this.pipeline = parts.gate().pipeline(order.job().job(), order.job().options().priority());
+    this.meter = new TaskMeter(pipeline, parts.clock());
   }
 
   /// Asks it to stop.
@@ -101,7 +107,27 @@ final class LocalAttempt implements Runnable {
     return order;
   }
 
+  /// Describes this attempt, once it has started to compute.
+  ///
+  /// @param computesHere false if it only relays the task to another machine
+  Optional<RunningTask> running(LogRequest logs, boolean computesHere) {
+    if (!meter.hasStarted()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new RunningTask(
+            order.attempt(),
+            order.task(),
+            order.tried().number(),
+            parts.node(),
+            log.input(),
+            meter.elapsedMillis(),
+            meter.load().filter(_ -> computesHere),
+            log.read(logs.offsets().getOrDefault(order.attempt(), 0L), logs.maxBytes())));
+  }
+
   TaskStatus status() {
+    meter.tick();
     return new TaskStatus(order.attempt(), bytesRead, pipeline.slot(), waitsForRoom);
   }
 
@@ -120,6 +146,7 @@ final class LocalAttempt implements Runnable {
 
   void check() {
     pipeline.yieldIfDue();
+    meter.sampleIfDue();
     if (cancelled) {
       throw cancellation();
     }
@@ -158,7 +185,7 @@ final class LocalAttempt implements Runnable {
     attempt(() -> result(computed))
         .ifPresent(result -> {
           keepLog();
-          report(new TaskReport.Finished(order.attempt(), result));
+          report(new TaskReport.Finished(order.attempt(), result, meter.usage()));
         });
   }
 
@@ -195,7 +222,7 @@ final class LocalAttempt implements Runnable {
     job.forgetStage();
     keepLog();
     String message = String.valueOf(why.getMessage());
-    report(new TaskReport.Failed(order.attempt(), why.code(), message, log.text()));
+    report(new TaskReport.Failed(order.attempt(), why.code(), message, log.text(), meter.usage()));
   }
 
   /// A log that can't be stored is lost, and the job goes on.
@@ -204,7 +231,7 @@ final class LocalAttempt implements Runnable {
       return;
     }
     try {
-      data.keepLog(log.bytes());
+      data.keepLog(log.read(0, TaskLog.MAX_BYTES));
     } catch (MillraceException e) {
       LOG.warn(
           "event=log-not-kept job={} task={} reason=\"{}\"",
@@ -241,6 +268,8 @@ final class LocalAttempt implements Runnable {
     pipeline.enter();
     try {
       check();
+      log.input(RunningTask.describe(order.parts().stream().map(InputPart::label).toList()));
+      meter.start();
       TaskTools tools = parts.tools().take();
       try (var _ = job.holdShipped(data)) {
         return compute(tools);
@@ -380,6 +409,11 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
+    public void workingOn(String input) {
+      log.input(input);
+    }
+
+    @Override
     public void log(byte[] source, int offset, int length) {
       log.add(source, offset, length);
     }
@@ -433,12 +467,7 @@ final class LocalAttempt implements Runnable {
 
     @Override
     public void accompanied(ExternalWork externalWork, Work work) throws IOException {
-      pipeline.accompany(externalWork);
-      try {
-        work.run();
-      } finally {
-        pipeline.dismissCompanion();
-      }
+      meter.accompanied(externalWork, work);
     }
   }
 }

@@ -13,6 +13,8 @@ import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
@@ -198,6 +200,14 @@ public final class LocalWorker implements Worker {
   @Override
   public List<TaskStatus> status() {
     return attempts.inFlight().stream().map(LocalAttempt::status).toList();
+  }
+
+  @Override
+  public List<RunningTask> running(JobId job, LogRequest logs) {
+    return attempts.inFlight().stream()
+        .filter(attempt -> attempt.order().job().job().equals(job))
+        .flatMap(attempt -> attempt.running(logs, fixedOffer.isEmpty()).stream())
+        .toList();
   }
 
   @Override

@@ -3,12 +3,25 @@ package dev.millrace.worker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.model.task.TaskLog;
 import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /// The last 64 KiB of what was logged. Thread-safe.
 final class LogTail {
-  static final int BYTES = (int) (64 * ByteUnits.KIB);
+  static final int BYTES = TaskLog.MAX_BYTES;
+
+  private static final int MAX_INPUTS = 256;
+
+  /// The positions at which the output for the latest inputs begins.
+  @GuardedBy("this")
+  private final NavigableMap<Long, String> inputs = new TreeMap<>();
+
+  @GuardedBy("this")
+  private String input = "";
 
   @GuardedBy("this")
   private byte[] ring = {};
@@ -16,7 +29,22 @@ final class LogTail {
   @GuardedBy("this")
   private long written;
 
+  /// Attributes further output to this input.
+  synchronized void input(String name) {
+    input = name;
+  }
+
+  synchronized String input() {
+    return input;
+  }
+
   synchronized void add(byte[] source, int offset, int length) {
+    if (inputs.isEmpty() || !inputs.lastEntry().getValue().equals(input)) {
+      inputs.put(written, input);
+      if (inputs.size() > MAX_INPUTS) {
+        inputs.pollFirstEntry();
+      }
+    }
     int skipped = Math.max(0, length - BYTES);
     written += skipped;
     reserve(Math.min(BYTES, written + length - skipped));
@@ -41,13 +69,22 @@ final class LogTail {
   }
 
   /// What is kept.
-  synchronized byte[] bytes() {
-    int kept = (int) Math.min(written, BYTES);
-    byte[] bytes = new byte[kept];
-    for (int i = 0; i < kept; i++) {
-      bytes[i] = ring[(int) ((written - kept + i) % BYTES)];
-    }
-    return bytes;
+  byte[] bytes() {
+    return read(0, BYTES).bytes().toArray();
+  }
+
+  /// What is kept from a position on, or the last `maxBytes` of that.
+  synchronized TaskLog read(long from, int maxBytes) {
+    byte[] bytes = new byte[Math.clamp(written - from, 0, Math.clamp(maxBytes, 0, BYTES))];
+    long start = written - bytes.length;
+    int at = (int) (start % BYTES);
+    int first = Math.min(bytes.length, BYTES - at);
+    System.arraycopy(ring, at, bytes, 0, first);
+    System.arraycopy(ring, 0, bytes, first, bytes.length - first);
+    return new TaskLog(
+        start,
+        Bytes.copyOf(bytes),
+        inputs.tailMap(Objects.requireNonNullElse(inputs.floorKey(start), start), true));
   }
 
   /// What is kept, as text. Bytes that are not UTF-8 are replaced.

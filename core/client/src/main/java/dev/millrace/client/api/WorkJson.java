@@ -7,6 +7,7 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.TaskAttempt;
 import java.util.Optional;
 
@@ -15,15 +16,28 @@ public final class WorkJson {
   private WorkJson() {}
 
   public static JsonObject of(JobHistory page) {
-    return new JsonObject()
-        .withObjects("attempts", page.attempts(), WorkJson::of)
+    JsonObject json = new JsonObject();
+    if (page.usage().isKnown()) {
+      json.with(
+          "usage",
+          new JsonObject()
+              .with("cpuMicros", page.usage().cpuMicros())
+              .with("peakMemoryBytes", page.usage().peakMemoryBytes()));
+    }
+    return json.withObjects("attempts", page.attempts(), WorkJson::of)
         .withObjects("nodes", page.nodes(), WorkJson::of)
         .withOptional("next", page.next().map(Integer::longValue));
   }
 
   public static JobHistory history(JsonObject json) {
     return new JobHistory(
-        json.objects("attempts", WorkJson::attempt), json.objects("nodes", WorkJson::work));
+        json.objects("attempts", WorkJson::attempt),
+        json.objects("nodes", WorkJson::work),
+        json.has("usage") ? usage(json.object("usage")) : ResourceUsage.NONE);
+  }
+
+  private static ResourceUsage usage(JsonObject json) {
+    return new ResourceUsage(json.number("cpuMicros"), json.number("peakMemoryBytes"));
   }
 
   static JsonObject of(JobSpread spread) {

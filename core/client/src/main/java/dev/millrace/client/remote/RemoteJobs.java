@@ -8,6 +8,7 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.TaskJson;
 import dev.millrace.client.api.WorkJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
@@ -18,6 +19,8 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +81,18 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
       return Call.of(
           "GET", position == 0 ? rest : rest.with("crc32c", Long.toString(received.getValue())));
     });
+  }
+
+  @Override
+  public List<RunningTask> running(JobId id, LogRequest logs) {
+    Target target =
+        job(id)
+            .segment("tasks")
+            .with("log", Integer.toString(logs.maxBytes()))
+            .withOptional("after", TaskJson.after(logs));
+    return PagedCall.ifKnown(api, target)
+        .map(TaskJson::tasks)
+        .orElseGet(() -> Jobs.super.running(id, logs));
   }
 
   @Override

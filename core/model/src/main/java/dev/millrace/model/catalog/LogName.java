@@ -1,5 +1,7 @@
 package dev.millrace.model.catalog;
 
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectKey;
@@ -7,11 +9,28 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.task.TaskOrder;
+import java.util.Comparator;
 
 /// Names what one try of a task wrote to standard error.
 ///
 /// @param tried from 1
 public record LogName(JobId job, TaskId task, int tried) {
+  /// Orders the logs of one job by number. In the order of their keys, 10 comes before 2.
+  public static final Comparator<LogName> ORDER =
+      Comparator.comparing(LogName::task).thenComparingInt(LogName::tried);
+
+  /// Reads what [#key] returns.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT
+  public static LogName parse(ObjectKey key) {
+    String[] parts = key.value().split("/", -1);
+    if (parts.length != 3 || !parts[2].matches("[0-9]{1,9}")) {
+      throw MillraceException.invalid(
+          "'.logs/" + Text.printable(key.value()) + "': not a task's log: delete it");
+    }
+    return new LogName(JobId.parse(parts[0]), TaskId.parse(parts[1]), Integer.parseInt(parts[2]));
+  }
+
   public static LogName of(TaskOrder order) {
     return new LogName(order.job().job(), order.task(), order.tried().number());
   }

@@ -11,7 +11,8 @@ import java.util.function.IntFunction;
 ///
 /// @param attempts by [TaskAttempt#index]
 /// @param nodes by node; they also count the attempts that are not kept
-public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
+/// @param usage the total of the attempts that have ended, including failed ones
+public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes, ResourceUsage usage) {
   public static final JobHistory NONE = new JobHistory(List.of(), List.of());
 
   /// The attempts of a page. Only the last page has fewer.
@@ -20,6 +21,11 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
   public JobHistory {
     attempts = List.copyOf(attempts);
     nodes = List.copyOf(nodes);
+  }
+
+  /// Creates a history without measurements.
+  public JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
+    this(attempts, nodes, ResourceUsage.NONE);
   }
 
   /// Reads all pages.
@@ -32,13 +38,15 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
       page = pages.apply(page.next().orElseThrow());
       all.addAll(page.attempts);
     }
-    return new JobHistory(all, page.nodes);
+    return new JobHistory(all, page.nodes, page.usage);
   }
 
   /// The page that begins at an index.
   public JobHistory page(int from) {
     return new JobHistory(
-        attempts.stream().filter(one -> one.index() >= from).limit(PAGE_ATTEMPTS).toList(), nodes);
+        attempts.stream().filter(one -> one.index() >= from).limit(PAGE_ATTEMPTS).toList(),
+        nodes,
+        usage);
   }
 
   /// The index at which the page after this one begins.
@@ -66,7 +74,8 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
                     ? one.with(TaskAttempt.Outcome.LOST, one.detail())
                     : one)
             .toList(),
-        nodes);
+        nodes,
+        usage);
   }
 
   /// The history after all running attempts have ended in this way.
@@ -75,6 +84,7 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
         attempts.stream()
             .map(one -> one.outcome() == TaskAttempt.Outcome.RUNNING ? one.with(how, "") : one)
             .toList(),
-        nodes.stream().map(NodeWork::stopped).toList());
+        nodes.stream().map(NodeWork::stopped).toList(),
+        usage);
   }
 }

@@ -8,12 +8,21 @@ import dev.millrace.model.TaskResult;
 public sealed interface TaskReport {
   AttemptId attempt();
 
+  /// What the attempt has used, if this report ends it.
+  default ResourceUsage usage() {
+    return ResourceUsage.NONE;
+  }
+
   /// The attempt needs no slot any more and will end soon: another task may begin. Told at most
   /// once, before the end; an attempt that ends without it has its place until then.
   record LeftSlot(AttemptId attempt) implements TaskReport {}
 
   /// The attempt has ended, and what it wrote is durable.
-  record Finished(AttemptId attempt, TaskResult result) implements TaskReport {}
+  record Finished(AttemptId attempt, TaskResult result, ResourceUsage usage) implements TaskReport {
+    public Finished(AttemptId attempt, TaskResult result) {
+      this(attempt, result, ResourceUsage.NONE);
+    }
+  }
 
   /// The attempt has ended without a result.
   ///
@@ -21,8 +30,12 @@ public sealed interface TaskReport {
   ///   with, or BUG
   /// @param message `what: why: what to do`
   /// @param log the end of what the program wrote to standard error
-  record Failed(AttemptId attempt, ErrorCode code, String message, String log)
+  record Failed(AttemptId attempt, ErrorCode code, String message, String log, ResourceUsage usage)
       implements TaskReport {
+    public Failed(AttemptId attempt, ErrorCode code, String message, String log) {
+      this(attempt, code, message, log, ResourceUsage.NONE);
+    }
+
     public static Failed cancelled(AttemptId attempt, TaskId task) {
       String message = "task " + task + ": it was cancelled: submit the job again";
       return new Failed(attempt, ErrorCode.CANCELLED, message, "");

@@ -13,6 +13,8 @@ import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
@@ -96,6 +98,11 @@ final class RemoteWorker implements Worker {
   @Override
   public InstructionInfo instruction(String name) {
     return transport.ask(offer, WorkerCalls.INSTRUCTION, name);
+  }
+
+  @Override
+  public List<RunningTask> running(JobId job, LogRequest logs) {
+    return transport.running(offer, new WorkerCalls.TasksRequest(job, logs));
   }
 
   @Override
@@ -247,7 +254,7 @@ final class RemoteWorker implements Worker {
     switch (report) {
       case TaskReport.LeftSlot _ -> found.leftSlot = true;
       case TaskReport.Failed _ -> inFlight.remove(report.attempt());
-      case TaskReport.Finished(AttemptId attempt, TaskResult result) -> {
+      case TaskReport.Finished(AttemptId attempt, TaskResult result, _) -> {
         inFlight.remove(attempt);
         if (!found.cancelled) {
           kept.put(attempt, found.held.with(Optional.of(result)));

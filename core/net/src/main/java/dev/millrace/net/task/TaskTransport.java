@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.cluster.Member;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.messenger.Messenger;
@@ -31,6 +32,9 @@ public final class TaskTransport {
 
   /// A first question may make the worker test its sandbox.
   private static final Duration QUESTION_WITHIN = Duration.ofSeconds(60);
+
+  /// A silent worker delays the logs of the others by this much.
+  private static final Duration RUNNING_WITHIN = Duration.ofSeconds(2);
 
   private final ClusterView view;
   private final Peers peers;
@@ -107,5 +111,14 @@ public final class TaskTransport {
         procedure,
         new WorkerCalls.Addressed<>(worker.node(), question),
         QUESTION_WITHIN);
+  }
+
+  /// Asks one worker for its running tasks. Fails as [Peers].
+  List<RunningTask> running(WorkerOffer worker, WorkerCalls.TasksRequest request) {
+    return peers.call(
+        worker.host(),
+        WorkerCalls.RUNNING,
+        new WorkerCalls.Addressed<>(worker.node(), request),
+        RUNNING_WITHIN);
   }
 }

@@ -77,6 +77,11 @@ public final class WorkerHost implements Registration {
             procedures.serve(MessageType.WORKER_REQUEST, Service.TASKS, this::answerMessage),
             procedures.serve(WorkerCalls.EXCHANGE, this::answerCall),
             procedures.serve(
+                WorkerCalls.RUNNING,
+                (_, asked) ->
+                    worker(asked.worker())
+                        .running(asked.question().job(), asked.question().logs())),
+            procedures.serve(
                 WorkerCalls.DESCRIBE, (_, asked) -> describe(asked.worker(), asked.question())),
             procedures.serve(
                 WorkerCalls.INSTRUCTION,

@@ -7,6 +7,7 @@ import dev.millrace.model.NodeWork;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.wire.proto.Answer;
 import java.io.ByteArrayInputStream;
@@ -28,6 +29,7 @@ import java.util.List;
 /// attempt  | index 4 | epoch 8 | number 8 | stage 4 | task 4 | offset 8 | bytes 8 | node 16 |
 ///          | slot 4 | local 1 | started 8 | elapsed 8 | cause | outcome | detail |
 /// node     | id 16 | attempts 4 | running 4 | finished 4 | bytes 8 | local bytes 8 | busy 8 |
+/// usage    | CPU microseconds 8 | peak memory 8 |      optional, after the nodes; since format 12
 /// ```
 ///
 /// Numbers are big-endian. Cause, outcome and detail are texts as in [DataOutput#writeUTF].
@@ -47,6 +49,10 @@ public final class HistoryCodec {
       out.writeInt(history.nodes().size());
       for (NodeWork work : history.nodes()) {
         write(work, out);
+      }
+      if (history.usage().isKnown()) {
+        out.writeLong(history.usage().cpuMicros());
+        out.writeLong(history.usage().peakMemoryBytes());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -111,7 +117,12 @@ public final class HistoryCodec {
                 in.readLong(),
                 in.readLong()));
       }
-      return new JobHistory(attempts, nodes);
+      return new JobHistory(
+          attempts,
+          nodes,
+          in.available() > 0
+              ? new ResourceUsage(in.readLong(), in.readLong())
+              : ResourceUsage.NONE);
     } catch (IOException | IllegalArgumentException | IllegalStateException e) {
       throw ValueCodec.corrupt("the attempts of a job can't be read", e);
     }

@@ -7,6 +7,7 @@ import dev.millrace.model.VolunteerId;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
@@ -54,6 +55,12 @@ final class StatusCodec {
 
   private static TaskProto.Event.Builder write(TaskReport report) {
     TaskProto.Event.Builder message = about(report.attempt());
+    if (report.usage().isKnown()) {
+      message.setUsage(
+          TaskProto.Usage.newBuilder()
+              .setCpuMicros(report.usage().cpuMicros())
+              .setPeakMemoryBytes(report.usage().peakMemoryBytes()));
+    }
     return switch (report) {
       case TaskReport.LeftSlot _ -> message.setLeftSlot(true);
       case TaskReport.Finished finished -> message.setFinished(RowCodec.message(finished.result()));
@@ -124,6 +131,9 @@ final class StatusCodec {
   private static WorkerEvent read(TaskProto.Event message) {
     NodeId worker = ValueCodec.nodeId(message.getWorker());
     AttemptId attempt = RequestCodec.read(message.getAttempt());
+    var usage =
+        new ResourceUsage(
+            message.getUsage().getCpuMicros(), message.getUsage().getPeakMemoryBytes());
     return switch (message.getKindCase()) {
       case HELD -> new WorkerEvent.Held(worker, read(attempt, message.getHeld()));
       case OFFERED -> new WorkerEvent.Offered(read(worker, message.getOffered()));
@@ -131,15 +141,21 @@ final class StatusCodec {
       case LEFT_SLOT -> new WorkerEvent.Reported(worker, new TaskReport.LeftSlot(attempt));
       case FINISHED ->
           new WorkerEvent.Reported(
-              worker, new TaskReport.Finished(attempt, RowCodec.fromProto(message.getFinished())));
-      case FAILED -> new WorkerEvent.Reported(worker, read(attempt, message.getFailed()));
+              worker,
+              new TaskReport.Finished(attempt, RowCodec.fromProto(message.getFinished()), usage));
+      case FAILED -> new WorkerEvent.Reported(worker, read(attempt, message.getFailed(), usage));
       case KIND_NOT_SET -> throw new IllegalArgumentException("an unknown kind of event");
     };
   }
 
-  private static TaskReport read(AttemptId attempt, TaskProto.Failure message) {
+  private static TaskReport read(
+      AttemptId attempt, TaskProto.Failure message, ResourceUsage usage) {
     return new TaskReport.Failed(
-        attempt, ErrorCode.ofNumber(message.getCode()), message.getMessage(), message.getLog());
+        attempt,
+        ErrorCode.ofNumber(message.getCode()),
+        message.getMessage(),
+        message.getLog(),
+        usage);
   }
 
   private static HeldAttempt read(AttemptId attempt, TaskProto.Held message) {

@@ -5,13 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ProgramShape;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.TaskProto;
+import java.util.List;
 
 /// What a balancer asks a host of workers on the data port.
 public final class WorkerCalls {
@@ -32,6 +36,14 @@ public final class WorkerCalls {
           "instruction",
           addressed(new Codec<>(name -> name.getBytes(UTF_8), bytes -> new String(bytes, UTF_8))),
           ProgramCodecs.INSTRUCTION);
+
+  /// Asks for the running tasks of a job.
+  public record TasksRequest(JobId job, LogRequest logs) {}
+
+  /// Hosts of release 0.5 and earlier refuse this call.
+  public static final Procedure<Addressed<TasksRequest>, List<RunningTask>> RUNNING =
+      new Procedure<>(
+          Service.TASKS, "running", addressed(RunningTaskCodec.REQUEST), RunningTaskCodec.TASKS);
 
   private WorkerCalls() {}
 

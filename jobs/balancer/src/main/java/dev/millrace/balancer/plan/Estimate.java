@@ -36,7 +36,7 @@ public final class Estimate {
   public static Optional<Remaining> remaining(
       long remainingBytes, List<Pace> paces, int pieces, int usableSlots) {
     if (remainingBytes == 0) {
-      return Optional.of(new Remaining(0, 0, 0));
+      return Optional.empty(); // A program can run for hours after it has read its input.
     }
     if (paces.size() < Math.min(SAMPLES, pieces) || usableSlots < 1) {
       return Optional.empty();

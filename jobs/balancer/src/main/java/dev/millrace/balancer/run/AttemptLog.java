@@ -8,6 +8,7 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
 import dev.millrace.model.task.TaskAttempt.Outcome;
@@ -55,6 +56,7 @@ public final class AttemptLog {
   /// Attempts whose orders wait until the catalog has them.
   private final Set<AttemptId> announced = new HashSet<>();
 
+  private ResourceUsage usage = ResourceUsage.NONE;
   private int firstIndex;
   private int nextIndex;
   private long beganMillis;
@@ -70,6 +72,7 @@ public final class AttemptLog {
     savedNanos = now;
     nextIndex = earlier.totalAttempts();
     firstIndex = nextIndex;
+    usage = earlier.usage();
     earlier.nodes().forEach(work -> nodes.put(work.node(), work));
     Set<TaskId> done = recorded.stream().map(TaskResult::id).collect(Collectors.toSet());
     for (TaskAttempt attempt : earlier.attempts()) {
@@ -169,6 +172,17 @@ public final class AttemptLog {
     }
   }
 
+  /// Whether a running attempt has started to compute.
+  public boolean hasSlot(AttemptId id) {
+    TaskAttempt attempt = running.get(id);
+    return attempt != null && attempt.slot() != TaskAttempt.NO_SLOT;
+  }
+
+  /// Adds an attempt's usage to the job's total.
+  public void used(ResourceUsage more) {
+    usage = usage.plus(more);
+  }
+
   /// Does nothing when the attempt has ended before.
   public void ended(AttemptId id, Outcome outcome, String detail, long now) {
     TaskAttempt attempt = running.remove(id);
@@ -231,7 +245,7 @@ public final class AttemptLog {
 
   /// What the catalog lacks.
   public JobHistory unsaved() {
-    return new JobHistory(List.copyOf(unsaved.values()), List.copyOf(nodes.values()));
+    return new JobHistory(List.copyOf(unsaved.values()), List.copyOf(nodes.values()), usage);
   }
 
   /// The catalog has what [#unsaved] returned. An attempt that has changed since stays unsaved.
@@ -247,7 +261,7 @@ public final class AttemptLog {
   public JobHistory page(int from, long now) {
     NavigableMap<Integer, TaskAttempt> all = new TreeMap<>(kept);
     running.values().forEach(attempt -> all.put(attempt.index(), attempt.until(millis(now))));
-    return new JobHistory(List.copyOf(all.values()), List.copyOf(nodes.values())).page(from);
+    return new JobHistory(List.copyOf(all.values()), List.copyOf(nodes.values()), usage).page(from);
   }
 
   /// How the job is spread over the nodes.

@@ -425,7 +425,10 @@ public final class StageRun {
     }
     for (Running task : running.values()) {
       long elapsed = now - task.startedNanos;
-      if (elapsed >= PACE_AFTER_NANOS && task.bytesRead > 0) {
+      // A task that has read everything gives no hint of when it will finish.
+      if (elapsed >= PACE_AFTER_NANOS
+          && task.bytesRead > 0
+          && task.bytesRead < task.piece.lengthBytes()) {
         all.add(new Pace(task.bytesRead, elapsed));
       }
     }

@@ -151,6 +151,9 @@ final class AttemptTable {
       refusedReports += report.attempt().epoch() < epoch ? 0 : 1;
       return Optional.empty();
     }
+    if (!attempt.worker.offer.foreign()) {
+      attempt.live.run.attempts().used(report.usage());
+    }
     switch (report) {
       case TaskReport.LeftSlot _ -> {
         leavePlace(attempt);

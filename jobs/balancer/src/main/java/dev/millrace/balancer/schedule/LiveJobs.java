@@ -24,6 +24,8 @@ import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
@@ -514,6 +516,13 @@ public final class LiveJobs implements AutoCloseable {
   /// Notes that the catalog has what [#unsaved] returned.
   void saved(LiveJob live, JobHistory change) {
     update(_ -> live.run.attempts().saved(change, clock.nanoTime()));
+  }
+
+  /// The running tasks of a job that runs here. Waits for its workers.
+  public Optional<List<RunningTask>> running(JobId id, LogRequest logs) {
+    return locked(jobs ->
+            jobs.find(id).map(live -> new RunningTaskQuery(live, present, clock.nanoTime())))
+        .map(query -> query.run(logs));
   }
 
   /// A page of the history of a job that runs here.

@@ -31,7 +31,7 @@ final class EstimateTest {
     assertThat(Estimate.remaining(1000, speeds(100, 100, 100), 5, 0)).isEmpty();
     Pace none = new Pace(0, SECOND);
     assertThat(Estimate.remaining(1000, List.of(none, none, none), 5, 2)).isEmpty();
-    assertThat(Estimate.remaining(0, List.of(), 5, 2)).contains(new Remaining(0, 0, 0));
+    assertThat(Estimate.remaining(0, List.of(), 5, 2)).isEmpty();
   }
 
   @Test

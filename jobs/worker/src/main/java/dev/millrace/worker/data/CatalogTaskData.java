@@ -18,6 +18,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LogName;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.TaskLog;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
@@ -90,10 +91,13 @@ public final class CatalogTaskData implements TaskData {
   }
 
   @Override
-  public void keepLog(byte[] log) {
+  public void keepLog(TaskLog log) {
     LogName name = LogName.of(order);
     VersionId version = new VersionId(node.ids().timeOrdered());
-    Stored stored = new LogObject(name, version, node.store().newDataKey()).write(this::write, log);
+    Stored stored =
+        new LogObject(name, version, node.store().newDataKey())
+            .write(this::write, log.bytes().toArray())
+            .withMetadata(log.metadata(order.attempt()));
     node.catalog().execute(name.commit(version, stored));
   }
 }

@@ -29,6 +29,7 @@ import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.LogName;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.TaskLog;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkReaders;
@@ -240,13 +241,14 @@ public final class ClusterData implements TaskData.Source {
     }
 
     @Override
-    public void keepLog(byte[] log) {
+    public void keepLog(TaskLog log) {
       TaskKeys keys = ask(KeyCalls.BEGIN_LOG, permit(), Done.DONE);
       LogName name = LogName.of(order);
       WrappedKey only = keys.dataKeys().keySet().iterator().next();
       Stored stored =
           new LogObject(name, keys.permit().version(), only)
-              .write(output -> transfers.write(output, new Granted(keys)), log);
+              .write(output -> transfers.write(output, new Granted(keys)), log.bytes().toArray())
+              .withMetadata(log.metadata(order.attempt()));
       ask(
           KeyCalls.COMMIT_LOG,
           permit(),

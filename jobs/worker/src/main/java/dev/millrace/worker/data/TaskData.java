@@ -12,6 +12,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.TaskLog;
 import dev.millrace.model.task.TaskOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,5 +71,5 @@ public interface TaskData {
   }
 
   /// Stores what the attempt wrote to standard error.
-  void keepLog(byte[] log);
+  void keepLog(TaskLog log);
 }

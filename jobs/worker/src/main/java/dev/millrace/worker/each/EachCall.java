@@ -66,6 +66,7 @@ public final class EachCall implements Call {
     for (int first = 0; first < input.segments().size(); first += groupSize) {
       List<Segment> group = input.segments().subList(first, first + groupSize);
       Segment segment = group.getFirst();
+      context.workingOn(segment.label());
       String name = EachNames.output(program, segment.label());
       try {
         run(new OneInput(input, segment), files(input, group), name, output, context);
@@ -82,16 +83,23 @@ public final class EachCall implements Call {
         : group.stream().map(one -> Map.entry(one.label(), input.file(one))).toList();
   }
 
-  /// Bad input would end the whole job. Here it is the fault of one input, and the others go on.
+  /// Bad input would end the whole job. Here it is the fault of one input, and the others go on. A
+  /// reducer's failure also gets the input's name, which the reducer doesn't know.
   private static MillraceException ofOneInput(MillraceException failure, String label) {
-    if (failure.code() != ErrorCode.BAD_INPUT && failure.code() != ErrorCode.TOO_LARGE) {
+    boolean badInput =
+        failure.code() == ErrorCode.BAD_INPUT || failure.code() == ErrorCode.TOO_LARGE;
+    if (!badInput
+        && failure.code() != ErrorCode.PROGRAM_FAILED
+        && failure.code() != ErrorCode.LIMIT_HIT) {
       return failure;
     }
     // house: its text decides only whether the name is repeated
     String why = String.valueOf(failure.getMessage());
     String name = Text.printable(label);
     return new MillraceException(
-        ErrorCode.PROGRAM_FAILED, why.contains(name) ? why : "'" + name + "': " + why, failure);
+        badInput ? ErrorCode.PROGRAM_FAILED : failure.code(),
+        why.contains(badInput ? name : "'" + name + "'") ? why : "'" + name + "': " + why,
+        failure);
   }
 
   private void run(

@@ -39,6 +39,7 @@ public final class Pipeline {
   private long companionCpuNanos;
   private long dismissedCpuNanos;
   private long waitedNanos;
+  private long chargedCpuNanos;
 
   Pipeline(SliceGate gate, JobId job, Priority priority, Condition changed) {
     this.gate = gate;
@@ -131,6 +132,23 @@ public final class Pipeline {
     externalWork = null;
   }
 
+  /// Whether the current thread has entered this pipeline, and has not left it.
+  public boolean isCurrentThread() {
+    return Thread.currentThread().equals(owner);
+  }
+
+  /// The total CPU time of its thread and its external work.
+  public long cpuNanos() {
+    if (!isCurrentThread()) {
+      return chargedCpuNanos;
+    }
+    dismissedCpuNanos += takeCompanionNanos();
+    return chargedCpuNanos
+        + dismissedCpuNanos
+        + gate.cpu().ofThisThread().orElse(0)
+        - threadCpuNanos.orElse(0);
+  }
+
   /// How long the pipeline has waited for slots in all.
   public long waitedNanos() {
     return waitedNanos;
@@ -148,6 +166,7 @@ public final class Pipeline {
     threadCpuNanos = gate.cpu().ofThisThread();
     long beside = takeCompanionNanos() + dismissedCpuNanos;
     dismissedCpuNanos = 0;
+    chargedCpuNanos += threadCpuNanos.orElse(0) - before.orElse(0) + beside;
     return before.isPresent() && threadCpuNanos.isPresent()
         ? OptionalLong.of(threadCpuNanos.getAsLong() - before.getAsLong() + beside)
         : OptionalLong.empty();

@@ -5,6 +5,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,8 @@ public final class Audit implements AutoCloseable {
 
   private record Act(String user, String address, Event event) {}
 
+  private static final int HOURLY_ACTS = 1_000;
+
   private record Seen(Act act, long firstMillis, int count) {}
 
   private final Records records;
@@ -62,6 +66,9 @@ public final class Audit implements AutoCloseable {
   private final IdSource ids;
   private final Duties duties;
   private final ReentrantLock writing = new ReentrantLock();
+
+  /// The hour in which [#recordHourly] last recorded each act.
+  private final LruMap<Act, Long> recordedHours = new LruMap<>(HOURLY_ACTS);
 
   @GuardedBy("this")
   private final Map<Act, Seen> waiting = new LinkedHashMap<>();
@@ -104,6 +111,16 @@ public final class Audit implements AutoCloseable {
 
   public void record(Caller caller, Event event) {
     add(now(caller, event));
+  }
+
+  /// Notes an event, unless the same caller has caused it before in this hour.
+  public synchronized void recordHourly(Caller caller, Event event) {
+    Seen seen = now(caller, event);
+    long hour = TimeUnit.MILLISECONDS.toHours(seen.firstMillis);
+    if (!recordedHours.get(seen.act).equals(Optional.of(hour))) {
+      recordedHours.put(seen.act, hour);
+      add(seen);
+    }
   }
 
   /// Notes that a caller was refused.

@@ -51,6 +51,11 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     }
   }
 
+  /// A read that its caller repeats every second or so.
+  void polled(String action, String subject) {
+    audit.recordHourly(caller, Event.of(action, subject));
+  }
+
   void downloaded(ObjectInfo version) {
     worked(Event.download(version.ref(), version.producer()));
   }

@@ -16,6 +16,8 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -109,6 +111,11 @@ final class LimitedJobs implements Jobs {
   @Override
   public JobProgress cancel(JobId id) {
     return own.cancel(permitted(id));
+  }
+
+  @Override
+  public List<RunningTask> running(JobId id, LogRequest logs) {
+    throw refusal();
   }
 
   @Override

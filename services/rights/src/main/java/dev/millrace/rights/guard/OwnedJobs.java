@@ -18,6 +18,8 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.records.audit.Event;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -161,6 +163,15 @@ final class OwnedJobs implements Jobs {
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
     return jobs.await(id, revision, atMost);
+  }
+
+  @Override
+  public List<RunningTask> running(JobId id, LogRequest logs) {
+    List<RunningTask> tasks = jobs.running(id, logs);
+    if (tasks.stream().anyMatch(task -> task.log().bytes().length() > 0)) {
+      trail.polled("download", "live log of job " + id);
+    }
+    return tasks;
   }
 
   @Override

@@ -26,6 +26,8 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -173,13 +175,19 @@ final class UserJobs implements Jobs {
   }
 
   @Override
+  public List<RunningTask> running(JobId id, LogRequest logs) {
+    return censored(() -> jobs.running(own(id), logs));
+  }
+
+  @Override
   public JobHistory pieces(JobId id, int from) {
     JobHistory page = jobs.pieces(own(id), from);
     return new JobHistory(
         page.attempts().stream()
             .map(one -> one.with(one.outcome(), censored(one.detail())))
             .toList(),
-        page.nodes());
+        page.nodes(),
+        page.usage());
   }
 
   /// All jobs that it names are the user's, since answers are reused only for their owner.

@@ -18,7 +18,10 @@ final class HistoryRows {
   private HistoryRows() {}
 
   static void put(Overlay tables, JobId job, JobHistory change) {
-    tables.put(Table.META, key(job), HistoryCodec.write(new JobHistory(List.of(), change.nodes())));
+    tables.put(
+        Table.META,
+        key(job),
+        HistoryCodec.write(new JobHistory(List.of(), change.nodes(), change.usage())));
     for (TaskAttempt attempt : change.attempts()) {
       tables.put(
           Table.META,
@@ -41,7 +44,8 @@ final class HistoryRows {
         attempts.addAll(HistoryCodec.read(rows.value()).attempts());
       }
     }
-    return new JobHistory(attempts, HistoryCodec.read(sums).nodes());
+    JobHistory totals = HistoryCodec.read(sums);
+    return new JobHistory(attempts, totals.nodes(), totals.usage());
   }
 
   static void remove(Overlay tables, JobId job) {

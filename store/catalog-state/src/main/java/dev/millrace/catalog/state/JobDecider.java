@@ -50,6 +50,8 @@ final class JobDecider {
   private final boolean keepMarks;
   private final boolean keepSandbox;
 
+  private final boolean keepUsage;
+
   /// @param format of the log entry
   JobDecider(
       Decider versions, Rows rows, long timeMillis, int format, List<CatalogRecord> records) {
@@ -60,6 +62,7 @@ final class JobDecider {
     this.keepNotes = format >= FeatureFormat.INDEXES;
     this.keepMarks = format >= FeatureFormat.RELEASE_05;
     this.keepSandbox = format >= FeatureFormat.RELEASE_06;
+    this.keepUsage = format >= FeatureFormat.RELEASE_06;
     this.versions = versions;
     this.rows = rows;
     this.timeMillis = timeMillis;
@@ -164,7 +167,9 @@ final class JobDecider {
 
   private void keep(Job job, JobHistory change) {
     if (keepHistories && !job.state().ended() && !change.isEmpty()) {
-      records.add(new CatalogRecord.HistoryChanged(job.id(), change));
+      records.add(
+          new CatalogRecord.HistoryChanged(
+              job.id(), keepUsage ? change : new JobHistory(change.attempts(), change.nodes())));
     }
   }
 

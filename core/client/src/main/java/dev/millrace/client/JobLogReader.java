@@ -1,0 +1,143 @@
+package dev.millrace.client;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.LogName;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskLog;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Reads what a job's tasks write to standard error, whether they are running or have ended. Each
+/// call delivers only the lines that are new. Not thread-safe.
+///
+/// ```java
+/// new JobLogReader(millrace.jobs(), millrace.files(), id, Optional.empty())
+///     .follow(line -> lines.add(line.text()), () -> true);
+/// ```
+///
+/// The job never waits for a reader. One that falls more than 64 KiB behind a task misses output,
+/// which [LogLine#skippedBytes] reports.
+public final class JobLogReader {
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  /// Listing the stored logs of a large job takes at most one part in this many of the time.
+  private static final int LISTING_SHARE = 10;
+
+  /// Attempt ids start again when a single node restarts, so the id alone is not unique.
+  private record Source(LogName name, Optional<AttemptId> id) {}
+
+  private final Jobs jobs;
+  private final Files files;
+  private final JobId job;
+  private final Optional<TaskId> only;
+  private final Map<Source, LogCursor> cursors = new HashMap<>();
+  private final Set<VersionId> readLogs = new HashSet<>();
+  private final Map<AttemptId, Long> offsets = new HashMap<>();
+  private long nextListingNanos = Clock.system().nanoTime();
+
+  /// @param only the task to read, or empty for all tasks
+  public JobLogReader(Jobs jobs, Files files, JobId job, Optional<TaskId> only) {
+    this.jobs = jobs;
+    this.files = files;
+    this.job = job;
+    this.only = only;
+  }
+
+  /// Delivers everything that was written so far. Fails with NO_SUCH_JOB.
+  public void read(Consumer<LogLine> sink) {
+    poll(true, sink);
+  }
+
+  /// Delivers lines as they are written, until the job has ended. Fails with NO_SUCH_JOB.
+  ///
+  /// @param proceed called before each wait. Returning false stops following
+  public void follow(Consumer<LogLine> sink, BooleanSupplier proceed) {
+    JobProgress progress = jobs.progress(job);
+    while (!progress.job().state().ended()) {
+      poll(false, sink);
+      if (!proceed.getAsBoolean()) {
+        return;
+      }
+      progress = jobs.await(job, Long.MAX_VALUE, POLL);
+    }
+    read(sink);
+  }
+
+  /// A worker lists an attempt until its log is stored, so asking in this order misses none.
+  private void poll(boolean last, Consumer<LogLine> sink) {
+    List<RunningTask> running = jobs.running(job, new LogRequest(TaskLog.MAX_BYTES, offsets));
+    if (last || Clock.system().nanoTime() - nextListingNanos >= 0) {
+      unreadLogs().forEach(entry -> readStored(entry, sink));
+    }
+    offsets.clear();
+    for (RunningTask task : running) {
+      if (only.isEmpty() || only.get().equals(task.task())) {
+        LogCursor cursor =
+            cursor(new LogName(job, task.task(), task.attempt()), Optional.of(task.id()));
+        cursor.read(task.log(), last, sink);
+        offsets.put(task.id(), cursor.position());
+      } else {
+        offsets.put(task.id(), task.log().end());
+      }
+    }
+  }
+
+  private List<Listed> unreadLogs() {
+    long start = Clock.system().nanoTime();
+    List<Listed> unread = new ArrayList<>();
+    var all = ListRequest.all(BucketName.LOGS, job + "/" + only.map(task -> task + "/").orElse(""));
+    for (var next = Optional.of(all); next.isPresent(); ) {
+      ListPage page = files.list(next.get());
+      page.entries().stream()
+          .filter(entry -> !readLogs.contains(entry.version()))
+          .forEach(unread::add);
+      next = page.next().map(all::from);
+    }
+    if (readLogs.size() > Limits.PAGE_ENTRIES) {
+      nextListingNanos = start + LISTING_SHARE * (Clock.system().nanoTime() - start);
+    }
+    unread.sort(Comparator.comparing(entry -> LogName.parse(entry.key()), LogName.ORDER));
+    return unread;
+  }
+
+  /// A log can be replaced or erased after it was listed.
+  private void readStored(Listed entry, Consumer<LogLine> sink) {
+    var content = new ByteArrayOutputStream();
+    Failures.emptyOn(
+            Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION),
+            () -> files.get(entry.in(BucketName.LOGS), ByteRange.whole(), content).metadata())
+        .ifPresent(metadata ->
+            cursor(LogName.parse(entry.key()), TaskLog.attempt(metadata))
+                .read(TaskLog.stored(content.toByteArray(), metadata), true, sink));
+    readLogs.add(entry.version());
+  }
+
+  private LogCursor cursor(LogName name, Optional<AttemptId> id) {
+    return cursors.computeIfAbsent(
+        new Source(name, id), _ -> new LogCursor(name.task(), name.tried()));
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.model.TaskId;
+import dev.millrace.model.task.TaskLog;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CodingErrorAction;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// Turns ranges of one attempt's log into lines. The ranges may overlap or leave gaps, and no byte
+/// is delivered twice. Not thread-safe.
+///
+/// It stores only a position. An unfinished line stays unread, so the next range contains it again.
+final class LogCursor {
+  /// An unfinished line, such as `Aligning...`, is delivered when it was seen this many times.
+  private static final int UNFINISHED_READS = 4;
+
+  private static final int MAX_CHARACTER_BYTES = 4;
+
+  private final TaskId task;
+  private final int attempt;
+  private long position;
+  private int unfinishedReads;
+
+  /// Whether the last line ended with a line feed. Otherwise a terminator that follows belongs to
+  /// it.
+  private boolean afterLineFeed = true;
+
+  LogCursor(TaskId task, int attempt) {
+    this.task = task;
+    this.attempt = attempt;
+  }
+
+  long position() {
+    return position;
+  }
+
+  /// @param last whether no further range will follow
+  void read(TaskLog log, boolean last, Consumer<LogLine> sink) {
+    byte[] bytes = log.bytes().toArray();
+    int start = Math.clamp(position - log.offset(), 0, bytes.length);
+    while (start < bytes.length) {
+      long offset = log.offset() + start;
+      long nextInput = Objects.requireNonNullElse(log.inputs().higherKey(offset), log.end());
+      int limit = (int) Math.min(bytes.length, nextInput - log.offset());
+      int end = lineEnd(bytes, start, limit);
+      boolean terminated = end < limit;
+      if (end == bytes.length && !last) {
+        end = characterEnd(bytes, start);
+        if (++unfinishedReads < UNFINISHED_READS || end == start) {
+          return;
+        }
+      }
+      boolean lineFeed = terminated && bytes[end] == '\n';
+      if (end > start || offset > position || (lineFeed && afterLineFeed)) {
+        sink.accept(
+            new LogLine(
+                task,
+                attempt,
+                log.inputAt(offset),
+                offset,
+                offset - position,
+                new String(bytes, start, end - start, UTF_8)));
+      }
+      afterLineFeed = lineFeed;
+      unfinishedReads = 0;
+      start = terminated ? end + 1 : end;
+      position = log.offset() + start;
+    }
+  }
+
+  /// A carriage return ends a line too, because progress bars never write a line feed.
+  private static int lineEnd(byte[] bytes, int start, int limit) {
+    int end = start;
+    while (end < limit && bytes[end] != '\n' && bytes[end] != '\r') {
+      end++;
+    }
+    return end;
+  }
+
+  /// The end of the bytes, without an incomplete UTF-8 character.
+  private static int characterEnd(byte[] bytes, int start) {
+    var tail = ByteBuffer.wrap(bytes).position(Math.max(start, bytes.length - MAX_CHARACTER_BYTES));
+    UTF_8
+        .newDecoder()
+        .onMalformedInput(CodingErrorAction.REPLACE)
+        .decode(tail, CharBuffer.allocate(MAX_CHARACTER_BYTES), false);
+    return tail.position();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskLog;
+import dev.millrace.net.Worker;
+import dev.millrace.program.Segment;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Asks the workers of one job for its running tasks. It is created under the scheduler's lock and
+/// run outside it, so a reader never delays scheduling. See decision 230.
+final class RunningTaskQuery {
+  /// The log output of one response, which all running tasks share.
+  private static final int MAX_LOG_BYTES = (int) (4 * ByteUnits.MIB);
+
+  /// @param known what the balancer itself knows, for a worker that can't be asked
+  private record Target(Worker worker, boolean suspect, List<RunningTask> known) {}
+
+  private final JobId job;
+  private final Map<NodeId, Target> targets = new HashMap<>();
+
+  RunningTaskQuery(LiveJob live, Map<NodeId, Worker> workers, long now) {
+    job = live.job.id();
+    for (LiveAttempt attempt : live.allAttempts()) {
+      Worker worker = workers.get(attempt.worker.node());
+      if (worker != null) {
+        Target target =
+            targets.computeIfAbsent(
+                attempt.worker.node(),
+                _ -> new Target(worker, attempt.worker.suspect, new ArrayList<>()));
+        if (live.run.attempts().hasSlot(attempt.id)) {
+          target.known().add(describe(attempt, now));
+        }
+      }
+    }
+  }
+
+  private static RunningTask describe(LiveAttempt attempt, long now) {
+    List<Segment> inputs =
+        attempt.task.stage() == 0 ? attempt.live.layout.segments(attempt.piece) : List.of();
+    return new RunningTask(
+        attempt.id,
+        attempt.task,
+        attempt.tried,
+        attempt.worker.node(),
+        RunningTask.describe(inputs.stream().map(Segment::label).toList()),
+        TimeUnit.NANOSECONDS.toMillis(now - attempt.startedNanos),
+        Optional.empty(),
+        TaskLog.EMPTY);
+  }
+
+  /// Returns the tasks in order.
+  List<RunningTask> run(LogRequest logs) {
+    int tasks = targets.values().stream().mapToInt(target -> target.known().size()).sum();
+    var share =
+        new LogRequest(
+            Math.min(logs.maxBytes(), MAX_LOG_BYTES / Math.max(1, tasks)), logs.offsets());
+    List<CompletableFuture<List<RunningTask>>> responses =
+        targets.values().stream()
+            .map(target ->
+                CompletableFuture.supplyAsync(
+                    () -> ask(target, share), Thread.ofVirtual().name("running-tasks")::start))
+            .toList();
+    return responses.stream()
+        .flatMap(response -> response.join().stream())
+        .sorted(Comparator.comparing(RunningTask::task).thenComparingInt(RunningTask::attempt))
+        .toList();
+  }
+
+  private List<RunningTask> ask(Target target, LogRequest logs) {
+    try {
+      return target.suspect() ? target.known() : target.worker().running(job, logs);
+    } catch (MillraceException _) {
+      return target.known(); // It is unreachable, or runs an older release.
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.millrace.worker;
+
+import dev.millrace.base.Clock;
+import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.program.ExternalWork;
+import dev.millrace.program.TaskContext;
+import dev.millrace.worker.slice.Pipeline;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Measures the CPU time and memory of one attempt. The attempt's own thread takes the samples, at
+/// most once a second, so readers never touch a running program. Any thread may read the results.
+final class TaskMeter {
+  private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// A task that has taken no sample for this long is suspended or blocked.
+  private static final long STALE_NANOS = 5 * SAMPLE_NANOS;
+
+  private record Sample(long atNanos, long cpuNanos, int cpuPercent, long memoryBytes) {}
+
+  private final Pipeline pipeline;
+  private final Clock clock;
+  private final AtomicLong peakMemoryBytes = new AtomicLong();
+  private volatile long startedNanos;
+  private volatile @Nullable Sample latest;
+  private volatile boolean due;
+  private @Nullable ExternalWork program;
+
+  TaskMeter(Pipeline pipeline, Clock clock) {
+    this.pipeline = pipeline;
+    this.clock = clock;
+  }
+
+  void start() {
+    startedNanos = clock.nanoTime();
+    latest = new Sample(startedNanos, 0, 0, 0);
+  }
+
+  boolean hasStarted() {
+    return latest != null;
+  }
+
+  /// Asks for a sample if the last one is old. This keeps the clock out of [#sampleIfDue], which
+  /// runs for every read and write.
+  void tick() {
+    Sample last = latest;
+    due = last != null && clock.nanoTime() - last.atNanos() >= SAMPLE_NANOS;
+  }
+
+  void sampleIfDue() {
+    if (due && pipeline.isCurrentThread()) {
+      sample(Objects.requireNonNull(latest));
+    }
+  }
+
+  private void sample(Sample last) {
+    long now = clock.nanoTime();
+    if (now - last.atNanos() >= SAMPLE_NANOS) {
+      long cpuNanos = pipeline.cpuNanos();
+      long memoryBytes = program == null ? 0 : program.memoryBytes();
+      peakMemoryBytes.accumulateAndGet(memoryBytes, Math::max);
+      latest =
+          new Sample(
+              now,
+              cpuNanos,
+              (int) (100 * (cpuNanos - last.cpuNanos()) / (now - last.atNanos())),
+              memoryBytes);
+    }
+    due = false;
+  }
+
+  /// Runs `work`, and counts what a program uses meanwhile.
+  void accompanied(ExternalWork external, TaskContext.Work work) throws IOException {
+    pipeline.accompany(external);
+    program = external;
+    try {
+      work.run();
+    } finally {
+      program = null;
+      pipeline.dismissCompanion();
+      peakMemoryBytes.accumulateAndGet(external.memoryPeakBytes(), Math::max);
+    }
+  }
+
+  long elapsedMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startedNanos);
+  }
+
+  Optional<RunningTask.Load> load() {
+    return Optional.ofNullable(latest)
+        .filter(sample -> sample.atNanos() != startedNanos)
+        .map(sample ->
+            new RunningTask.Load(
+                TimeUnit.NANOSECONDS.toMillis(sample.cpuNanos()),
+                clock.nanoTime() - sample.atNanos() < STALE_NANOS ? sample.cpuPercent() : 0,
+                sample.memoryBytes()));
+  }
+
+  /// The totals of an attempt that has ended.
+  ResourceUsage usage() {
+    return new ResourceUsage(
+        TimeUnit.NANOSECONDS.toMicros(pipeline.cpuNanos()), peakMemoryBytes.get());
+  }
+}
