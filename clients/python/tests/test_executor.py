@@ -87,6 +87,7 @@ def test_exceptions_come_back_with_their_tracebacks_and_nothing_is_reused(mr: mi
             executor.submit(divide, by=threading.Lock())
 
 
+@pytest.mark.filterwarnings("ignore:.*were discarded")
 def test_no_call_sees_anything_of_another(mr: millrace.Client) -> None:
     seen, draw = list[int](), random.random
 
@@ -177,6 +178,27 @@ def test_futures_outlast_a_server_that_is_away(relay: Relay, monkeypatch: pytest
         assert executor.submit(abs, -1).result() == 1
         assert list(results) == [bytes(MIB // 4)] * 5
     assert relay.cuts == 20
+
+
+def test_a_submission_that_arrives_after_its_retry_starts_no_second_job(
+    mr: millrace.Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    send, delayed, started = mr._http.call, list[Any](), list[str]()
+
+    def call(*args: Any, **kwargs: Any) -> Any:
+        if args != ("POST", "/jobs"):
+            return send(*args, **kwargs)
+        if not delayed:
+            delayed.append(kwargs)
+            raise millrace.MillraceError("UNAVAILABLE", "timed out")
+        responses = send(*args, **kwargs), send(*args, **delayed[0])
+        started.extend(one["job"]["id"] for one in responses)
+        return responses[0]
+
+    monkeypatch.setattr(mr._http, "call", call)
+    with mr.executor() as executor:
+        assert executor.submit(abs, -1).result() == 1
+    assert started[0] == started[1]
 
 
 def test_another_process_attaches_to_a_map(mr: millrace.Client, account: Account) -> None:
@@ -279,6 +301,7 @@ def test_calls_need_no_fixed_paths_and_leave_the_machine_alone(mr: millrace.Clie
             executor.submit(str, folder).result()
 
 
+@pytest.mark.filterwarnings("ignore:.*were discarded")
 def test_a_result_with_a_sandbox_path_warns(mr: millrace.Client, place: str, tmp_path: Path) -> None:
     file, folder = map(millrace.StoredPath, [*mr.put(b"a", f"{place}a"), place])
 
@@ -387,3 +410,68 @@ def test_it_uses_the_python_of_its_environment_and_checks_the_version(
         monkeypatch.setattr(_calls, "_VERSION", "3.99")
         with fails("PRECONDITION_FAILED", "python=3.99"):
             executor.submit(abs, -1).result()
+
+
+def contents(mr: millrace.Client, folder: str) -> dict[str, str]:
+    found = {}
+    for name in mr.glob(folder):
+        with mr.open(name, "r") as file:
+            found[name.removeprefix(folder)] = file.read()
+    return found
+
+
+def test_exactly_the_files_of_successful_calls_are_stored(mr: millrace.Client, place: str) -> None:
+    def save(index: int, kind: str) -> object:
+        assert not os.listdir()
+        Path(f"sub/{index}").mkdir(parents=True)
+        Path(f"sub/{index}/.ж").write_text(kind)
+        Path(f"sub/{index}").chmod(0o555)
+        if kind == "same":
+            Path("same").write_text(str(index))
+        elif kind == "link":
+            os.symlink("sub", "link")
+        elif kind == "exit":
+            os._exit(0)
+        assert kind != "raise"
+        return Path(f"sub/{index}")
+
+    kinds = random.Random(1).sample(["good"] * 16 + ["same"] * 3 + ["raise", "raise", "link", "exit"], 23)
+    with mr.executor(output=place) as executor:
+        futures = [executor.submit(save, *pair) for pair in enumerate(kinds)]
+    stored = contents(mr, place)
+    winner = int(stored.pop("same"))
+    reasons = {"same": "already written", "raise": "AssertionError", "link": "symbolic link", "exit": "exit code 0"}
+    for index, (kind, future) in enumerate(zip(kinds, futures, strict=True)):
+        if kind == "good" or index == winner:
+            assert stored.pop(f"{future.result()}/.ж") == kind
+        else:
+            assert reasons[kind] in repr(future.exception())
+    assert not stored
+    with mr.executor(output=place) as executor:
+        executor.submit(save, 99, "same").result()
+    assert contents(mr, place)["same"] == "99"
+
+
+def test_each_output_of_a_resumed_map_comes_from_its_own_input(mr: millrace.Client, place: str) -> None:
+    paths = [millrace.StoredPath(*mr.put(name.encode(), f"{place}in/{name}")) for name in ("a", "bb")]
+    with mr.executor(output=f"{place}out") as executor:
+        executor.map(lambda path: Path(path.name).write_text(path.read_text().upper()), paths, keep=True)
+    assert list(mr.maps()[-1].results()) == [1, 2]
+    assert contents(mr, f"{place}out/") == {"a": "A", "bb": "BB"}
+    bucket, _, key = place.removeprefix("mr://").partition("/")
+    job = mr.request("GET", f"/stat/{bucket}", {"key": f"{key}out/a"})["producer"]
+    assert [one["key"] for one in mr.request("GET", f"/jobs/{job}/provenance")["inputs"]] == [f"{key}in/a"]
+
+
+def test_files_that_are_not_stored_whole_are_reported(mr: millrace.Client, place: str) -> None:
+    def leave_open() -> None:
+        vars(sys)["kept"] = file = Path("a").open("w")  # noqa: SIM115 - the mistake under test
+        file.write("buffered")
+
+    with mr.executor() as executor, pytest.warns(millrace.MillraceWarning, match="discarded: pass output="):
+        executor.submit(leave_open).result()
+    with mr.executor(output=place) as executor, pytest.warns(millrace.MillraceWarning, match="left files open"):
+        executor.submit(leave_open).result()
+    assert contents(mr, place) == {"a": "buffered"}
+    with mr.executor(output=".logs/out/") as executor, fails("ACCESS_DENIED"):
+        executor.submit(leave_open).result()

@@ -97,3 +97,24 @@ def test_each_recording_of_a_folder_is_analysed(mr: millrace.Client, place: str)
     assert {f"{place}out/a/cleaned.csv", f"{place}out/beds/b/cleaned.csv"} <= {
         entry.name for entry in mr.ls(f"{place}out/", recursive=True)
     }
+
+
+def test_each_output_gets_the_chosen_extension(mr: millrace.Client, place: str) -> None:
+    inputs = mr.put(b"a\n", f"{place}liver.sam")
+    mr.run("sort", inputs, each=True, output=f"{place}out/", output_extension="bam").wait()
+    assert mr.glob(f"{place}out/") == [f"{place}out/liver.bam"]
+    with fails("INVALID_ARGUMENT", "each=True"):
+        mr.run("sort", inputs, output_extension="bam")
+
+
+def test_an_idempotency_key_applies_to_one_request_of_one_account(mr: millrace.Client, place: str) -> None:
+    bucket, _, key = mr.put(b"a\n", f"{place}a")[0].removeprefix("mr://").partition("/")
+
+    def submit(client: millrace.Client, program: str, token: str) -> str:
+        body: dict[str, object] = {"program": {"instruction": program, "arguments": []}, "labels": ["a"]}
+        body["inputs"] = [{"bucket": bucket, "key": key}]
+        return str(client._http.call("POST", "/jobs", json=body, headers={"Idempotency-Key": token})["job"]["id"])
+
+    with millrace.connect() as admin:
+        jobs = [submit(mr, "sort", "1"), submit(mr, "sort", "2"), submit(mr, "count", "1"), submit(admin, "sort", "1")]
+    assert (len(set(jobs)), submit(mr, "sort", "1")) == (4, jobs[0])

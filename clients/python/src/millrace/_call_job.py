@@ -45,15 +45,27 @@ def tagged(http: Http, tag: str, since: _files.Entry) -> Iterator[Any]:
         before = jobs[-1]["id"]
 
 
+def stored_report(http: Http, job: Any) -> _files.Entry | None:
+    """The file with the job's outcomes, once it has ended. Raises one of `GONE` if the file doesn't exist."""
+    if "output" in job:
+        return _files.stat(http, Name(job["outputBucket"], job["outputKey"]), job["output"])
+    if _stores_files(job) and job["state"] in ENDED:
+        return _files.stat(http, Name(".results", job["id"]))
+    return None
+
+
+def _stores_files(job: Any) -> bool:
+    return "callGroup" in job["program"]
+
+
 def discard(http: Http, job_id: str) -> None:
-    """Stops a job, and removes its output."""
+    """Stops a job, and removes its report. Files that its calls have stored are kept."""
     with tolerating(*GONE):
         job = http.call("GET", f"/jobs/{job_id}")["job"]
         if job["state"] not in ENDED:
             job = http.call("DELETE", f"/jobs/{job_id}", repeatable=True)["job"]
-        if "output" in job:
-            name = Name(job["outputBucket"], job["outputKey"])
-            _files.destroy(http, _files.Entry(str(name), version=job["output"]))
+        if report := stored_report(http, job):
+            _files.destroy(http, report)
 
 
 class CallJob:
@@ -86,12 +98,12 @@ class CallJob:
 
         def attempt(check: bool) -> str:
             request = self._request(batch, settings, command, check)
-            if self._posted:  # The answer may have been lost.
+            if self._posted:  # A different or restarted gateway doesn't know the idempotency key.
                 since = self._store.write(batch.shipped["calls"].digest, None)
                 for job in tagged(self._http, tag, since):
                     return str(job["id"])
             self._posted = True
-            accepted = self._http.call("POST", "/jobs", json=request)
+            accepted = self._http.call("POST", "/jobs", json=request, headers={"Idempotency-Key": tag})
             if accepted["job"]["options"].get("sandboxLevel") == "none":
                 self.sandbox_notes = accepted["notes"]
             return str(accepted["job"]["id"])
@@ -109,7 +121,7 @@ class CallJob:
             "shipped": [{"name": name, "content": self._store.reference(one, check)} for name, one in shipped.items()],
             "with": with_field({run[0].files for run in self.runs}),
         }
-        request = {"program": program, "options": settings["options"], "reuse": "APART"}
+        request = {"program": program, "options": settings["options"], "reuse": "APART", **settings.get("output", {})}
         ranges = [f"{batch.positions[run[0]]}+{len(run)}" for run in self.runs]
         inputs = [file for run in self.runs if (file := run[0].files.input)]
         if not inputs:
@@ -136,6 +148,9 @@ class CallJob:
                     yield from self._failed(job, done)
                     return
                 ended = job["state"] == "SUCCEEDED"
+                if ended and _stores_files(job):
+                    yield self.runs[0], patiently(self._read_stored_report, self.is_wanted)
+                    return
                 news = not ended and len(self.runs) > 1 and (status["piecesDone"] > done or status["piecesFailed"])
                 finished, faults = self._tasks() if news else (set(), [])
                 with contextlib.nullcontext() if ended else tolerating("JOB_FAILED"):  # the next look says why
@@ -163,6 +178,8 @@ class CallJob:
     def _failed(self, job: Any, done: int) -> Iterator[tuple[list[Call], MillraceError]]:
         own = {one["task"]: one["message"] for one in job["failures"] if one["kind"] != "lost" and one["task"] >= done}
         finished = self._tasks()[0] if own else set()
+        if not own.keys() - finished and _stores_files(job):
+            own, finished = {0: job["failure"]}, set()  # One call's files may have been refused.
         if not own.keys() - finished:
             raise _failure(job["failure"])
         first = min(own.keys() - finished)
@@ -177,6 +194,10 @@ class CallJob:
             self._attempts |= {attempt["index"]: attempt for attempt in page["attempts"]}
         finished = {int(one["task"]) for one in self._attempts.values() if one["outcome"] == "FINISHED"}
         return finished, [one for one in self._attempts.values() if one["outcome"] in ("FAILED", "LIMIT")]
+
+    def _read_stored_report(self) -> Any:
+        with _files.Reader(self._http, _files.stat(self._http, Name(".results", self.id))) as file:
+            return pickle.loads(file.readall())
 
     def _report(self, position: int) -> Any:
         self._frames = self._frames or self._read_frames()

@@ -29,7 +29,7 @@ from ._stored_files import FileSet, look_up
 _VERSION = f"{sys.version_info.major}.{sys.version_info.minor}"
 _LOOKUPS_AT_ONCE = 8
 _ORDER = itertools.count()
-_RUNNER_FILES = ("_runner.py", "_diagnostics.py", "_variables.py")
+_RUNNER_FILES = ("_runner.py", "_diagnostics.py", "_outputs.py", "_variables.py")
 
 
 class RemoteError(Exception):

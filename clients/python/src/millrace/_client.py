@@ -266,6 +266,7 @@ class Client:
         shell: bool = False,
         output: str | None = None,
         each: bool = False,
+        output_extension: str | None = None,
         whole: bool = False,
         reduce: str | None = None,
         fresh: bool = False,
@@ -307,7 +308,7 @@ class Client:
 
         `program` is a built-in program with its arguments, or with `shell` a command for the sandbox.
         A command sees pieces of a large input unless `whole` is set, and `reduce` combines what its runs print.
-        With `each`, every input gets an output of its own in the folder `output`.
+        With `each`, every input gets an output of its own in the folder `output`, named with any `output_extension`.
         `rows` are dicts or a DataFrame in place of inputs, and the command runs once with the variables of each.
         The other arguments are the options of `millrace run`. `with_files` is `--with`.
         """
@@ -349,15 +350,15 @@ class Client:
         place = None if output is None else Name.parse(output)
         limits = _limits(memory, seconds, cores, scratch, processes, max_output)
         request = _given(
-            program=_given(**described, each=each, unpack=unpack),
+            program=_given(**described, each=each, unpack=unpack, outputExtension=output_extension),
             rows=None if rows is None else _rows(rows),
             outputBucket=place and place.bucket,
             outputKey=place and place.key,
             options=_set(limits=limits, priority=priority, volunteers=volunteers and verify, unsandboxed=unsandboxed),
             reuse="FRESH" if fresh else "ALLOWED",
             prune=prune,
-            # An older server refuses this field, whereas it would ignore the separator.
-            **_set(**{"needsRelease0.6": bool(key_separator)}),
+            # An older server refuses this field, whereas it would ignore the new options.
+            **_set(**{"needsRelease0.6": bool(key_separator or output_extension)}),
             **_jobs.inputs_of(self._http, _several(inputs), each, _several(include), _several(exclude)),
         )
         accepted = self._http.call("POST", "/jobs", json=request)
@@ -373,6 +374,7 @@ class Client:
         self,
         environment: str | None = None,
         *,
+        output: str | None = None,
         memory: int | str | None = None,
         seconds: float | str | None = None,
         cores: float | None = None,
@@ -383,11 +385,18 @@ class Client:
         """A `concurrent.futures.Executor` whose calls run on the workers.
 
         `environment` is a name of `millrace environments`, or BUCKET/KEY. It must have this version of Python.
+        Files that a successful call writes to its working directory are stored in the folder `output`.
         The other arguments are the limits of a call.
         """
         program = _given(environmentArchive=environment and _programs.environment(self._http, environment))
         limits = _limits(memory, seconds, cores, scratch, processes, max_output)
-        settings = {"program": program, "options": {"limits": limits}}
+        settings: dict[str, object] = {"program": program, "options": {"limits": limits}}
+        if output is not None:
+            place = Name.parse(output).child("")
+            if not place.key:
+                raise MillraceError("INVALID_ARGUMENT", f"output {place}: a folder is required: use {place}results/")
+            program |= {"files": True, "callGroup": uuid.uuid4().hex}
+            settings["output"] = {"outputBucket": place.bucket, "outputKey": place.key, "needsRelease0.6": True}
         return Executor(lambda: Scheduler(self._stores.get(), settings))
 
     def maps(self) -> list[_executor.Map]:

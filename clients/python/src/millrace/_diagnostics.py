@@ -16,7 +16,8 @@ _FILE_EVENTS = {"open", "os.listdir", "os.scandir", "os.mkdir", "glob.glob", "pa
 
 STRING_ADVICE = (
     "A call can't open an mr:// string, because it has no network. Create a millrace.StoredPath(name) outside "
-    "the function and pass it in: it arrives as a local path. To store a result, return it."
+    "the function and pass it in: it arrives as a local path. To store files, pass output= to executor(), and "
+    "write them to the working directory."
 )
 _PATH_ADVICE = (
     "the result of a call contains a path in the worker's sandbox, which no longer exists, so a lazy array that "
@@ -83,8 +84,11 @@ class Diagnostics(logging.Handler):
         )
         self.warnings[pickled, base, str(warning), filename, lineno, module] = None
 
-    def pickle_result(self, result: object, stored: "list[str]") -> bytes:
-        """Adds a note if the result has a path that starts with one of `stored`, or that of a temporary file."""
+    def pickle_result(self, result: object, stored: "list[str]", keeps_files: bool) -> bytes:
+        """Adds a note if the result has a path that starts with one of `stored`, or that of a temporary file.
+
+        With `keeps_files`, a relative path stays meaningful: it is the name of a file in the output folder.
+        """
         import cloudpickle
 
         paths: list[bytes] = []
@@ -93,7 +97,8 @@ class Diagnostics(logging.Handler):
             def reducer_override(self, value: Any) -> Any:
                 # A path is pickled as its components, so a search of the pickle would miss it.
                 if isinstance(value, pathlib.PurePath):
-                    paths.append(os.fsencode(os.path.abspath(value) if os.path.lexists(value) else value))
+                    lost = os.path.lexists(value) and not keeps_files
+                    paths.append(os.fsencode(os.path.abspath(value) if lost else value))
                 return super().reducer_override(value)
 
         file = io.BytesIO()

@@ -13,6 +13,7 @@ _SWITCHES = "each|fresh|prune|unpack|files|by-key|as-file|keep-header|keep-brace
 _VALUES = (
     "time|with|exec|companion|memory|scratch|max-output|processes|cores|reduce|ship|environment|env|rows|ok-status"
     "|split|header-prefix|header|record-start|record-end|record-lines|include|exclude|priority|verify|key-separator"
+    "|output-extension"
 )
 # Quoted text is the user's, or a command to type.
 _OPTION = re.compile(

@@ -140,12 +140,18 @@ class Http:
             raise self._broken(error) from error
 
     def call(
-        self, method: str, path: str, query: Query | None = None, json: object = None, repeatable: bool = False
+        self,
+        method: str,
+        path: str,
+        query: Query | None = None,
+        json: object = None,
+        repeatable: bool = False,
+        headers: Mapping[str, str] | None = None,
     ) -> Any:
         """The JSON of an answer, or None. Only a GET is repeated, and what is `repeatable`."""
 
         def attempt() -> Any:
-            with self.stream(method, path, query, json=json) as response:
+            with self.stream(method, path, query, json=json, headers=headers) as response:
                 return response.json() if response.read() else None
 
         return retry(attempt) if repeatable or method == "GET" else attempt()

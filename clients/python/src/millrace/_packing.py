@@ -72,7 +72,9 @@ class _Load:
 class Queue:
     """The waiting calls of one map or one function, oldest first. Not thread-safe."""
 
-    def __init__(self, timing: Timing) -> None:
+    def __init__(self, timing: Timing, shares_jobs: bool = False) -> None:
+        """Without `shares_jobs`, every run gets its own job, so that it can finish or be cancelled separately."""
+        self._shares_jobs = shares_jobs
         self.timing = timing
         self.calls: list[Call] = []
         self._trial_end = 0.0
@@ -88,14 +90,14 @@ class Queue:
         return self.calls[0] if self.calls else None
 
     def take(self, slots: int, seconds: float, now: float, idle: bool) -> list[list[Call]]:
-        """Removes the runs of one job. Only a map has several, because a job can only be cancelled as a whole."""
+        """Removes the runs of one job."""
         if not (first := self.first()):
             return []
-        size, room = 1, _JOB_RUNS if first.mapped else 1
+        size, room = 1, _JOB_RUNS if self._shares_jobs else 1
         if self.timing.calls:
             count = math.ceil(len(self.calls) * self.timing.seconds / self.timing.calls / seconds)
             size = math.ceil(len(self.calls) / max(count, slots, TRIAL_CALLS))
-        elif first.mapped and any(call.files == first.files for call in self.calls[1:3]):
+        elif self._shares_jobs and any(call.files == first.files for call in self.calls[1:3]):
             if now < self._trial_end and not idle:
                 return []
             room = min(room, max(slots, self._trial_calls))

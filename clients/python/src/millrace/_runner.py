@@ -25,6 +25,7 @@ from collections.abc import Iterator
 from typing import Any, BinaryIO
 
 from ._diagnostics import STRING_ADVICE, Diagnostics, is_about_a_stored_name
+from ._outputs import Outputs
 from ._variables import Changes
 
 # A mark, the position of the run's first call in its batch, and the length of what follows.
@@ -127,8 +128,8 @@ def _seed() -> None:
         sys.modules["numpy.random"].seed()
 
 
-def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str]") -> "tuple[Any, ...]":
-    """How the call ended, its pickled value or exception, a text, and then its warnings."""
+def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str]", keeps: bool) -> "tuple[Any, ...]":
+    """How the call ended, its pickled value or exception, a text, and then its warnings. `keeps`: files are stored."""
     import cloudpickle
 
     diagnostics = Diagnostics(b"".join(part for part in function + arguments if isinstance(part, bytes)), _SCRATCH)
@@ -138,7 +139,7 @@ def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str
         with imports.loading():
             function, (positional, keywords) = _load(function), _load(arguments)
         _seed()  # a module may have set a seed when it was imported
-        outcome = "returned", diagnostics.pickle_result(function(*positional, **keywords), stored), ""
+        outcome = "returned", diagnostics.pickle_result(function(*positional, **keywords), stored, keeps), ""
     except SystemExit as error:
         outcome = "ended", b"", f"exit({error.code!r})"
     except BaseException as error:  # noqa: BLE001 - the caller gets it
@@ -150,18 +151,22 @@ def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str
     return (*outcome, *diagnostics.notes, *diagnostics.warnings)
 
 
-def _child(pipe: int, header: Any, call: Any, stored: "list[str]") -> None:
+def _child(pipe: int, header: Any, call: Any, stored: "list[str]", outputs: Outputs) -> None:
     try:
         if _HAS_NAMESPACES:  # Otherwise the worker finds the processes of a run by their session.
             os.setsid()
+        os.chdir(outputs.folder)
+        os.environ["PWD"] = outputs.folder
         own, changes = os.getpid(), Changes(header["variables"], header["own"])
         builtins.__import__ = imports = _Imports(changes)
-        outcome = _attempt(header["functions"][call[0]], call[1], imports, stored)
+        outcome = _attempt(header["functions"][call[0]], call[1], imports, stored, outputs.are_stored)
         changes.check()
         for stream in sys.stdout, sys.stderr:
             with contextlib.suppress(Exception):
                 stream.flush()
         if os.getpid() == own:
+            if outcome[0] == "returned":
+                outcome += tuple(outputs.flush(_has_children()))
             differences = _differences(header["expected"])
             # Another version of a package has other variables too.
             notes = [note for name, note in changes.notes.items() if note and name.split(".")[0] not in differences]
@@ -208,8 +213,8 @@ def _await(child: int, pipe: BinaryIO, deadline: float) -> Any:
     return os.waitstatus_to_exitcode(status)
 
 
-def _files() -> "set[str]":
-    walked = (step for top in _WRITABLE for step in os.walk(top))
+def _files(staging: str) -> "set[str]":
+    walked = (step for top in _WRITABLE for step in os.walk(top) if not step[0].startswith(staging))
     return {os.path.join(folder, name) for folder, folders, files in walked for name in folders + files}
 
 
@@ -217,10 +222,10 @@ def _processes() -> "set[str]":
     return {name for name in os.listdir("/proc") if name.isdigit()} if _HAS_NAMESPACES else set()
 
 
-def _restore(files: "set[str]", processes: "set[str]") -> bool:
+def _restore(files: "set[str]", processes: "set[str]", staging: str) -> bool:
     """Removes the files that a call has left, and returns whether the sandbox is as it was."""
     try:
-        present = _files()
+        present = _files(staging)
         for path in sorted(present - files, reverse=True):
             (os.rmdir if os.path.isdir(path) and not os.path.islink(path) else os.unlink)(path)
     except OSError:
@@ -245,21 +250,21 @@ def _show(links: "list[str] | None") -> "list[str]":
     return list({form for place in places if place for form in (place, os.path.realpath(place))})
 
 
-def _run(header: Any, calls: "list[Any]", patience: float, answer: int) -> "dict[str, Any]":
+def _run(header: Any, calls: "list[Any]", patience: float, answer: int, outputs: Outputs) -> "dict[str, Any]":
     report: dict[str, Any] = {"outcomes": [], "imports": set(), "seconds": 0, "notes": [], "stopped": False}
     stored, can_stop = _show(calls[0][2]), _send_signal(os.kill, os.getpid(), 0)
-    alone, clean, size = len(calls) == 1, (_files(), _processes()), 0
+    alone, clean, size = len(calls) == 1, (_files(outputs.staging), _processes(), outputs.staging), 0
     end = time.monotonic() + 2 * patience
     gc.freeze()
     for index, call in enumerate(calls):
         start = time.monotonic()
-        if index and (start > end or size > _RESULT_BYTES or not _restore(*clean)):
+        if index and (start > end or size > _RESULT_BYTES or outputs.is_full() or not _restore(*clean)):
             break
         source, sink = os.pipe()
         child = os.fork()
         if child == 0:
             os.close(answer)
-            _child(sink, header, call, stored)
+            _child(sink, header, call, stored, outputs)
         os.close(sink)
         with os.fdopen(source, "rb") as pipe:
             sent = _await(child, pipe, float("inf") if alone or not can_stop else start + patience)
@@ -273,10 +278,13 @@ def _run(header: Any, calls: "list[Any]", patience: float, answer: int) -> "dict
         if isinstance(sent, int):
             sent = ("ended", b"", f"exit code {sent}" if sent >= 0 else f"signal {-sent}"), [], 0, [], [], True
         outcome, imported, import_seconds, notes, checked, has_children = sent
+        file_notes = outputs.collect() if outcome[0] == "returned" else []
+        if file_notes is None:
+            break
         for name in checked:
             header["expected"].pop(name, None)
             header["variables"].pop(name, None)
-        report["outcomes"].append(outcome)
+        report["outcomes"].append((*outcome, *file_notes))
         report["imports"].update(imported)
         report["seconds"] -= import_seconds
         report["notes"] += notes
@@ -290,6 +298,7 @@ def main() -> None:
     version, batch, patience, *shared = sys.argv[1:]
     start, count = map(int, os.environ["MILLRACE_INPUT"].partition("/")[0].partition("=")[2].split("+"))
     report = {"version": ".".join(map(str, sys.version_info[:2]))}
+    outputs = Outputs()
     with os.fdopen(os.dup(1), "wb") as answer, open(_PROGRAM + batch, "rb") as file:
         os.dup2(2, 1)  # What the calls print goes to the log.
         if report["version"] == version:
@@ -303,7 +312,10 @@ def main() -> None:
                 if name.partition(".")[0] not in header["local"]:
                     with contextlib.suppress(Exception):  # the call that needs it reports that
                         importlib.import_module(name)
-            report.update(_run(header, calls, float(patience), answer.fileno()))
+            report.update(_run(header, calls, float(patience), answer.fileno(), outputs))
         body = pickle.dumps(report, protocol=4)
-        answer.write(FRAME.pack(MARK, start, len(body)))
-        answer.write(body)
+        if outputs.are_stored:
+            outputs.finish(body)
+        else:
+            answer.write(FRAME.pack(MARK, start, len(body)))
+            answer.write(body)

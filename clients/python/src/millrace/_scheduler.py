@@ -78,7 +78,9 @@ class Scheduler:
         for index, call in enumerate(batch.calls):
             call.mapped, call.order = True, index
         with self._changed:
-            group = Group(function, _packing.Queue(self._timings[function]), batch, stored, keep)
+            # A job stores its files only when all its runs have succeeded.
+            queue = _packing.Queue(self._timings[function], shares_jobs="output" not in self.settings)
+            group = Group(function, queue, batch, stored, keep)
             self._groups[stored] = group
             group.queue.add(call for call in batch.calls if not call.job)
             for job in jobs:

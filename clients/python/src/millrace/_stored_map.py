@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from . import _calls, _files
-from ._call_job import CallJob, discard, tagged
+from ._call_job import CallJob, discard, stored_report, tagged
 from ._calls import Batch
 from ._errors import MillraceError, tolerating
 from ._http import patiently
@@ -66,8 +66,7 @@ class StoredMap:
         for job in reversed(list(tagged(http, self.id, self.entry))):
             if job["state"] not in ("FAILED", "CANCELLED"):
                 with tolerating(*GONE):  # then its calls run again
-                    if "output" in job:
-                        _files.stat(http, Name(job["outputBucket"], job["outputKey"]), job["output"])
+                    stored_report(http, job)
                     inputs = http.call("GET", f"/jobs/{job['id']}/provenance", {"inputs": len(indexes)})["inputs"]
                     ranges = (map(int, re.findall(r"\d+", one["label"])[:2]) for one in inputs)
                     runs = [batch.calls[indexes[start] : indexes[start] + count] for start, count in ranges]

@@ -32,6 +32,7 @@
         @template.jobs.commandOptions()
       @endif
       <label class="check"><input type="checkbox" name="each">One result for each file; those that are up to date stay</label>
+      @template.frame.field(label = "Output extension", name = "output-extension", required = false, hint = "Applies if each file gets its own result. For example, bam turns liver.sam into liver.bam.")
       <label class="check"><input type="checkbox" name="unpack">Decompress gzip and zstd inputs first</label>
       <label class="check"><input type="checkbox" name="fresh">Compute again, even if the result is known</label>
       <label class="check"><input type="checkbox" name="volunteers">Let volunteers help, if the bucket allows it</label>

@@ -23,4 +23,7 @@
     @template.frame.field(label = "Command", name = "command", hint = "It runs in a sandbox, once for each file. It reads standard input or the path {}, and writes to standard output.")
     <label class="check"><input type="checkbox" name="files">The result is the files that the command writes</label>
   @endif
+  @if(view.program().isPresent())
+    @template.frame.field(label = "Output extension", name = "output-extension", required = false, hint = "For example, bam turns liver.sam into liver.bam.")
+  @endif
 </div>

@@ -33,6 +33,13 @@ public interface Access {
   /// request. It need not be closed.
   Millrace as(Caller caller);
 
+  /// Returns the caller's jobs, for a submission that may be a retry. If this gateway has recently
+  /// seen the same idempotency key from the same caller, `submit` returns the job that was started
+  /// then.
+  default Jobs idempotentJobs(Caller caller, String key) {
+    return as(caller).jobs();
+  }
+
   /// Share links, for callers without an account.
   default PublicLinks links() {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "link: not served here: ask a gateway");

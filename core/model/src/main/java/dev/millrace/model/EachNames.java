@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import java.util.regex.Pattern;
 import dev.millrace.base.Text;
 import java.util.Collection;
 import java.util.Optional;
@@ -13,6 +14,10 @@ import java.util.stream.Collectors;
 public final class EachNames {
   private static final int LISTED_PATHS = 20;
 
+  /// An extension has a letter, so `access.1` and `dose0.5` have none. In `reads.fastq.gz`, it
+  /// includes the suffix of the compression.
+  private static final Pattern EXTENSION = Pattern.compile("(?i)(?<=[^/])\\.\\d*[a-z][a-z\\d]*(?:\\.(?:b?gz|zst|bz2|xz))?\\z");
+
   private EachNames() {}
 
   /// The label of an object that a prefix selects: its path below the last `/` of the prefix.
@@ -22,6 +27,11 @@ public final class EachNames {
 
   /// The path of an input's output. It is a folder when the program's answer consists of files.
   public static String output(Program program, String label) {
+String extension = program.settings().outputExtension();
+if (!extension.isEmpty()) {
+String stem = program.settings().rows() ? ParameterRows.fileName(label) : EXTENSION.matcher(label).replaceFirst("");
+return stem + "." + extension;
+}
     if (!(program instanceof Program.Instruction instruction)) {
       return program.settings().rows() ? ParameterRows.fileName(label) : label;
     }
@@ -44,6 +54,12 @@ public final class EachNames {
   /// The path of an output without the endings that [#output] may have added.
   public static String stem(String output) {
     return output.replaceFirst("\\.(tar\\.zst|zst|gz|zip|[ct]sv|jsonl?|parquet|table)$", "");
+  }
+
+  /// Like [#stem(String)], for a program that may have its own output extension.
+  public static String stem(Program program, String output) {
+    String suffix = "." + program.settings().outputExtension();
+    return suffix.length() > 1 && output.endsWith(suffix) ? output.substring(0, output.length() - suffix.length()) : stem(output);
   }
 
   /// The output that a file belongs to: the file itself, or for answers of files a folder above it.

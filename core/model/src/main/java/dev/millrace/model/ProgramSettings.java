@@ -35,6 +35,10 @@ import java.util.stream.Stream;
 ///   keys
 /// @param keySeparator the ASCII character that ends a line's key, or empty for the default, a tab.
 ///   The two characters `\t` are accepted for a tab
+/// @param outputExtension replaces the input's extension in the name of each output, or empty to
+///   keep the name. A leading dot is dropped
+/// @param callGroup identifies the Python executor whose calls the job runs, or empty. The jobs of
+///   one group can't replace each other's files. See decision 232
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ProgramSettings(
     boolean each,
@@ -50,7 +54,7 @@ public record ProgramSettings(
     Optional<ObjectRef> environmentArchive,
     boolean rows,
     boolean byKey,
-    String keySeparator) {
+    String keySeparator, String outputExtension, String callGroup) {
   public static final ProgramSettings NONE =
       new ProgramSettings(
           false,
@@ -66,9 +70,10 @@ public record ProgramSettings(
           Optional.empty(),
           false,
           false,
-          "");
+"", "", "");
 
   private static final int MAX_STATUS = 255;
+  private static final int MAX_NAME_CHARS = 64;
 
   /// @throws MillraceException INVALID_ARGUMENT
   public ProgramSettings {
@@ -83,9 +88,16 @@ public record ProgramSettings(
           "key separator '%s': it must be one ASCII character other than a newline: use ' ' or ',', for example"
               .formatted(Text.printable(keySeparator)));
     }
+    if (!outputExtension.isEmpty() && (outputExtension.length() > MAX_NAME_CHARS || !outputExtension.matches("\\.?[\\w+-]+(?:\\.[\\w+-]+)*"))) {
+      throw invalid("output extension '%s': not a file extension: use one such as bam or vcf.gz".formatted(Text.printable(outputExtension)));
+    }
+    outputExtension = outputExtension.substring(outputExtension.startsWith(".") ? 1 : 0);
+    if (callGroup.length() > MAX_NAME_CHARS || !callGroup.chars().allMatch(Character::isLetterOrDigit)) {
+      throw invalid("callGroup: not an identifier: use up to 64 letters and digits");
+    }
   }
 
-  /// Creates settings with the default key separator.
+  /// Creates settings without the options that release 0.6 added.
   public ProgramSettings(
       boolean each,
       Map<String, String> environment,
@@ -113,8 +125,7 @@ public record ProgramSettings(
         companions,
         environmentArchive,
         rows,
-        byKey,
-        "");
+        byKey, "", "", "");
   }
 
   /// @deprecated Use [#NONE] and the `with` methods.
@@ -223,6 +234,14 @@ public record ProgramSettings(
     return changed(draft -> draft.keySeparator = other);
   }
 
+  public ProgramSettings withOutputExtension(String other) {
+    return changed(draft -> draft.outputExtension = other);
+  }
+
+  public ProgramSettings withCallGroup(String other) {
+    return changed(draft -> draft.callGroup = other);
+  }
+
   private ProgramSettings changed(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -240,7 +259,7 @@ public record ProgramSettings(
         draft.environmentArchive,
         draft.rows,
         draft.byKey,
-        draft.keySeparator);
+        draft.keySeparator, draft.outputExtension, draft.callGroup);
   }
 
   /// A copy whose fields can be changed.
@@ -259,11 +278,13 @@ public record ProgramSettings(
     boolean rows = rows();
     boolean byKey = byKey();
     String keySeparator = keySeparator();
+String outputExtension = outputExtension();
+String callGroup = callGroup();
   }
 
   /// Whether any setting is used that release 0.5 lacks.
   public boolean needsRelease06() {
-    return !keySeparator.isEmpty();
+    return !keySeparator.isEmpty() || !outputExtension.isEmpty() || !callGroup.isEmpty();
   }
 
   /// Whether any setting is used that release 0.4 lacks.
@@ -362,6 +383,12 @@ public record ProgramSettings(
     if (!keySeparator.isEmpty()) {
       words.add("--key-separator=" + keySeparator);
     }
+if (!outputExtension.isEmpty()) {
+words.add("--output-extension=" + outputExtension);
+}
+if (!callGroup.isEmpty()) {
+words.add("--call-group=" + callGroup);
+}
     return words;
   }
 

@@ -56,7 +56,7 @@ final class RouteSchemasTest {
          "keepHeader": true, "asFile": true, "environment": {"A": "b"}, "okStatuses": [0, 1],
          "headerPrefix": "#", "keepBraces": true, "companions": ["*=*.bai"],
          "environmentArchive": {"bucket": "data", "key": "env"}, "rows": true, "byKey": true,
-         "keySeparator": ",",
+         "keySeparator": ",", "outputExtension": "bam", "callGroup": "a1",
          "cut": {"unit": "records", "headerLines": 1, "recordStart": ">"},
          "shipped": [{"name": "tool", "content": {"bucket": "data", "key": "tool"}}],
          "with": [{"bucket": "data", "path": "ref/"}]},

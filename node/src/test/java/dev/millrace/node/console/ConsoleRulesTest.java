@@ -37,6 +37,7 @@ final class ConsoleRulesTest {
           "on",
           "output",
           "ada/out/",
+"output-extension", "wc",
           "name",
           "lines");
 
@@ -50,6 +51,8 @@ final class ConsoleRulesTest {
       assertThat(bob.get("/rules").html().text()).contains("It is blocked");
       admin.post("/rules/lines/owner", "owner", "admin");
       assertThat(AbstractRulesTest.settle(console.node(), "lines").rule().done()).isOne();
+assertThat(admin.get("/files/ada?folder=out/").html().text()).contains("a.wc");
+assertThat(admin.get("/files/ada/rule-options?program=count").html().select("[name=output-extension]")).hasSize(1);
     }
   }
 }

@@ -155,8 +155,13 @@ final class ExtendedProgramTest {
   }
 
   @Test
-  void release05IsNeverGivenAKeySeparator() {
-    Program program = COMMAND.with(ProgramSettings.NONE.withByKey(true).withKeySeparator(" "));
+  void release05IsNeverGivenAnOptionOfRelease06() {
+    assertNeedsRelease06(COMMAND.with(ProgramSettings.NONE.withByKey(true).withKeySeparator(" ")));
+    assertNeedsRelease06(COMMAND.with(ProgramSettings.NONE.withOutputExtension("bam")));
+    assertNeedsRelease06(COMMAND.with(ProgramSettings.NONE.withCallGroup("a1")));
+  }
+
+  private static void assertNeedsRelease06(Program program) {
     var json = JobJson.of(request(program));
     assertThat(json.has("needsRelease0.6")).isTrue();
     assertThat(JobJson.request(json).program()).isEqualTo(program);

@@ -401,6 +401,11 @@ public final class Service implements Access, AutoCloseable {
   }
 
   @Override
+  public Jobs idempotentJobs(Caller caller, String key) {
+    return guard.idempotentJobs(caller, key);
+  }
+
+  @Override
   public Millrace as(Caller caller) {
     return new AsCaller(caller);
   }

@@ -27,6 +27,7 @@ public final class ExecutableOptions {
 
   /// This option is also for instructions.
   static final String UNPACK = "--unpack";
+  static final String OUTPUT_EXTENSION = "--output-extension";
 
   /// This option is also for instructions.
   static final String MAX_OUTPUT = "--max-output";
@@ -78,6 +79,7 @@ public final class ExecutableOptions {
         .flag(
             "Decompress gzip and zstd inputs before passing them to the program. Inputs are not split",
             UNPACK)
+.value("EXT", "With --each or in a rule, give each output this extension: bam turns liver.sam into liver.bam", OUTPUT_EXTENSION)
         .group("Options with --exec");
     CutOptions.define(syntax)
         .flag(
@@ -197,6 +199,11 @@ public final class ExecutableOptions {
             arguments.values("--ship").stream().map(new ShippedUploads(session)::ship).toList());
   }
 
+  /// The settings that apply to instructions as well as to commands.
+  static ProgramSettings commonSettings(Arguments arguments) {
+    return ProgramSettings.NONE.withUnpack(arguments.flag(UNPACK)).withOutputExtension(arguments.value(OUTPUT_EXTENSION).orElse(""));
+  }
+
   private ProgramSettings settings() {
     if (arguments.flag(COMPANION) && !arguments.flag(RunArguments.EACH)) {
       throw new UsageException("option '" + COMPANION + "' works only with --each: add that");
@@ -207,15 +214,13 @@ public final class ExecutableOptions {
     if (arguments.flag(KEY_SEPARATOR) && !arguments.flag(BY_KEY)) {
       throw new UsageException("option '" + KEY_SEPARATOR + "' works only with --by-key: add that");
     }
-    return ProgramSettings.NONE
-        .withKeySeparator(arguments.value(KEY_SEPARATOR).orElse(""))
+    return commonSettings(arguments).withKeySeparator(arguments.value(KEY_SEPARATOR).orElse(""))
         .withByKey(arguments.flag(BY_KEY))
         .withVariables(arguments.values("--env"))
         .withOkStatuses(arguments.value("--ok-status"))
         .withEach(arguments.flag(RunArguments.EACH))
         .withCompanions(CompanionRule.parse(arguments.values(COMPANION)))
         .withRows(arguments.flag(ROWS))
-        .withUnpack(arguments.flag(UNPACK))
         .withKeepBraces(arguments.flag(KEEP_BRACES))
         .withHeaderPrefix(arguments.value(CutOptions.HEADER_PREFIX).orElse(""))
         .withAsFile(arguments.flag(AS_FILE))

@@ -40,7 +40,7 @@ final class RuleArguments {
   private static final List<String> QUERY_LIMITS = List.of("--memory", "--scratch", "--time");
 
   private static final List<String> OF_PROGRAMS =
-      List.of("--priority", ExecutableOptions.UNPACK, ExecutableOptions.MAX_OUTPUT);
+      List.of("--priority", ExecutableOptions.UNPACK, ExecutableOptions.MAX_OUTPUT, ExecutableOptions.OUTPUT_EXTENSION);
 
   private static final List<String> OF_ANALYSES = List.of("--template", ANSWER, "--no-cleaned");
 
@@ -208,7 +208,7 @@ final class RuleArguments {
       return JobJson.withoutFiles(
           executable.program(session), executable.options(TaskLimits.USUAL).with(priority));
     }
-    var settings = ProgramSettings.NONE.withUnpack(arguments.flag(ExecutableOptions.UNPACK));
+    var settings = ExecutableOptions.commonSettings(arguments);
     List<String> rest = new ArrayList<>(words.subList(1, words.size()));
     if (!words.getFirst().equals(Program.SQL)) {
       return JobJson.withoutFiles(

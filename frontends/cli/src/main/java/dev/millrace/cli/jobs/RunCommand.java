@@ -127,12 +127,11 @@ public final class RunCommand implements Command {
             SelectionOptions.filter(all),
             instruction.name().equals("archive"));
     sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
-    boolean unpack = all.flag(ExecutableOptions.UNPACK);
     var program =
         new Program.Instruction(
             instruction.name(),
             programArguments(sorted.arguments(), running),
-            ProgramSettings.NONE.withEach(running.each()).withUnpack(unpack));
+            ExecutableOptions.commonSettings(all).withEach(running.each()));
     JobOptions options = withScheduling(new ExecutableOptions(all).ofInstruction(), all);
     run(running, () -> program, options, session);
     remarkOnFormat(program, running, session);

@@ -45,7 +45,7 @@ public final class JobSchemas {
       Optional<Cut> cut,
       Optional<String> reduce,
       Optional<Boolean> byKey,
-      Optional<String> keySeparator,
+      Optional<String> keySeparator, Optional<String> outputExtension, Optional<String> callGroup,
       Optional<Boolean> files,
       Optional<List<Shipped>> shipped,
       Optional<Boolean> each,

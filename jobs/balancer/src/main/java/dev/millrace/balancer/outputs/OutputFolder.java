@@ -191,13 +191,13 @@ public record OutputFolder(
         && spec.owner().map(JobOwner::id).equals(owner.map(JobOwner::id));
   }
 
-  private Optional<StoredVersion> version(ObjectRef ref) {
+  Optional<StoredVersion> version(ObjectRef ref) {
     return unlessRemoved(new CatalogQuery.GetVersion(ref))
         .filter(StoredVersion.class::isInstance)
         .map(StoredVersion.class::cast);
   }
 
-  private Optional<Job> job(JobId id) {
+  Optional<Job> job(JobId id) {
     return unlessRemoved(new CatalogQuery.GetJob(id));
   }
 

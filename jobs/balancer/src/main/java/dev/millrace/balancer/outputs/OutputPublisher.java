@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the outputs of jobs with `--each`. The new files of an input take the place of all its
+/// Stores the files that jobs write. With `--each`, the new files of an input take the place of all its
 /// earlier ones, in one command. Thread-safe.
 ///
 /// Until an upgrade from release 0.2 is finished, the catalog takes no removals. Earlier files then
@@ -66,27 +66,36 @@ public final class OutputPublisher {
 
   /// Stores all outputs of a job, and ends it.
   public Job publish(JobSpec spec, PublishFiles plain) {
+if (!spec.program().settings().callGroup().isEmpty()) {
+return publishCalls(spec, plain);
+}
+if (!spec.program().settings().each()) {
+return catalog.execute(plain);
+}
     synchronized (lock(spec)) {
       Collection<Change> changes = changes(plain.id(), spec, _ -> true, plain.files());
       List<PublishedFile> files = changes.stream().flatMap(it -> it.files().stream()).toList();
       List<ObjectRef> outdated = changes.stream().flatMap(it -> it.outdated().stream()).toList();
-      Function<List<OutputRemoval>, PublishFiles> command =
-          removals ->
-              new PublishFiles(
-                  plain.id(),
-                  files,
-                  plain.nodes(),
-                  plain.history(),
-                  plain.volunteers(),
-                  plain.notes(),
-                  removals);
       try {
-        return catalog.execute(command.apply(removeExcess(spec.outputBucket(), outdated)));
+        return catalog.execute(with(plain, files, removeExcess(spec.outputBucket(), outdated)));
       } catch (MillraceException e) {
         requireUpgrading(e);
-        return catalog.execute(command.apply(List.of()));
+        return catalog.execute(with(plain, files, List.of()));
       }
     }
+  }
+
+  private Job publishCalls(JobSpec spec, PublishFiles plain) {
+    var outputs = new CallOutputs(catalog, plain.id(), spec);
+    List<PublishedFile> files = outputs.storeReport(plain.files());
+    synchronized (lock(spec)) {
+      outputs.requireUnusedNames(files);
+      return catalog.execute(with(plain, files, List.of()));
+    }
+  }
+
+  private static PublishFiles with(PublishFiles plain, List<PublishedFile> files, List<OutputRemoval> removals) {
+    return new PublishFiles(plain.id(), files, plain.nodes(), plain.history(), plain.volunteers(), plain.notes(), removals);
   }
 
   /// Stores the outputs of the inputs that succeeded, although their job fails. A file that is

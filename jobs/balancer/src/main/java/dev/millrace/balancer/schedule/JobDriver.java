@@ -231,11 +231,7 @@ final class JobDriver implements Runnable {
               VolunteerWork.of(duty.pieces().stream()),
               notes(duty),
               List.of());
-      JobSpec spec = live.admitted.spec();
-      succeeded =
-          spec.program().settings().each()
-              ? jobs.outputs().publish(spec, publish)
-              : catalog.execute(publish);
+succeeded = jobs.outputs().publish(live.admitted.spec(), publish);
     } catch (MillraceException e) {
       refused(e);
       return;

@@ -1,5 +1,7 @@
 package dev.millrace.rights.guard;
 
+import java.util.List;
+import dev.millrace.base.LruMap;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
@@ -40,6 +42,9 @@ import java.util.function.Supplier;
 /// forward none unchecked: a new abstract method does not compile until it has a check, and a new
 /// default method can only call the checked ones. Users get no [Admin] and no [Plans] at all.
 public final class Guard implements RightCheck {
+  private static final int MAX_IDEMPOTENCY_KEYS = 20_000;
+
+  private final LruMap<List<String>, JobId> idsByKey = new LruMap<>(MAX_IDEMPOTENCY_KEYS);
   private final Millrace backend;
   private final Versions versions;
   private final Audit audit;
@@ -129,6 +134,14 @@ public final class Guard implements RightCheck {
             (jobs, request) ->
                 ((PrimaryJobs) jobs)
                     .submit(LimitedJobs.marked(ids.timeOrdered(), caller), request));
+  }
+
+  /// Returns jobs whose `submit` uses the same job ID whenever the caller repeats the key. The
+  /// balancer accepts an ID only once, even if the first request is still in progress.
+  public Jobs idempotentJobs(Caller caller, String key) {
+    JobId id = idsByKey.putIfAbsent(List.of(caller.id(), String.valueOf(caller.credential()), key),
+        caller.limit().isEmpty() ? new JobId(ids.timeOrdered()) : LimitedJobs.marked(ids.timeOrdered(), caller));
+    return jobs(caller, (jobs, request) -> ((PrimaryJobs) jobs).submit(id, request));
   }
 
   /// Returns the jobs of a rule's owner. A submitted job gets this id, so that it is accepted only

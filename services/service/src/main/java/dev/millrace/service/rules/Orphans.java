@@ -106,7 +106,7 @@ final class Orphans {
     Set<String> tracked =
         names
             .ledger()
-            .filesAfter(scope.input().path() + EachNames.stem(path(page.getFirst().key())))
+            .filesAfter(scope.input().path() + names.stem(path(page.getFirst().key())))
             .limit(page.size())
             .takeWhile(file -> file.key().value().startsWith(scope.input().path()))
             .map(names::of)

@@ -30,8 +30,13 @@ record OutputNames(String rule, RuleScope scope, Optional<Program> program, Rule
   /// The inputs that have this output. Their names differ from it at most by an ending.
   Stream<TrackedFile> inputsOf(String output) {
     return ledger
-        .filesNamed(scope.input().path() + EachNames.stem(output))
+        .filesNamed(scope.input().path() + stem(output))
         .filter(file -> of(file).equals(output));
+  }
+
+  /// The part of an output's path that it shares with its input.
+  String stem(String output) {
+    return program.map(it -> EachNames.stem(it, output)).orElseGet(() -> EachNames.stem(output));
   }
 
   /// The inputs whose output is this file, or a folder above it.
