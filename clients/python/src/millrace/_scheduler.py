@@ -192,7 +192,8 @@ class Scheduler:
             timing.calls += len(report["outcomes"]) + report["stopped"]
             timing.seconds += report["seconds"]
             timing.imports |= report["imports"]
-            self._divide(undone)
+            # Smaller runs than the one that just fitted would spend most of their time starting Python.
+            self._divide(undone, 1 if report["stopped"] else len(report["outcomes"]))
             if report["stopped"]:
                 undone[0].most = 1
             self._requeue(group, job, undone)
@@ -200,9 +201,9 @@ class Scheduler:
             call.complete(outcome, job.sandbox_notes + report["notes"], job.id)
 
     @staticmethod
-    def _divide(calls: list[Call]) -> None:
+    def _divide(calls: list[Call], min_size: int = 1) -> None:
         for call in calls:
-            call.most = max(1, len(calls) // _SPLIT)
+            call.most = max(min_size, len(calls) // _SPLIT)
 
     @staticmethod
     def _requeue(group: Group, job: CallJob, calls: Iterable[Call]) -> None:
