@@ -237,6 +237,8 @@ def test_the_log_and_the_schema_of_a_delta_table_decide(mr: millrace.Client, pla
     table = deltalake.DeltaTable(tmp_path)
     table.delete("id in (0, 5)")
     table.alter.add_columns(deltalake.Field("late", "long"))
+    table.create_checkpoint()
+    (tmp_path / "_delta_log" / f"{0:020}.json").unlink()
     mr.put(tmp_path, f"{place}t")
     with pytest.warns(millrace.MillraceWarning, match="Delta table"):
         assert mr.sql(f"from '{place}t/' order by id").to_dicts() == [row | {"late": None} for row in rows[1:5]]

@@ -19,6 +19,9 @@ public final class DeltaNames {
 
   private static final Pattern COMMIT = Pattern.compile("(?s)(.*/|)" + LOG + "00\\d{18}\\.json");
 
+  private static final Pattern LOG_FILE =
+      Pattern.compile("(?s)(.*/|)" + LOG + "(?:\\d{20}|_sidecars/)[^/]*\\.(?:json|parquet)");
+
   private DeltaNames() {}
 
   /// Whether a relative path leads through one of the [#INTERNAL] folders.
@@ -29,6 +32,11 @@ public final class DeltaNames {
   /// The folder of the table, if the key is a commit in its log.
   public static Optional<String> tableOfCommit(String key) {
     return Optional.of(COMMIT.matcher(key)).filter(Matcher::matches).map(it -> it.group(1));
+  }
+
+  /// The folder of the table, if the key is a commit, a checkpoint or a sidecar in its log.
+  public static Optional<String> tableOfLogFile(String key) {
+    return Optional.of(LOG_FILE.matcher(key)).filter(Matcher::matches).map(it -> it.group(1));
   }
 
   /// The path that a log writes as a URI.

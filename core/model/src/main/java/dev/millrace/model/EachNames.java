@@ -1,10 +1,10 @@
 package dev.millrace.model;
 
-import java.util.regex.Pattern;
 import dev.millrace.base.Text;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The names of inputs and outputs in a job that gives each input an output of its own. Pure.
@@ -16,7 +16,8 @@ public final class EachNames {
 
   /// An extension has a letter, so `access.1` and `dose0.5` have none. In `reads.fastq.gz`, it
   /// includes the suffix of the compression.
-  private static final Pattern EXTENSION = Pattern.compile("(?i)(?<=[^/])\\.\\d*[a-z][a-z\\d]*(?:\\.(?:b?gz|zst|bz2|xz))?\\z");
+  private static final Pattern EXTENSION =
+      Pattern.compile("(?i)(?<=[^/])\\.\\d*[a-z][a-z\\d]*(?:\\.(?:b?gz|zst|bz2|xz))?\\z");
 
   private EachNames() {}
 
@@ -27,11 +28,14 @@ public final class EachNames {
 
   /// The path of an input's output. It is a folder when the program's answer consists of files.
   public static String output(Program program, String label) {
-String extension = program.settings().outputExtension();
-if (!extension.isEmpty()) {
-String stem = program.settings().rows() ? ParameterRows.fileName(label) : EXTENSION.matcher(label).replaceFirst("");
-return stem + "." + extension;
-}
+    String extension = program.settings().outputExtension();
+    if (!extension.isEmpty()) {
+      String stem =
+          program.settings().rows()
+              ? ParameterRows.fileName(label)
+              : EXTENSION.matcher(label).replaceFirst("");
+      return stem + "." + extension;
+    }
     if (!(program instanceof Program.Instruction instruction)) {
       return program.settings().rows() ? ParameterRows.fileName(label) : label;
     }
@@ -59,7 +63,9 @@ return stem + "." + extension;
   /// Like [#stem(String)], for a program that may have its own output extension.
   public static String stem(Program program, String output) {
     String suffix = "." + program.settings().outputExtension();
-    return suffix.length() > 1 && output.endsWith(suffix) ? output.substring(0, output.length() - suffix.length()) : stem(output);
+    return suffix.length() > 1 && output.endsWith(suffix)
+        ? output.substring(0, output.length() - suffix.length())
+        : stem(output);
   }
 
   /// The output that a file belongs to: the file itself, or for answers of files a folder above it.

@@ -54,7 +54,9 @@ public record ProgramSettings(
     Optional<ObjectRef> environmentArchive,
     boolean rows,
     boolean byKey,
-    String keySeparator, String outputExtension, String callGroup) {
+    String keySeparator,
+    String outputExtension,
+    String callGroup) {
   public static final ProgramSettings NONE =
       new ProgramSettings(
           false,
@@ -70,7 +72,9 @@ public record ProgramSettings(
           Optional.empty(),
           false,
           false,
-"", "", "");
+          "",
+          "",
+          "");
 
   private static final int MAX_STATUS = 255;
   private static final int MAX_NAME_CHARS = 64;
@@ -88,11 +92,16 @@ public record ProgramSettings(
           "key separator '%s': it must be one ASCII character other than a newline: use ' ' or ',', for example"
               .formatted(Text.printable(keySeparator)));
     }
-    if (!outputExtension.isEmpty() && (outputExtension.length() > MAX_NAME_CHARS || !outputExtension.matches("\\.?[\\w+-]+(?:\\.[\\w+-]+)*"))) {
-      throw invalid("output extension '%s': not a file extension: use one such as bam or vcf.gz".formatted(Text.printable(outputExtension)));
+    if (!outputExtension.isEmpty()
+        && (outputExtension.length() > MAX_NAME_CHARS
+            || !outputExtension.matches("\\.?[\\w+-]+(?:\\.[\\w+-]+)*"))) {
+      throw invalid(
+          "output extension '%s': not a file extension: use one such as bam or vcf.gz"
+              .formatted(Text.printable(outputExtension)));
     }
     outputExtension = outputExtension.substring(outputExtension.startsWith(".") ? 1 : 0);
-    if (callGroup.length() > MAX_NAME_CHARS || !callGroup.chars().allMatch(Character::isLetterOrDigit)) {
+    if (callGroup.length() > MAX_NAME_CHARS
+        || !callGroup.chars().allMatch(Character::isLetterOrDigit)) {
       throw invalid("callGroup: not an identifier: use up to 64 letters and digits");
     }
   }
@@ -125,7 +134,10 @@ public record ProgramSettings(
         companions,
         environmentArchive,
         rows,
-        byKey, "", "", "");
+        byKey,
+        "",
+        "",
+        "");
   }
 
   /// @deprecated Use [#NONE] and the `with` methods.
@@ -259,7 +271,9 @@ public record ProgramSettings(
         draft.environmentArchive,
         draft.rows,
         draft.byKey,
-        draft.keySeparator, draft.outputExtension, draft.callGroup);
+        draft.keySeparator,
+        draft.outputExtension,
+        draft.callGroup);
   }
 
   /// A copy whose fields can be changed.
@@ -278,8 +292,8 @@ public record ProgramSettings(
     boolean rows = rows();
     boolean byKey = byKey();
     String keySeparator = keySeparator();
-String outputExtension = outputExtension();
-String callGroup = callGroup();
+    String outputExtension = outputExtension();
+    String callGroup = callGroup();
   }
 
   /// Whether any setting is used that release 0.5 lacks.
@@ -383,12 +397,12 @@ String callGroup = callGroup();
     if (!keySeparator.isEmpty()) {
       words.add("--key-separator=" + keySeparator);
     }
-if (!outputExtension.isEmpty()) {
-words.add("--output-extension=" + outputExtension);
-}
-if (!callGroup.isEmpty()) {
-words.add("--call-group=" + callGroup);
-}
+    if (!outputExtension.isEmpty()) {
+      words.add("--output-extension=" + outputExtension);
+    }
+    if (!callGroup.isEmpty()) {
+      words.add("--call-group=" + callGroup);
+    }
     return words;
   }
 

@@ -48,7 +48,12 @@ public final class ApiServer implements AutoCloseable {
     table.add(
         SIGNED_IN,
         JobRoutes.ROUTES,
-        it -> new JobRoutes(it.jobs(), json -> JobJson.request(json, it.files()), large, (exchange, key) -> access.idempotentJobs(callers.of(exchange), key)));
+        it ->
+            new JobRoutes(
+                it.jobs(),
+                json -> JobJson.request(json, it.files()),
+                large,
+                (exchange, key) -> access.idempotentJobs(callers.of(exchange), key)));
     table.add(SIGNED_IN, SqlRoutes.ROUTES, it -> new SqlRoutes(it.jobs()));
     table.add(ADMINISTRATOR, AdminRoutes.ROUTES, it -> new AdminRoutes(it.admin()));
     table.add(ADMINISTRATOR, ClusterRoutes.ROUTES, it -> new ClusterRoutes(it.admin().cluster()));

@@ -1,10 +1,7 @@
 package dev.millrace.gateway;
 
-import dev.millrace.base.Text;
 import dev.millrace.base.Digests;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.function.BiFunction;
+import dev.millrace.base.Text;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
@@ -24,12 +21,15 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// The routes for jobs.
@@ -43,7 +43,10 @@ final class JobRoutes {
   static final List<CustomRoute<JobRoutes>> ROUTES =
       List.of(
           RouteSchema.of("submit-job", "POST /jobs", "Starts a job")
-.header(IDEMPOTENCY_KEY, String.class, "A unique value that makes a retry return the same job")
+              .header(
+                  IDEMPOTENCY_KEY,
+                  String.class,
+                  "A unique value that makes a retry return the same job")
               .takes(JobSchemas.NewJob.class)
               .answers(JobSchemas.Progress.class)
               .handledBy(JobRoutes::submit),
@@ -100,12 +103,16 @@ final class JobRoutes {
   private final Jobs jobs;
   private final Function<JsonObject, JobRequest> requests;
   private final LargeRequests large;
-private final BiFunction<Exchange, String, Jobs> idempotent;
+  private final BiFunction<Exchange, String, Jobs> idempotent;
 
   /// @param requests reads the request for a job
   /// @param idempotent returns the caller's jobs for an idempotency key
-  JobRoutes(Jobs jobs, Function<JsonObject, JobRequest> requests, LargeRequests large, BiFunction<Exchange, String, Jobs> idempotent) {
-this.idempotent = idempotent;
+  JobRoutes(
+      Jobs jobs,
+      Function<JsonObject, JobRequest> requests,
+      LargeRequests large,
+      BiFunction<Exchange, String, Jobs> idempotent) {
+    this.idempotent = idempotent;
     this.requests = requests;
     this.large = large;
     this.jobs = jobs;
@@ -114,7 +121,8 @@ this.idempotent = idempotent;
   /// Returns the routes at the primary balancer. A gateway chooses the id of a new job, so that it
   /// can repeat the request.
   static List<Route> ofPrimary(PrimaryJobs primary) {
-    JobRoutes usual = new JobRoutes(primary, JobJson::request, new LargeRequests(), (_, _) -> primary);
+    JobRoutes usual =
+        new JobRoutes(primary, JobJson::request, new LargeRequests(), (_, _) -> primary);
     List<Route> routes = new ArrayList<>(CustomRoute.boundTo(usual, ROUTES));
     routes.add(
         Route.of(
@@ -148,18 +156,23 @@ this.idempotent = idempotent;
   }
 
   private void submit(Exchange exchange, Map<String, String> path) {
-    JobProgress job = large.run(exchange, json -> jobsFor(exchange, json).submit(requests.apply(json)));
+    JobProgress job =
+        large.run(exchange, json -> jobsFor(exchange, json).submit(requests.apply(json)));
     Json.respond(exchange, JobJson.of(job));
   }
 
   /// The key is combined with the body, so that reusing it never returns the job of a different
   /// request.
   private Jobs jobsFor(Exchange exchange, JsonObject body) {
-    return exchange.header(IDEMPOTENCY_KEY).map(key -> {
-      MessageDigest digest = Digests.sha256();
-      digest.update(body.bytes());
-      return idempotent.apply(exchange, Text.hex(digest.digest(key.getBytes(StandardCharsets.UTF_8))));
-    }).orElse(jobs);
+    return exchange
+        .header(IDEMPOTENCY_KEY)
+        .map(key -> {
+          MessageDigest digest = Digests.sha256();
+          digest.update(body.bytes());
+          return idempotent.apply(
+              exchange, Text.hex(digest.digest(key.getBytes(StandardCharsets.UTF_8))));
+        })
+        .orElse(jobs);
   }
 
   private void list(Exchange exchange, Map<String, String> path) {

@@ -37,7 +37,8 @@ final class ConsoleRulesTest {
           "on",
           "output",
           "ada/out/",
-"output-extension", "wc",
+          "output-extension",
+          "wc",
           "name",
           "lines");
 
@@ -51,8 +52,13 @@ final class ConsoleRulesTest {
       assertThat(bob.get("/rules").html().text()).contains("It is blocked");
       admin.post("/rules/lines/owner", "owner", "admin");
       assertThat(AbstractRulesTest.settle(console.node(), "lines").rule().done()).isOne();
-assertThat(admin.get("/files/ada?folder=out/").html().text()).contains("a.wc");
-assertThat(admin.get("/files/ada/rule-options?program=count").html().select("[name=output-extension]")).hasSize(1);
+      assertThat(admin.get("/files/ada?folder=out/").html().text()).contains("a.wc");
+      assertThat(
+              admin
+                  .get("/files/ada/rule-options?program=count")
+                  .html()
+                  .select("[name=output-extension]"))
+          .hasSize(1);
     }
   }
 }

@@ -144,6 +144,10 @@ final class SqlRulesTest {
       shell.run(0, "rules retry rows");
       assertThat(settle(shell, 1)).contains("d.parquet", "lacks the versions");
       commit(shell, 5);
+      assertThat(settle(shell, 1)).contains("d.parquet", "lacks the versions");
+      shell.write(
+          LOG.formatted(3).replace("json", "checkpoint.json"),
+          "{\"add\":{\"path\":\"k=1/c.parquet\"}}");
       assertOutputs(shell, "c", "d");
 
       shell.write(
@@ -176,6 +180,49 @@ final class SqlRulesTest {
         assertTotal(shell, factor);
         shell.run(0, "rules rm total");
       }
+    }
+  }
+
+  @Test
+  void perFileQueriesReadACheckpointWithoutCommits() throws IOException {
+    try (var shell = new EachShell(folder)) {
+      String each = "run --each sql --query=from'{}' ~in/ -o ~once/";
+      String checkpoint = LOG.formatted(10).replace("json", "checkpoint.parquet");
+      shell.run(0, "sql -o ~in/k=1/a.parquet", "select 1 n");
+      shell.run(0, "cp ~in/k=1/a.parquet ~in/k=1/b.parquet");
+      shell.run(
+          0, "sql -o ~in/_delta_log/_sidecars/s.parquet", "select {path: 'k=1/b.parquet'} as add");
+      shell.run(0, "sql -o " + checkpoint, "select {path: 's.parquet'} as sidecar");
+      assertThat(shell.run(1, each)).contains("a.parquet", "outdated rows");
+      shell.run(0, "rules add rows ~in/ -o ~out/ sql", "from '{}'");
+      assertOutputs(shell, "b");
+
+      shell.run(0, "sql -o " + checkpoint, "select {readerFeatures: ['future']} as protocol");
+      commit(shell, 11, "add a", "add b");
+      assertThat(shell.run(1, each)).contains("unsupported reader");
+      assertThat(settle(shell, 1)).contains("unsupported reader");
+    }
+  }
+
+  @Test
+  void perFileQueriesRefuseTablesThatTheyCannotRead() throws IOException {
+    try (var shell = new EachShell(folder)) {
+      String add = "{'add':{'path':'x7/a.parquet'}}";
+      shell.write("~in/x7/a.parquet", "never read");
+      commit(shell, 1);
+      for (String first :
+          List.of(
+              add + "{'protocol':{'minReaderVersion':4}}",
+              add + "{'protocol':{'readerFeatures':['future','timestampNtz']}}",
+              add + "{'metaData':{'configuration':{'delta.columnMapping.mode':'name'}}}",
+              "{'add':{'partitionValues':{'k':'1'},'path':'x7/a.parquet'}}")) {
+        shell.write(LOG.formatted(0), first.replace('\'', '"'));
+        assertThat(shell.run(1, "run --each sql --query=from'{}' ~in/ -o ~out/"))
+            .contains("unsupported reader");
+      }
+      shell.write(LOG.formatted(0).substring(1), "{}");
+      assertThat(shell.run(1, "run --each sql --query=from'{}' in/ -o ~out/"))
+          .contains("millrace put");
     }
   }
 

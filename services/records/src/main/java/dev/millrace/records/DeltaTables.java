@@ -1,35 +1,35 @@
 package dev.millrace.records;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import dev.millrace.base.ByteUnits;
-import dev.millrace.client.Files;
+import dev.millrace.base.Failures;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ByteRange;
 import dev.millrace.model.DeltaNames;
-import dev.millrace.model.KeyPaths;
+import dev.millrace.model.DeltaSegment;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Looks up single files in the logs of a bucket's Delta tables, for a query that does not get a
 /// log. It checks no rights. Thread-safe. See `docs/design/programs.md`.
-public record DeltaTables(Versions versions, Files files, BucketName bucket) {
-  private static final long MAX_COMMIT_BYTES = 32 * ByteUnits.MIB;
-  private static final JsonFactory JSON = new JsonFactory();
+public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName bucket) {
+  /// Tables with column mapping keep their files in folders with random two-character names.
+  private static final Pattern RANDOM_PREFIX = Pattern.compile("(?s)(.*/|)\\p{Alnum}{2}/[^/]*");
 
   /// What a log says of a file. Of two actions in one commit, the later constant holds.
   public enum State {
@@ -37,6 +37,8 @@ public record DeltaTables(Versions versions, Files files, BucketName bucket) {
     ABSENT("the log of its Delta table does not count it"),
     LIVE("it is a part of a Delta table"),
     PARTLY_DELETED("the log of its Delta table deletes some of its rows"),
+    UNSUPPORTED(
+        "its Delta table needs an unsupported reader version or feature, such as column mapping"),
     UNKNOWN("the log of its Delta table lacks the versions that say whether it counts"),
     UNREADABLE(
         "the log of its Delta table has a version that is damaged, exceeds 32 MiB or has absolute paths");
@@ -62,7 +64,11 @@ public record DeltaTables(Versions versions, Files files, BucketName bucket) {
     Map<String, Set<String>> byRoot = new TreeMap<>();
     for (String key : keys) {
       if (key.endsWith(".parquet")) {
-        DeltaNames.roots(key)
+        Stream.concat(
+                DeltaNames.roots(key).stream(),
+                Stream.of(RANDOM_PREFIX.matcher(key))
+                    .filter(Matcher::matches)
+                    .map(it -> it.group(1)))
             .forEach(root -> byRoot.computeIfAbsent(root, _ -> new HashSet<>()).add(key));
       }
     }
@@ -71,23 +77,55 @@ public record DeltaTables(Versions versions, Files files, BucketName bucket) {
     return states;
   }
 
-  /// Reads from the newest commit back, and only until each key is found.
   private Map<String, State> states(String root, Set<String> keys) {
-    List<Listed> commits =
+    List<Listed> log =
         versions
             .current(new KeyScope(bucket, root + DeltaNames.LOG))
-            .filter(file ->
-                DeltaNames.tableOfCommit(file.key().value()).filter(root::equals).isPresent())
-            .toList()
-            .reversed();
-    if (commits.isEmpty()) {
+            .filter(file -> DeltaNames.tableOfLogFile(key(file)).filter(root::equals).isPresent())
+            .toList();
+    if (log.isEmpty()) {
       return Map.of();
     }
-    long newest = version(commits.getFirst());
-    State unnamed = newest == commits.size() - 1 ? State.ABSENT : State.UNKNOWN;
-    Map<String, State> states = new HashMap<>();
-    for (int i = 0; i < commits.size() && states.size() < keys.size(); i++) {
-      Listed commit = commits.get(i);
+    Optional<List<Listed>> segment =
+        DeltaSegment.of(root, log, DeltaTables::key).map(DeltaSegment::files);
+    Map<String, State> named = new HashMap<>();
+    Optional<State> refusal =
+        replay(
+                segment.orElseGet(() ->
+                    log.stream()
+                        .filter(it -> DeltaNames.tableOfCommit(key(it)).isPresent())
+                        .toList()),
+                root,
+                keys,
+                named)
+            .or(() -> segment.isEmpty() ? Optional.of(State.UNKNOWN) : Optional.empty());
+    for (String key : keys) {
+      // A removal counts even if the rest of the log can't be used.
+      named.merge(
+          key,
+          refusal.orElse(State.ABSENT),
+          (state, _) -> state == State.LIVE ? refusal.orElse(state) : state);
+    }
+    return named;
+  }
+
+  /// Reads a log from its newest file back, until it has found each key and each setting.
+  ///
+  /// @param states gets the newest action for each key
+  /// @return why the table can't be read, if so
+  private Optional<State> replay(
+      List<Listed> log, String root, Set<String> keys, Map<String, State> states) {
+    Map<DeltaActions.Setting, Boolean> supported = new EnumMap<>(DeltaActions.Setting.class);
+    for (Listed file : log.reversed()) {
+      boolean foundAll = states.size() == keys.size();
+      if (foundAll && supported.size() == DeltaActions.Setting.values().length) {
+        break;
+      }
+      var cached = reader.cachedSettings(file);
+      if (foundAll && cached.isPresent()) {
+        cached.get().forEach(supported::putIfAbsent);
+        continue;
+      }
       Map<String, State> named = new HashMap<>();
       BiConsumer<String, State> note =
           (key, state) -> {
@@ -95,81 +133,49 @@ public record DeltaTables(Versions versions, Files files, BucketName bucket) {
               named.merge(key, state, BinaryOperator.maxBy(Comparator.naturalOrder()));
             }
           };
-      if (!read(commit.in(bucket), note)) {
-        unnamed = State.UNREADABLE;
-        break;
+      Optional<DeltaActions> actions = reader.read(file.in(bucket), note);
+      if (actions.isEmpty()) {
+        return Optional.of(State.UNREADABLE);
       }
-      boolean gap = version(commit) != newest - i;
-      named.forEach((key, state) ->
-          states.putIfAbsent(key, gap && state == State.LIVE ? State.UNKNOWN : state));
+      if (!foundAll
+          && !actions.get().sidecars().stream().allMatch(name -> readSidecar(root, name, note))) {
+        return Optional.of(State.UNKNOWN);
+      }
+      actions.get().supported().forEach(supported::putIfAbsent);
+      named.forEach(states::putIfAbsent);
     }
-    for (String key : keys) {
-      states.putIfAbsent(key, unnamed);
-    }
-    return states;
+    return supported.containsValue(false) ? Optional.of(State.UNSUPPORTED) : Optional.empty();
   }
 
-  /// The commits and checkpoints in a table's log, for a query to read.
-  public List<ObjectRef> log(String root) {
-    return versions
-        .current(new KeyScope(bucket, root + DeltaNames.LOG))
-        .filter(file -> file.key().value().matches("(?s).*\\.(?:json|parquet)"))
-        .map(file -> file.in(bucket))
-        .toList();
+  private boolean readSidecar(String root, String name, BiConsumer<String, State> actions) {
+    return name.endsWith(".parquet")
+        && Failures.emptyOn(
+                Failures.USER_ERRORS,
+                () -> new ObjectKey(root + DeltaNames.LOG + "_sidecars/" + name))
+            .flatMap(key -> reader.read(ObjectRef.current(bucket, key), actions))
+            .isPresent();
   }
 
-  private static long version(Listed commit) {
-    return Long.parseLong(KeyPaths.stem(KeyPaths.name(commit.key().value())));
+  private static String key(Listed file) {
+    return file.key().value();
   }
 
-  /// Gives the key of each file that a commit adds or removes.
+  /// Gives the key of each data file that is added or removed by a new file in a log.
   ///
-  /// @return whether the whole commit could be read
-  public boolean read(ObjectRef commit, BiConsumer<String, State> actions) {
-    String root = DeltaNames.tableOfCommit(commit.key().value()).orElseThrow();
-    var bytes = new ByteArrayOutputStream();
-    if (versions
-        .find(commit)
-        .filter(found -> found.sizeBytes() <= MAX_COMMIT_BYTES)
-        .flatMap(found ->
-            Versions.unlessMissing(() -> files.get(ObjectRef.of(found), ByteRange.whole(), bytes)))
-        .isEmpty()) {
-      return false;
+  /// @return false if other data files may be affected too
+  public boolean changes(ObjectKey logFile, BiConsumer<String, State> actions) {
+    if (DeltaNames.tableOfCommit(logFile.value()).isPresent()) {
+      return !logFile.value().endsWith("0".repeat(20) + ".json")
+          && reader
+              .read(ObjectRef.current(bucket, logFile), actions)
+              .filter(it -> it.supported().isEmpty())
+              .isPresent();
     }
-    // A tree would need many times the memory of the bytes.
-    try (JsonParser json = JSON.createParser(bytes.toByteArray())) {
-      while (json.nextToken() == JsonToken.START_OBJECT) {
-        for (String action = json.nextFieldName(); action != null; action = json.nextFieldName()) {
-          if (json.nextToken() == JsonToken.START_OBJECT && action.matches("add|remove")) {
-            readAction(json, root, action.equals("add"), actions);
-          } else {
-            json.skipChildren();
-          }
-        }
-      }
-      return !json.hasCurrentToken();
-    } catch (IOException | IllegalArgumentException _) {
-      return false;
-    }
-  }
-
-  private static void readAction(
-      JsonParser json, String root, boolean adds, BiConsumer<String, State> actions)
-      throws IOException {
-    String path = "";
-    State added = State.LIVE;
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-      boolean present = json.nextToken() != JsonToken.VALUE_NULL;
-      if (field.equals("path")) {
-        path = DeltaNames.decode(json.getText());
-      } else if (present && field.equals("deletionVector")) {
-        added = State.PARTLY_DELETED;
-      }
-      json.skipChildren();
-    }
-    if (path.startsWith("/") || path.contains(":/")) {
-      throw new IOException("an absolute path may mean any file");
-    }
-    actions.accept(root + path, adds ? added : State.ABSENT);
+    // A checkpoint adds nothing new, unless the commits that lead up to it are missing.
+    String folder = DeltaNames.tableOfLogFile(logFile.value()).orElseThrow() + DeltaNames.LOG;
+    return DeltaSegment.versionOf(logFile.value().substring(folder.length())).stream()
+        .flatMap(version -> Stream.of(version - 1, version))
+        .map(version -> new ObjectKey(folder + String.format(Locale.ROOT, "%020d.json", version)))
+        .allMatch(commit -> versions.find(ObjectRef.current(bucket, commit)).isPresent());
   }
 }

@@ -71,12 +71,12 @@ final class ProgramJson {
     if (!settings.keySeparator().isEmpty()) {
       json.with("keySeparator", settings.keySeparator());
     }
-if (!settings.outputExtension().isEmpty()) {
-json.with("outputExtension", settings.outputExtension());
-}
-if (!settings.callGroup().isEmpty()) {
-json.with("callGroup", settings.callGroup());
-}
+    if (!settings.outputExtension().isEmpty()) {
+      json.with("outputExtension", settings.outputExtension());
+    }
+    if (!settings.callGroup().isEmpty()) {
+      json.with("callGroup", settings.callGroup());
+    }
     if (settings.rows()) {
       json.with("rows", true);
     }
@@ -93,7 +93,9 @@ json.with("callGroup", settings.callGroup());
                 ? Optional.of(VersionJson.ref(json.object("environmentArchive")))
                 : Optional.empty())
         .withByKey(json.has("byKey") && json.flag("byKey"))
-        .withKeySeparator(json.optionalText("keySeparator").orElse("")).withOutputExtension(json.optionalText("outputExtension").orElse("")).withCallGroup(json.optionalText("callGroup").orElse(""))
+        .withKeySeparator(json.optionalText("keySeparator").orElse(""))
+        .withOutputExtension(json.optionalText("outputExtension").orElse(""))
+        .withCallGroup(json.optionalText("callGroup").orElse(""))
         .withRows(json.has("rows") && json.flag("rows"))
         .withUnpack(json.has("unpack") && json.flag("unpack"))
         .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))

@@ -62,7 +62,9 @@ public final class ProgramCodec {
             .setHeaderPrefix(settings.headerPrefix())
             .setKeepBraces(settings.keepBraces())
             .setByKey(settings.byKey())
-            .setKeySeparator(settings.keySeparator()).setOutputExtension(settings.outputExtension()).setCallGroup(settings.callGroup())
+            .setKeySeparator(settings.keySeparator())
+            .setOutputExtension(settings.outputExtension())
+            .setCallGroup(settings.callGroup())
             .setRows(settings.rows())
             .addAllOkStatuses(settings.okStatuses());
     settings.environmentArchive().map(ValueCodec::write).ifPresent(row::setEnvironmentArchive);
@@ -84,7 +86,9 @@ public final class ProgramCodec {
         .withHeaderPrefix(row.getHeaderPrefix())
         .withKeepBraces(row.getKeepBraces())
         .withByKey(row.getByKey())
-        .withKeySeparator(row.getKeySeparator()).withOutputExtension(row.getOutputExtension()).withCallGroup(row.getCallGroup())
+        .withKeySeparator(row.getKeySeparator())
+        .withOutputExtension(row.getOutputExtension())
+        .withCallGroup(row.getCallGroup())
         .withRows(row.getRows())
         .withEnvironmentArchive(
             row.hasEnvironmentArchive()

@@ -27,6 +27,7 @@ public final class ExecutableOptions {
 
   /// This option is also for instructions.
   static final String UNPACK = "--unpack";
+
   static final String OUTPUT_EXTENSION = "--output-extension";
 
   /// This option is also for instructions.
@@ -79,7 +80,10 @@ public final class ExecutableOptions {
         .flag(
             "Decompress gzip and zstd inputs before passing them to the program. Inputs are not split",
             UNPACK)
-.value("EXT", "With --each or in a rule, give each output this extension: bam turns liver.sam into liver.bam", OUTPUT_EXTENSION)
+        .value(
+            "EXT",
+            "With --each or in a rule, give each output this extension: bam turns liver.sam into liver.bam",
+            OUTPUT_EXTENSION)
         .group("Options with --exec");
     CutOptions.define(syntax)
         .flag(
@@ -201,7 +205,9 @@ public final class ExecutableOptions {
 
   /// The settings that apply to instructions as well as to commands.
   static ProgramSettings commonSettings(Arguments arguments) {
-    return ProgramSettings.NONE.withUnpack(arguments.flag(UNPACK)).withOutputExtension(arguments.value(OUTPUT_EXTENSION).orElse(""));
+    return ProgramSettings.NONE
+        .withUnpack(arguments.flag(UNPACK))
+        .withOutputExtension(arguments.value(OUTPUT_EXTENSION).orElse(""));
   }
 
   private ProgramSettings settings() {
@@ -214,7 +220,8 @@ public final class ExecutableOptions {
     if (arguments.flag(KEY_SEPARATOR) && !arguments.flag(BY_KEY)) {
       throw new UsageException("option '" + KEY_SEPARATOR + "' works only with --by-key: add that");
     }
-    return commonSettings(arguments).withKeySeparator(arguments.value(KEY_SEPARATOR).orElse(""))
+    return commonSettings(arguments)
+        .withKeySeparator(arguments.value(KEY_SEPARATOR).orElse(""))
         .withByKey(arguments.flag(BY_KEY))
         .withVariables(arguments.values("--env"))
         .withOkStatuses(arguments.value("--ok-status"))

@@ -19,7 +19,6 @@ import dev.millrace.client.operation.RuleOperations.RuleOptions;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.sql.Query;
 import java.util.ArrayList;
@@ -40,7 +39,11 @@ final class RuleArguments {
   private static final List<String> QUERY_LIMITS = List.of("--memory", "--scratch", "--time");
 
   private static final List<String> OF_PROGRAMS =
-      List.of("--priority", ExecutableOptions.UNPACK, ExecutableOptions.MAX_OUTPUT, ExecutableOptions.OUTPUT_EXTENSION);
+      List.of(
+          "--priority",
+          ExecutableOptions.UNPACK,
+          ExecutableOptions.MAX_OUTPUT,
+          ExecutableOptions.OUTPUT_EXTENSION);
 
   private static final List<String> OF_ANALYSES = List.of("--template", ANSWER, "--no-cleaned");
 

@@ -23,7 +23,12 @@ record RunArguments(
   static final String PRUNE = "--prune";
   private static final String PRIORITY = "--priority";
   static final Set<String> ONCE =
-      Set.of(OUTPUT, PRIORITY, VolunteerOptions.VERIFY, ExecutableOptions.MAX_OUTPUT, ExecutableOptions.OUTPUT_EXTENSION);
+      Set.of(
+          OUTPUT,
+          PRIORITY,
+          VolunteerOptions.VERIFY,
+          ExecutableOptions.MAX_OUTPUT,
+          ExecutableOptions.OUTPUT_EXTENSION);
   private static final Set<String> OFTEN =
       Set.of(SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
   static final Set<String> FLAGS =

@@ -25,7 +25,6 @@ import dev.millrace.model.KeySelection.Reach;
 import dev.millrace.model.ParameterRows;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -23,7 +23,7 @@ public final class OptionLabels {
           entry("header", "Lines of the header"),
           entry("keep-header", "Each run prints a header"),
           entry("ok-status", "Exit statuses that mean success"),
-entry("output-extension", "Output extension"),
+          entry("output-extension", "Output extension"),
           entry("reduce", "Command that combines the outputs"),
           entry("split lines", "Between lines"),
           entry("split whole", "Don’t cut files into parts"),

@@ -154,7 +154,8 @@ public final class JobForm {
   private static ProgramSettings settings(Form form) {
     return ProgramSettings.NONE
         .withEach(form.checked("each"))
-        .withUnpack(form.checked("unpack")).withOutputExtension(form.text("output-extension").strip())
+        .withUnpack(form.checked("unpack"))
+        .withOutputExtension(form.text("output-extension").strip())
         .withVariables(form.text("environment").lines().filter(line -> !line.isBlank()).toList())
         .withOkStatuses(form.optional("ok-status"));
   }

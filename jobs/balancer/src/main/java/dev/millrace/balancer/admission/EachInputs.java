@@ -78,12 +78,14 @@ final class EachInputs {
       throw MillraceException.invalid(
           "--prune: it compares the outputs of --each with a folder of inputs: name a folder, or stored files by a wildcard");
     }
-if (!settings.outputExtension().isEmpty() && !settings.each()) {
-throw MillraceException.invalid("--output-extension: it renames the output of each input: add --each");
-}
-if (!settings.outputExtension().isEmpty() && request.program().isQuery()) {
-throw MillraceException.invalid("--output-extension: the output of a query gets the extension of its format: use --format instead");
-}
+    if (!settings.outputExtension().isEmpty() && !settings.each()) {
+      throw MillraceException.invalid(
+          "--output-extension: it renames the output of each input: add --each");
+    }
+    if (!settings.outputExtension().isEmpty() && request.program().isQuery()) {
+      throw MillraceException.invalid(
+          "--output-extension: the output of a query gets the extension of its format: use --format instead");
+    }
     if (!settings.companions().isEmpty()
         && !(settings.each() && request.program() instanceof Program.Executable)) {
       throw MillraceException.invalid(
@@ -142,9 +144,12 @@ throw MillraceException.invalid("--output-extension: the output of a query gets 
         throw invalid(
             output, "it would be an input of this job too: choose an output outside of the inputs");
       }
-InputGroup other = byOutput.put(output, group);
-if (other != null) {
-throw invalid(output, "two inputs would write it (%s): rename one, or leave it out with --exclude".formatted(EachNames.listed(List.of(other.label(), group.label()))));
+      InputGroup other = byOutput.put(output, group);
+      if (other != null) {
+        throw invalid(
+            output,
+            "two inputs would write it (%s): rename one, or leave it out with --exclude"
+                .formatted(EachNames.listed(List.of(other.label(), group.label()))));
       }
     }
     return byOutput;

@@ -121,7 +121,7 @@ public final class JobAdmission {
     Program program = WithVersions.fix(request.program(), catalog, found);
     ProgramText.check(program);
     EachInputs.checkOptions(request);
-checkCallGroup(request);
+    checkCallGroup(request);
     if (program.settings().environmentArchive().isPresent() && request.options().unsandboxed()) {
       throw invalid(
           "--environment", "only a sandbox can show it at its path", "leave out --unsandboxed");
@@ -163,9 +163,16 @@ checkCallGroup(request);
 
   private static void checkCallGroup(JobRequest request) {
     Program program = request.program();
-    boolean fits = program instanceof Program.Executable command && command.files() && !program.settings().each() && request.reuse() == JobRequest.Reuse.APART;
+    boolean fits =
+        program instanceof Program.Executable command
+            && command.files()
+            && !program.settings().each()
+            && request.reuse() == JobRequest.Reuse.APART;
     if (!fits && !program.settings().callGroup().isEmpty()) {
-      throw invalid("callGroup", "it needs a command with files, without each, and with reuse set to APART", "leave it out");
+      throw invalid(
+          "callGroup",
+          "it needs a command with files, without each, and with reuse set to APART",
+          "leave it out");
     }
   }
 

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -37,8 +36,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the files that jobs write. With `--each`, the new files of an input take the place of all its
-/// earlier ones, in one command. Thread-safe.
+/// Stores the files that jobs write. With `--each`, the new files of an input take the place of all
+/// its earlier ones, in one command. Thread-safe.
 ///
 /// Until an upgrade from release 0.2 is finished, the catalog takes no removals. Earlier files then
 /// stay, and their input does not count as up to date.
@@ -66,12 +65,12 @@ public final class OutputPublisher {
 
   /// Stores all outputs of a job, and ends it.
   public Job publish(JobSpec spec, PublishFiles plain) {
-if (!spec.program().settings().callGroup().isEmpty()) {
-return publishCalls(spec, plain);
-}
-if (!spec.program().settings().each()) {
-return catalog.execute(plain);
-}
+    if (!spec.program().settings().callGroup().isEmpty()) {
+      return publishCalls(spec, plain);
+    }
+    if (!spec.program().settings().each()) {
+      return catalog.execute(plain);
+    }
     synchronized (lock(spec)) {
       Collection<Change> changes = changes(plain.id(), spec, _ -> true, plain.files());
       List<PublishedFile> files = changes.stream().flatMap(it -> it.files().stream()).toList();
@@ -94,8 +93,16 @@ return catalog.execute(plain);
     }
   }
 
-  private static PublishFiles with(PublishFiles plain, List<PublishedFile> files, List<OutputRemoval> removals) {
-    return new PublishFiles(plain.id(), files, plain.nodes(), plain.history(), plain.volunteers(), plain.notes(), removals);
+  private static PublishFiles with(
+      PublishFiles plain, List<PublishedFile> files, List<OutputRemoval> removals) {
+    return new PublishFiles(
+        plain.id(),
+        files,
+        plain.nodes(),
+        plain.history(),
+        plain.volunteers(),
+        plain.notes(),
+        removals);
   }
 
   /// Stores the outputs of the inputs that succeeded, although their job fails. A file that is

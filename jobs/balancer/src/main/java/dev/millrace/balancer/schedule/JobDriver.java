@@ -11,7 +11,6 @@ import dev.millrace.model.Evidence;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
-import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.NodeId;
@@ -231,7 +230,7 @@ final class JobDriver implements Runnable {
               VolunteerWork.of(duty.pieces().stream()),
               notes(duty),
               List.of());
-succeeded = jobs.outputs().publish(live.admitted.spec(), publish);
+      succeeded = jobs.outputs().publish(live.admitted.spec(), publish);
     } catch (MillraceException e) {
       refused(e);
       return;

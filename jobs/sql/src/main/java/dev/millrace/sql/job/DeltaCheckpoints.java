@@ -1,6 +1,7 @@
 package dev.millrace.sql.job;
 
 import dev.millrace.base.BlockOutput;
+import dev.millrace.model.DeltaProtocol;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.engine.Engine;
@@ -17,19 +18,10 @@ record DeltaCheckpoints(Engine engine) {
   private static final int MAX_JSON_BYTES = 32 << 20;
 
   Source asJson(Source checkpoint) throws IOException {
-    // Leaves out statistics and the tombstones of removed files, which are most of a checkpoint.
-    engine.execute(
-        """
-        COPY (
-          SELECT if((j->>'add') IS NOT NULL, {path: j->'$.add.path', partitionValues: j->'$.add.partitionValues',
-              deletionVector: j->'$.add.deletionVector'}, NULL) AS "add",
-            j->'metaData' AS metaData, j->'protocol' AS protocol, j->'sidecar' AS sidecar
-          FROM (SELECT to_json(t) AS j FROM read_parquet(%s, hive_partitioning = false) t)
-          WHERE (j->>'remove') IS NULL
-        ) TO '%s' (FORMAT json)
-        """
-            .formatted(
-                SqlQuotes.files(Stream.of(StoredName.path(checkpoint.name()))), SCRATCH_FILE));
+    String file = SqlQuotes.files(Stream.of(StoredName.path(checkpoint.name())));
+    String query =
+        DeltaProtocol.checkpointQuery("read_parquet(" + file + ", hive_partitioning = false)");
+    engine.execute("COPY (%s) TO '%s' (FORMAT json)".formatted(query, SCRATCH_FILE));
     var json = new ByteArrayOutputStream();
     engine.read(
         SCRATCH_FILE,

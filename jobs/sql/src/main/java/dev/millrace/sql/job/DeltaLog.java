@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Text;
 import dev.millrace.model.DeltaNames;
+import dev.millrace.model.DeltaProtocol;
+import dev.millrace.model.DeltaSegment;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Column;
 import dev.millrace.sql.SqlQuotes;
@@ -36,17 +38,6 @@ import java.util.regex.Pattern;
 /// `sidecar`. Used for one name.
 final class DeltaLog {
   private static final Pattern LOG = Pattern.compile("(?s)(.*/|)_delta_log/.*");
-  private static final int MAX_READER_VERSION = 3;
-
-  /// A table may enable the last two as long as it doesn't use them. See [#requirePlain].
-  private static final Set<String> READER_FEATURES =
-      Set.of(
-          "timestampNtz",
-          "v2Checkpoint",
-          "vacuumProtocolCheck",
-          "deletionVectors",
-          "columnMapping");
-
   private static final Map<String, String> TYPES =
       Map.ofEntries(
           Map.entry("string", "VARCHAR"),
@@ -94,7 +85,10 @@ final class DeltaLog {
     List<Source> current = new ArrayList<>(files);
     for (var log : logsByRoot.entrySet()) {
       String root = log.getKey();
-      var segment = DeltaSegment.of(root, log.getValue());
+      var segment =
+          DeltaSegment.of(root, log.getValue(), Source::name)
+              .orElseThrow(
+                  () -> unreadable(root, "the log of this Delta table lacks some of its versions"));
       Set<String> live = replay(root, segment);
       current.removeIf(file -> file.name().startsWith(root) && !live.remove(file.name()));
       String part = namedPart(root, files);
@@ -189,7 +183,7 @@ final class DeltaLog {
     }
   }
 
-  private Set<String> replay(String root, DeltaSegment segment) throws IOException {
+  private Set<String> replay(String root, DeltaSegment<Source> segment) throws IOException {
     Set<String> live = new HashSet<>();
     var reader = new ObjectMapper().readerFor(JsonNode.class);
     JsonNode schema = reader.missingNode();
@@ -237,12 +231,12 @@ final class DeltaLog {
 
   private static void requireSupported(String root, JsonNode protocol) {
     long version = protocol.path("minReaderVersion").asLong();
-    if (version > MAX_READER_VERSION) {
+    if (version > DeltaProtocol.MAX_READER_VERSION) {
       throw unreadable(
           root, "this Delta table needs reader version " + version + ", which is not supported");
     }
     for (JsonNode feature : protocol.path("readerFeatures")) {
-      if (!READER_FEATURES.contains(feature.asText())) {
+      if (!DeltaProtocol.READER_FEATURES.contains(feature.asText())) {
         throw unreadable(
             root,
             "this Delta table needs the reader feature '%s', which is not supported"

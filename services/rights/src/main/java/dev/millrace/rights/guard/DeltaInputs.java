@@ -14,6 +14,7 @@ import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
+import dev.millrace.records.DeltaLogReader;
 import dev.millrace.records.DeltaTables;
 import dev.millrace.records.Versions;
 import java.util.List;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 /// Only the guard can do this: it must find a log that the caller may not read, and then refuse.
 ///
 /// @param files without any checks
-record DeltaInputs(Versions versions, Files files, Caller caller) {
+record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller caller) {
   private static final int KEYS_AT_ONCE = 20_000;
 
   /// @throws MillraceException ACCESS_DENIED, INVALID_ARGUMENT
@@ -36,6 +37,7 @@ record DeltaInputs(Versions versions, Files files, Caller caller) {
     if (!request.program().isQuery()) {
       return request;
     }
+    refuseLocalTable(request);
     Stream<PrefixInput> logs =
         request.prefixes().stream()
             .filter(input -> !input.bucket().system())
@@ -57,6 +59,17 @@ record DeltaInputs(Versions versions, Files files, Caller caller) {
         request.orphans());
   }
 
+  /// The uploaded copies of local files don't form a folder in which a log could be looked up.
+  private static void refuseLocalTable(JobRequest request) {
+    if (request.program().settings().each()
+        && request.inputs().stream().anyMatch(input -> input.bucket().equals(BucketName.INPUTS))
+        && request.labels().stream()
+            .anyMatch(label -> DeltaNames.tableOfLogFile(label).isPresent())) {
+      throw MillraceException.invalid(
+          "--each: the local folder contains a Delta table, whose log would be ignored: store it with 'millrace put' first");
+    }
+  }
+
   /// Returns an input without the logs in it. Fails unless all its rows count.
   private PrefixInput forEachFile(PrefixInput input) {
     KeySelection named =
@@ -67,7 +80,7 @@ record DeltaInputs(Versions versions, Files files, Caller caller) {
     if (input.bucket().system() || DeltaNames.isInternal(named.name())) {
       return input;
     }
-    var tables = new DeltaTables(versions, files, input.bucket());
+    var tables = new DeltaTables(versions, reader, input.bucket());
     selected(input)
         .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
         .forEach(keys ->

@@ -1,9 +1,8 @@
 package dev.millrace.rights.guard;
 
-import java.util.List;
-import dev.millrace.base.LruMap;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
@@ -22,6 +21,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSandbox;
 import dev.millrace.net.Catalog;
+import dev.millrace.records.DeltaLogReader;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Versions;
 import dev.millrace.records.audit.Audit;
@@ -29,6 +29,7 @@ import dev.millrace.rights.accounts.DenyCheck;
 import dev.millrace.rights.accounts.RightCheck;
 import dev.millrace.rights.accounts.Withheld;
 import dev.millrace.rights.quotas.StoredQuotas;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -47,6 +48,7 @@ public final class Guard implements RightCheck {
   private final LruMap<List<String>, JobId> idsByKey = new LruMap<>(MAX_IDEMPOTENCY_KEYS);
   private final Millrace backend;
   private final Versions versions;
+  private final DeltaLogReader deltaLogs;
   private final Audit audit;
   private final IdSource ids;
   private final StoredQuotas quotas;
@@ -67,6 +69,7 @@ public final class Guard implements RightCheck {
     this.denials = denials;
     this.backend = backend;
     this.versions = new Versions(catalog);
+    this.deltaLogs = new DeltaLogReader(versions, backend);
     this.audit = audit;
     this.ids = ids;
     this.facts = new AuditFacts(catalog);
@@ -91,6 +94,10 @@ public final class Guard implements RightCheck {
   public void requireDestroy(Caller caller, BucketName bucket, String key) {
     require(caller, Right.DELETE, bucket, key);
     requireDestroy(caller, bucket, key, () -> true);
+  }
+
+  public DeltaLogReader deltaLogs() {
+    return deltaLogs;
   }
 
   public DenyCheck denials() {
@@ -139,8 +146,12 @@ public final class Guard implements RightCheck {
   /// Returns jobs whose `submit` uses the same job ID whenever the caller repeats the key. The
   /// balancer accepts an ID only once, even if the first request is still in progress.
   public Jobs idempotentJobs(Caller caller, String key) {
-    JobId id = idsByKey.putIfAbsent(List.of(caller.id(), String.valueOf(caller.credential()), key),
-        caller.limit().isEmpty() ? new JobId(ids.timeOrdered()) : LimitedJobs.marked(ids.timeOrdered(), caller));
+    JobId id =
+        idsByKey.putIfAbsent(
+            List.of(caller.id(), String.valueOf(caller.credential()), key),
+            caller.limit().isEmpty()
+                ? new JobId(ids.timeOrdered())
+                : LimitedJobs.marked(ids.timeOrdered(), caller));
     return jobs(caller, (jobs, request) -> ((PrimaryJobs) jobs).submit(id, request));
   }
 
@@ -161,7 +172,8 @@ public final class Guard implements RightCheck {
             backend.jobs(),
             (all, request) ->
                 submission.apply(
-                    all, new DeltaInputs(versions, backend.files(), caller).addTo(request)),
+                    all,
+                    new DeltaInputs(versions, backend.files(), deltaLogs, caller).addTo(request)),
             trail(caller),
             facts);
     if (caller.limit().isPresent() && caller.policy().isEmpty()) {

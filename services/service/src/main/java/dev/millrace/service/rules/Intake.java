@@ -12,7 +12,6 @@ import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.records.DeltaTables;
 import dev.millrace.records.Row;
@@ -119,9 +118,7 @@ record Intake(
                 .filter(it -> named.size() < Limits.PAGE_ENTRIES && action.takes(it))
                 .ifPresent(named::add);
     for (FeedEntry commit : commits) {
-      // The first commit also concerns the files that it does not name.
-      if (commit.key().value().endsWith("0".repeat(20) + ".json")
-          || !parts.deltaTables(bucket).read(ObjectRef.current(bucket, commit.key()), note)
+      if (!parts.deltaTables(bucket).changes(commit.key(), note)
           || named.size() == Limits.PAGE_ENTRIES) {
         return false;
       }

@@ -5,7 +5,6 @@ import static dev.millrace.records.Versions.unlessMissing;
 import dev.millrace.base.Limits;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.RuleOperations.RuleOrphans;
-import dev.millrace.model.EachNames;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;

@@ -79,7 +79,7 @@ record Planner(
     return switch (state) {
       case LIVE -> plan;
       case UNKNOWN -> hasOutput ? plan : plan.to(file.waitingForLog());
-      case PARTLY_DELETED, UNREADABLE -> plan.to(file.failed(state.refusal()));
+      case PARTLY_DELETED, UNSUPPORTED, UNREADABLE -> plan.to(file.failed(state.refusal()));
       case ABSENT ->
           hasOutput && !rule.options().prune()
               ? plan.to(

@@ -65,7 +65,7 @@ public record RuleParts(
   }
 
   DeltaTables deltaTables(BucketName bucket) {
-    return new DeltaTables(versions(), engine.files(), bucket);
+    return new DeltaTables(versions(), guard.deltaLogs(), bucket);
   }
 
   Feed feed(BucketName bucket) {

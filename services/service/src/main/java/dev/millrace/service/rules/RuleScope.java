@@ -56,11 +56,12 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
     return input().covers(KeyScope.of(changed, entry.key()));
   }
 
-  /// Whether a change is a commit to a Delta table in or around the folder of the inputs.
+  /// Whether a change is a commit or checkpoint of a Delta table in or around the folder of the
+  /// inputs.
   boolean commitsToInput(BucketName changed, FeedEntry entry) {
     return bucket.equals(changed)
         && !entry.type().deletes()
-        && DeltaNames.tableOfCommit(entry.key().value())
+        && DeltaNames.tableOfLogFile(entry.key().value())
             .filter(root ->
                 changesInput(changed, entry) || DeltaNames.roots(input().path()).contains(root))
             .isPresent();

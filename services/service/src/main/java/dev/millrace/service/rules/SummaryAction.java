@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Runs one query over all files of a rule. A file has no job and no output of its own: it is done
 /// when the rule has seen it, and [CohortWriter] calls [#write] after each change.
@@ -156,13 +155,12 @@ record SummaryAction(EachAction each) implements RuleAction {
     }
   }
 
-  /// Obeys the logs of Delta tables that are not among the files. The query obeys the others. Only
-  /// the query can read checkpoints, so it also gets a log whose commits don't suffice.
+  /// Obeys the logs of Delta tables that are not among the files. The query obeys the others.
   private List<ObjectRef> withoutRemoved(List<ObjectRef> files) {
     List<String> keys = files.stream().map(file -> file.key().value()).toList();
     Set<String> withLogs =
         keys.stream()
-            .flatMap(key -> DeltaNames.tableOfCommit(key).stream())
+            .flatMap(key -> DeltaNames.tableOfLogFile(key).stream())
             .collect(Collectors.toSet());
     DeltaTables tables = each.parts().deltaTables(each.scope().bucket());
     Map<String, DeltaTables.State> states =
@@ -170,26 +168,18 @@ record SummaryAction(EachAction each) implements RuleAction {
             keys.stream()
                 .filter(key -> Collections.disjoint(withLogs, DeltaNames.roots(key)))
                 .toList());
-    Stream<ObjectRef> logs =
-        keys.stream()
-            .filter(key -> states.get(key) == DeltaTables.State.UNKNOWN)
-            .flatMap(key -> DeltaNames.roots(key).stream())
-            .distinct()
-            .flatMap(root -> tables.log(root).stream());
-    Stream<ObjectRef> kept =
-        files.stream()
-            .filter(file -> {
-              String key = file.key().value();
-              DeltaTables.State state = states.getOrDefault(key, DeltaTables.State.LIVE);
-              return switch (state) {
-                case LIVE, UNKNOWN ->
-                    each.takes(file.key()) || withLogs.stream().anyMatch(key::startsWith);
-                case ABSENT -> false;
-                case PARTLY_DELETED, UNREADABLE ->
-                    throw invalid(Text.printable(key) + ": " + state.refusal());
-              };
-            });
-    return Stream.concat(kept, logs).distinct().toList();
+    return files.stream()
+        .filter(file -> {
+          String key = file.key().value();
+          DeltaTables.State state = states.getOrDefault(key, DeltaTables.State.LIVE);
+          return switch (state) {
+            case LIVE -> each.takes(file.key()) || withLogs.stream().anyMatch(key::startsWith);
+            case ABSENT -> false;
+            case PARTLY_DELETED, UNSUPPORTED, UNKNOWN, UNREADABLE ->
+                throw invalid(Text.printable(key) + ": " + state.refusal());
+          };
+        })
+        .toList();
   }
 
   private void run(StoredRule rule, JobRequest request) {

@@ -1,12 +1,12 @@
-package dev.millrace.sql.job;
+package dev.millrace.model;
 
-import dev.millrace.model.DeltaNames;
-import dev.millrace.tables.Source;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,19 +14,31 @@ import java.util.regex.Pattern;
 /// commits after it, or all commits if the log has not been cleaned up.
 ///
 /// @param files in the order in which they are replayed
-record DeltaSegment(long version, List<Source> files) {
+public record DeltaSegment<T>(long version, List<T> files) {
   private static final Pattern NAME =
       Pattern.compile(
           "00(?<version>\\d{18})\\.(?:(?<commit>json)|checkpoint(?:\\.\\d{10}\\.(?<parts>\\d{10})|\\.[-\\p{XDigit}]{36})?\\.(?:parquet|json))");
 
-  /// Chooses among the files in a table's log. Fails if a needed version is missing.
-  static DeltaSegment of(String root, List<Source> log) {
-    var commits = new TreeMap<Long, Source>();
-    var checkpoints = new TreeMap<Long, List<Source>>();
-    Map<List<Long>, List<Source>> multipart = new HashMap<>();
+  public DeltaSegment {
+    files = List.copyOf(files);
+  }
+
+  /// The version of a commit or checkpoint, from its path in the log's folder.
+  public static Optional<Long> versionOf(String path) {
+    return Optional.of(NAME.matcher(path))
+        .filter(Matcher::matches)
+        .map(name -> Long.parseLong(name.group("version")));
+  }
+
+  /// Chooses among the files in a table's log. Returns nothing if a needed version is missing.
+  public static <T> Optional<DeltaSegment<T>> of(
+      String root, List<T> log, Function<T, String> key) {
+    var commits = new TreeMap<Long, T>();
+    var checkpoints = new TreeMap<Long, List<T>>();
+    Map<List<Long>, List<T>> multipart = new HashMap<>();
     long newest = -1;
-    for (Source file : log) {
-      Matcher name = NAME.matcher(file.name().substring((root + DeltaNames.LOG).length()));
+    for (T file : log) {
+      Matcher name = NAME.matcher(key.apply(file).substring((root + DeltaNames.LOG).length()));
       if (!name.matches()) {
         continue;
       }
@@ -38,8 +50,7 @@ record DeltaSegment(long version, List<Source> files) {
         checkpoints.put(version, List.of(file));
       } else {
         long count = Long.parseLong(name.group("parts"));
-        List<Source> parts =
-            multipart.computeIfAbsent(List.of(version, count), _ -> new ArrayList<>());
+        List<T> parts = multipart.computeIfAbsent(List.of(version, count), _ -> new ArrayList<>());
         parts.add(file);
         if (parts.size() == count) {
           checkpoints.put(version, parts);
@@ -49,10 +60,10 @@ record DeltaSegment(long version, List<Source> files) {
     long base = checkpoints.isEmpty() || commits.size() == newest + 1 ? -1 : checkpoints.lastKey();
     var later = commits.tailMap(base, false).values();
     if (newest < 0 || later.size() != newest - base) {
-      throw DeltaLog.unreadable(root, "the log of this Delta table lacks some of its versions");
+      return Optional.empty();
     }
-    List<Source> files = new ArrayList<>(checkpoints.getOrDefault(base, List.of()));
+    List<T> files = new ArrayList<>(checkpoints.getOrDefault(base, List.of()));
     files.addAll(later);
-    return new DeltaSegment(newest, files);
+    return Optional.of(new DeltaSegment<>(newest, files));
   }
 }

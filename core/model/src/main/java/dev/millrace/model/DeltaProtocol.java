@@ -1,0 +1,35 @@
+package dev.millrace.model;
+
+import java.util.Set;
+
+/// The parts of the Delta protocol that queries, rules and `run --each` support.
+public final class DeltaProtocol {
+  public static final int MAX_READER_VERSION = 3;
+
+  /// A table may enable the last two as long as it doesn't use them.
+  public static final Set<String> READER_FEATURES =
+      Set.of(
+          "timestampNtz",
+          "v2Checkpoint",
+          "vacuumProtocolCheck",
+          "deletionVectors",
+          "columnMapping");
+
+  private DeltaProtocol() {}
+
+  /// Returns a query whose rows, written as JSON, are a checkpoint's actions in the form of a
+  /// commit. It leaves out statistics and the tombstones of removed files, which are most of a
+  /// checkpoint.
+  ///
+  /// @param table the SQL expression that reads the checkpoint
+  public static String checkpointQuery(String table) {
+    return """
+    SELECT if((j->>'add') IS NOT NULL, {path: j->'$.add.path', partitionValues: j->'$.add.partitionValues',
+        deletionVector: j->'$.add.deletionVector'}, NULL) AS "add",
+      j->'metaData' AS metaData, j->'protocol' AS protocol, j->'sidecar' AS sidecar
+    FROM (SELECT to_json(t) AS j FROM %s t)
+    WHERE (j->>'remove') IS NULL
+    """
+        .formatted(table);
+  }
+}

@@ -1,0 +1,133 @@
+package dev.millrace.records;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.millrace.model.DeltaNames;
+import dev.millrace.model.DeltaProtocol;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.records.DeltaTables.State;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/// The parsed actions of one commit or checkpoint. It streams the JSON, because a tree would need
+/// many times the memory.
+final class DeltaActions {
+  private static final JsonFactory JSON = new JsonFactory();
+
+  /// The actions that decide whether a table can be read. The newest of each kind applies.
+  enum Setting {
+    PROTOCOL,
+    METADATA
+  }
+
+  private final BiConsumer<String, State> files;
+  private final Map<Setting, Boolean> supported = new EnumMap<>(Setting.class);
+  private final List<String> sidecars = new ArrayList<>();
+
+  private DeltaActions(BiConsumer<String, State> files) {
+    this.files = files;
+  }
+
+  /// Returns nothing if the JSON is damaged.
+  ///
+  /// @param files gets the relative path of each file that is added or removed
+  static Optional<DeltaActions> parse(byte[] bytes, BiConsumer<String, State> files) {
+    var actions = new DeltaActions(files);
+    try (JsonParser json = JSON.createParser(bytes)) {
+      while (json.nextToken() == JsonToken.START_OBJECT) {
+        for (String action = json.nextFieldName(); action != null; action = json.nextFieldName()) {
+          if (json.nextToken() == JsonToken.START_OBJECT) {
+            actions.read(action, json);
+          }
+          json.skipChildren();
+        }
+      }
+      return json.hasCurrentToken() ? Optional.empty() : Optional.of(actions);
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// For each setting in this file, whether Millrace supports it.
+  Map<Setting, Boolean> supported() {
+    return Map.copyOf(supported);
+  }
+
+  /// The names of the files that hold the rest of this checkpoint.
+  List<String> sidecars() {
+    return List.copyOf(sidecars);
+  }
+
+  private void read(String action, JsonParser json) throws IOException {
+    switch (action) {
+      case "add", "remove", "sidecar" -> readFile(action, json);
+      case "protocol" -> supported.put(Setting.PROTOCOL, isSupported(json));
+      case "metaData" -> supported.put(Setting.METADATA, isSupported(json));
+      default -> {}
+    }
+  }
+
+  private static boolean isSupported(JsonParser json) throws IOException {
+    boolean all = true;
+    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+      JsonToken value = json.nextToken();
+      all &=
+          switch (field) {
+            case "minReaderVersion" -> json.getValueAsLong() <= DeltaProtocol.MAX_READER_VERSION;
+            case "readerFeatures" -> value != JsonToken.START_ARRAY || areKnownFeatures(json);
+            case "configuration" -> value != JsonToken.START_OBJECT || isSupported(json);
+            case "delta.columnMapping.mode" -> json.getValueAsString("").matches("none|");
+            default -> true;
+          };
+      json.skipChildren();
+    }
+    return all;
+  }
+
+  private static boolean areKnownFeatures(JsonParser json) throws IOException {
+    boolean all = true;
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      all &= DeltaProtocol.READER_FEATURES.contains(json.getText());
+      json.skipChildren();
+    }
+    return all;
+  }
+
+  private void readFile(String action, JsonParser json) throws IOException {
+    String path = "";
+    State added = State.LIVE;
+    List<String> partitions = new ArrayList<>();
+    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+      JsonToken value = json.nextToken();
+      if (field.equals("path")) {
+        path = DeltaNames.decode(json.getText());
+      } else if (value != JsonToken.VALUE_NULL && field.equals("deletionVector")) {
+        added = State.PARTLY_DELETED;
+      } else if (value == JsonToken.START_OBJECT && field.equals("partitionValues")) {
+        while (json.nextFieldName() != null) {
+          partitions.add("/" + json.currentName() + "=");
+          json.nextToken();
+          json.skipChildren();
+        }
+      }
+      json.skipChildren();
+    }
+    if (action.equals("sidecar")) {
+      sidecars.add(KeyPaths.name(path));
+    } else if (path.startsWith("/") || path.contains(":/")) {
+      throw new IOException("an absolute path may mean any file");
+    } else if (action.equals("remove")) {
+      files.accept(path, State.ABSENT);
+    } else {
+      // A query takes the values of partition columns from the folder names.
+      files.accept(
+          path, partitions.stream().allMatch(("/" + path)::contains) ? added : State.UNSUPPORTED);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package dev.millrace.records;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.LruMap;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Millrace;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.DeltaNames;
+import dev.millrace.model.DeltaProtocol;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSandbox;
+import dev.millrace.model.JobState;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.records.DeltaTables.State;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/// Reads the commits and checkpoints of Delta logs, without checking permissions. Thread-safe. See
+/// decision 220.
+public final class DeltaLogReader {
+  private static final long MAX_JSON_BYTES = 32 * ByteUnits.MIB;
+  private static final int CACHED_FILES = 50_000;
+  private static final Duration POLL_TIME = Duration.ofSeconds(10);
+  private static final int MAX_POLLS = 6;
+
+  private final Versions versions;
+  private final Millrace backend;
+
+  /// The protocol is usually in the oldest commit, so without this every lookup would read them
+  /// all.
+  private final LruMap<VersionId, Map<DeltaActions.Setting, Boolean>> settings =
+      new LruMap<>(CACHED_FILES);
+
+  public DeltaLogReader(Versions versions, Millrace backend) {
+    this.versions = versions;
+    this.backend = backend;
+  }
+
+  /// Returns [DeltaActions#supported] of a file that was read recently.
+  Optional<Map<DeltaActions.Setting, Boolean>> cachedSettings(Listed file) {
+    return settings.get(file.version());
+  }
+
+  /// Returns nothing if the file is missing, damaged or too large.
+  ///
+  /// @param files gets the key of each data file that is added or removed
+  /// @throws MillraceException UNAVAILABLE if no worker reads a checkpoint in time
+  Optional<DeltaActions> read(ObjectRef ref, BiConsumer<String, State> files) {
+    String root = DeltaNames.tableOfLogFile(ref.key().value()).orElseThrow();
+    return versions
+        .find(ref)
+        .flatMap(file -> {
+          Optional<DeltaActions> actions =
+              (ref.key().value().endsWith(".parquet") ? convert(file) : Optional.of(file))
+                  .flatMap(this::content)
+                  .flatMap(json ->
+                      DeltaActions.parse(json, (path, state) -> files.accept(root + path, state)));
+          actions.ifPresent(it -> settings.put(file.id(), it.supported()));
+          return actions;
+        });
+  }
+
+  private Optional<byte[]> content(StoredVersion file) {
+    var bytes = new ByteArrayOutputStream();
+    return file.sizeBytes() > MAX_JSON_BYTES
+        ? Optional.empty()
+        : Versions.unlessMissing(
+                () -> backend.files().get(ObjectRef.of(file), ByteRange.whole(), bytes))
+            .map(_ -> bytes.toByteArray());
+  }
+
+  /// Converts a checkpoint to JSON in a sandboxed query, whose result later lookups reuse.
+  private Optional<StoredVersion> convert(StoredVersion checkpoint) {
+    Jobs jobs = backend.jobs();
+    var query =
+        new Program.Instruction(
+            Program.SQL,
+            List.of("--query=" + DeltaProtocol.checkpointQuery("'{}'"), "--format=jsonl"));
+    JobInfo job =
+        jobs.submit(
+                new Jobs.JobRequest(
+                    query,
+                    List.of(ObjectRef.of(checkpoint)),
+                    List.of("checkpoint.parquet"),
+                    Optional.empty(),
+                    Optional.empty(),
+                    JobOptions.USUAL
+                        .with(Priority.HIGH)
+                        .withSandbox(Optional.of(JobSandbox.STRICTEST)),
+                    Jobs.JobRequest.Reuse.ALLOWED,
+                    List.of()))
+            .job();
+    for (int poll = 0; poll < MAX_POLLS && !job.state().ended(); poll++) {
+      job = jobs.await(job.id(), Long.MAX_VALUE, POLL_TIME).job();
+    }
+    if (!job.state().ended() || job.state() == JobState.CANCELLED) {
+      var _ = jobs.cancel(job.id());
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "Delta checkpoint: no worker has read it in time: try again when the workers are less busy");
+    }
+    return job.output().isEmpty()
+        ? Optional.empty()
+        : versions.find(
+            new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));
+  }
+}
