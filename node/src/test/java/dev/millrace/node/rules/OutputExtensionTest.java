@@ -31,9 +31,9 @@ final class OutputExtensionTest {
 
       shell.delete(place + "in/log.1");
       String notes = shell.run(0, run + ".bam --prune");
-if (!place.isEmpty()) { // Local files that have only just changed are uploaded again.
-assertThat(notes).contains("4 outputs are up to date");
-}
+      if (!place.isEmpty()) { // Local files that have only just changed are uploaded again.
+        assertThat(notes).contains("4 outputs are up to date");
+      }
       assertThat(shell.read(place + "out/")).hasSize(4);
 
       shell.write(place + "in/liver.txt", "c\n");
@@ -58,10 +58,10 @@ assertThat(notes).contains("4 outputs are up to date");
       assertThat(shell.run(0, "rules show r")).contains("belongs to own/in/lung.sam");
       shell.delete("~in/lung.txt");
       assertOutputs(shell, "lung.sorted.bam");
-shell.run(0, "rules edit r ~in/ --output-extension cram sort");
-assertOutputs(shell, "lung.cram", "lung.sorted.bam");
-shell.delete("~in/lung.sam");
-assertOutputs(shell, "lung.sorted.bam");
+      shell.run(0, "rules edit r ~in/ --output-extension cram sort");
+      assertOutputs(shell, "lung.cram", "lung.sorted.bam");
+      shell.delete("~in/lung.sam");
+      assertOutputs(shell, "lung.sorted.bam");
     }
   }
 
