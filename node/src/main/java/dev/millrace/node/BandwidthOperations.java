@@ -27,7 +27,7 @@ final class BandwidthOperations {
         (_, _) -> {
           throw new MillraceException(
               ErrorCode.UNSUPPORTED,
-              "line: this store has one node: measure network links in a cluster");
+              "network: this store has one node: measure network links in a cluster");
         });
   }
 }

@@ -71,7 +71,7 @@ final class ClusterBootstrap {
   private void check() {
     if (!asked.found() && asked.token().isEmpty()) {
       throw refusal(
-          "--listen, --roles and --label are for a node of a cluster: add --cluster or --join");
+          "--listen, --roles and --label only apply to cluster nodes: add --cluster or --join");
     }
     if (asked.found() && !asked.roles().isEmpty() && !asked.roles().containsAll(FIRST_NODE_NEEDS)) {
       throw refusal(
@@ -79,7 +79,7 @@ final class ClusterBootstrap {
     }
     if (asked.token().isPresent() && Files.exists(home.catalog())) {
       throw refusal(
-          "it has a store of its own, which can't be merged with a cluster's: join with an empty home (--home), and put its files into the cluster");
+          "it already contains a store, which can't be merged into a cluster: join with an empty home (--home), then copy the files into the cluster");
     }
   }
 
@@ -152,7 +152,7 @@ final class ClusterBootstrap {
     say.accept("founded " + describe(cluster, roles));
     if (context.listeners().addresses().data().resolve().getAddress().isLoopbackAddress()) {
       say.accept(
-          "only this machine can reach it: start it with --listen ADDRESS for others to join");
+          "only this machine can reach it: start it with --listen ADDRESS so that other machines can join");
     }
   }
 

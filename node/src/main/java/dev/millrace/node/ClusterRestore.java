@@ -78,7 +78,7 @@ final class ClusterRestore {
   private static CatalogReport report(CatalogRecovery.Restored restored, ClusterCopies copies) {
     List<String> notes = RecoverySession.notes(restored);
     copies.leftOut().ifPresent(notes::add);
-    notes.add("chunks that the catalog does not know are kept for a day");
+    notes.add("chunks that aren't in the catalog are kept for a day");
     notes.add("start this master with 'millrace up'; the others then get the catalog from it");
     return new CatalogReport(
         RecoverySession.figures(restored),

@@ -108,7 +108,7 @@ final class DiskSet {
   Disks openAll(boolean firstStart) {
     return requireAll(
         open(firstStart),
-        "take its line out of " + home.folder().resolve("disks") + " and out of storage.disks");
+        "remove it from " + home.folder().resolve("disks") + " and from storage.disks");
   }
 
   private static Disks requireAll(Disks disks, String howToGiveUp) {
@@ -117,7 +117,7 @@ final class DiskSet {
       disks.close();
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
-          "disk %s: no disk is there: mount it; if it is gone for good, %s"
+          "disk %s: the disk is not mounted: mount it; if it is permanently lost, %s"
               .formatted(absent.get().path(), howToGiveUp));
     }
     return disks;
@@ -134,7 +134,7 @@ final class DiskSet {
   /// Opens the disks of a machine that founds a cluster. It needs them all, because the first start
   /// in a cluster makes the home's own disk where there is none.
   Disks openToFound() {
-    return requireAll(openAlone(), "give it up with 'millrace disks remove'");
+    return requireAll(openAlone(), "remove it with 'millrace disks remove'");
   }
 
   /// Opens all disks for the volumes of a backup. These may be of any size: they had other
@@ -166,7 +166,7 @@ final class DiskSet {
       if (disks.disks().stream().anyMatch(disk -> disk.path().equals(folder))) {
         throw new MillraceException(
             ErrorCode.HOME_IN_USE,
-            "disk %s: this node uses it already: if you have put files back into it, restart the node"
+            "disk %s: this node already uses it: if you have put files back into it, restart the node"
                 .formatted(folder));
       }
       return use(
@@ -179,7 +179,7 @@ final class DiskSet {
             .orElseThrow(() ->
                 refusal(
                     folder,
-                    "this node's disk is not there: mount it, or give it up first with 'millrace disks remove %s'"
+                    "this node's disk is not there: mount it, or remove it first with 'millrace disks remove %s'"
                         .formatted(folder))));
   }
 
@@ -216,7 +216,8 @@ final class DiskSet {
     Optional<DiskStore> back = reopen(folder, options());
     if (back.isPresent()) {
       back.get().close();
-      throw refusal(folder, "it is back: add it with 'millrace disks add " + folder + "'");
+      throw refusal(
+          folder, "it is available again: add it with 'millrace disks add " + folder + "'");
     }
     if (folder.equals(home.firstDisk())) {
       use(disks, DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));

@@ -140,7 +140,7 @@ final class GatewayDiscovery {
     if (found.isEmpty()) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "home %s: no gateway of its cluster runs: start it with 'millrace %s'"
+          "home %s: none of its cluster's gateways is running: start it with 'millrace %s'"
               .formatted(folder, listed() ? "up" : "local N"));
     }
     return found;

@@ -198,13 +198,14 @@ final class HomeBackupReader implements BackupReader {
             && Stream.of("keys/master", "disk").anyMatch(has))) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "home %s: it is not empty, and a restore never replaces a store: name an empty folder with --home, and add --cluster to make a new cluster from it"
+          "home %s: it is not empty, and a restore never replaces a store: specify an empty folder with --home, and add --cluster to make a new cluster from it"
               .formatted(home));
     }
     if (System.getenv(HomeKeys.VARIABLE) != null) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          HomeKeys.VARIABLE + ": a restore brings its own master keys: unset the variable");
+          HomeKeys.VARIABLE
+              + ": a restore uses the master keys from the backup: unset the variable");
     }
   }
 }

@@ -106,7 +106,7 @@ final class HomeOpener {
       waiting
           .told()
           .accept(
-              "home %s: %s has it open: waiting for it, at most %s"
+              "home %s: it is in use by %s: waiting up to %s"
                   .formatted(folder, holder(), shown(waiting.limit())));
     }
     return true;
@@ -120,7 +120,7 @@ final class HomeOpener {
     boolean patient = !waiting.limit().isZero();
     return new MillraceException(
         ErrorCode.HOME_IN_USE,
-        "home %s: %s has it open%s: wait for it (%s--wait), or run 'millrace up' so that commands share one node"
+        "home %s: it is in use by %s%s: wait for it (%s--wait), or run 'millrace up' so that commands can run at the same time"
             .formatted(
                 folder,
                 holder(),
@@ -131,7 +131,7 @@ final class HomeOpener {
   static MillraceException inUse(Path folder, RunningNode node) {
     return new MillraceException(
         ErrorCode.HOME_IN_USE,
-        "home %s: a node runs on it, process %s at %s: use that one, or stop it first"
+        "home %s: a node is already running (process %s at %s): use that node, or stop it first"
             .formatted(folder, node.pid(), node.address()));
   }
 

@@ -37,7 +37,7 @@ final class LoginHome {
       return;
     }
     if (!(HomeOpener.enter(folder, waiting) instanceof Found.Own(Home own))) {
-      throw refusal(folder, "a node runs on it");
+      throw refusal(folder, "a node is running on it");
     }
     try (Millrace node = EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock, _ -> {})) {
       if (!node.files().buckets().isEmpty()
@@ -50,7 +50,7 @@ final class LoginHome {
   private static MillraceException refusal(Path folder, String why) {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
-        "home %s: %s, which a login would hide: set MILLRACE_HOME to a new folder, and log in there"
+        "home %s: %s, and logging in would hide that store: set MILLRACE_HOME to a new folder, and log in there"
             .formatted(folder, why));
   }
 }

@@ -63,14 +63,14 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
         && wanted.inPlaceOfMinio().isEmpty()
         && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
       say(
-          "Ignored: %s, which may be an application's key: set MILLRACE_ROOT_USER and MILLRACE_ROOT_PASSWORD for an administrator's"
+          "Ignored: %s, which may be an application's key: set MILLRACE_ROOT_USER and MILLRACE_ROOT_PASSWORD to create an administrator's key"
               .formatted(key.variables()));
       return;
     }
     boolean known = key.origin() == Origin.MINIO_DEFAULT;
     if (known && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
       say(
-          "MINIO_ROOT_USER is not set: the store keeps its keys, and does not get the default one of MinIO");
+          "MINIO_ROOT_USER is not set: the store keeps its existing keys, and MinIO's default key was not added");
       return;
     }
     List<AccessKey> before = keys(service);
@@ -84,10 +84,10 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
                 root.active() ? "" : ", but is disabled: see 'millrace users enable'"));
     if (known) {
       say(
-          "Everyone knows that key, and it does not open the console: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD");
+          "That key is publicly known, and can't be used to sign in to the console: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD");
     } else if (key.secretKey().equals(StartVariables.DEFAULT_KEY)) {
       say(
-          "Everyone knows that secret, and an administrator can run programs on this machine: choose another");
+          "That secret is publicly known, and administrators can run programs on this machine: choose a different one");
     }
   }
 
@@ -110,7 +110,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
                     key.accessKey(),
                     valid.contains(key)
                         ? "still works: see 'millrace users keys " + key.user() + "'"
-                        : "has ended"));
+                        : "has been revoked"));
       }
     }
   }

@@ -149,7 +149,7 @@ final class RecoverySession implements AutoCloseable {
     CatalogFromChunks.Rebuilt rebuilt = new CatalogFromChunks(parts).rebuild(forced);
     List<String> notes = new ArrayList<>();
     notes.add(
-        "these are not in the chunks, so they are missing: deletions, copies by reference, files of up to 4 KiB, users' metadata, jobs, empty buckets, accounts, links");
+        "these can't be recovered from the chunks: deletions, copies by reference, files of up to 4 KiB, users' metadata, jobs, empty buckets, accounts, links");
     rebuilt
         .left()
         .ifPresent(left ->

@@ -112,7 +112,7 @@ final class S3Listener implements AutoCloseable {
     return "S3 is at "
         + url
         + (moved ? ", because port " + usualPort + " is taken; set s3.port to keep one port" : "")
-        + "; 'millrace users key NAME' makes an access key";
+        + "; create an access key with 'millrace users key NAME'";
   }
 
   @Override

@@ -77,8 +77,8 @@ final class UpService {
         terminal
             .context()
             .variable(UNIT)
-            .map(unit -> "'sudo systemctl stop " + unit + "' stops its service")
-            .orElse("'millrace status' shows the node, and 'millrace down' stops it");
+            .map(unit -> "Stop the service with 'sudo systemctl stop " + unit + "'")
+            .orElse("Check the node with 'millrace status', and stop it with 'millrace down'");
     say(terminal, Detached.LAST_LINE + LogSetup.file(home.folder()) + ". " + hint);
   }
 

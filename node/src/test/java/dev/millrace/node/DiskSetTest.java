@@ -47,7 +47,7 @@ final class DiskSetTest {
         Files.move(disk, folder.resolve("unmounted-" + disk.getFileName()));
         Files.createDirectory(disk);
       }
-      assertThatThrownBy(() -> set.openAll(false)).hasMessageContaining("no disk is there");
+      assertThatThrownBy(() -> set.openAll(false)).hasMessageContaining("the disk is not mounted");
 
       home.enterCluster();
       try (Disks disks = set.open(false)) {
@@ -158,11 +158,11 @@ final class DiskSetTest {
       }
       Files.move(folder.resolve("second"), folder.resolve("unmounted"));
       Files.createDirectory(home.catalog());
-      assertThatThrownBy(set::openAlone).hasMessageContaining("second: no disk is there");
+      assertThatThrownBy(set::openAlone).hasMessageContaining("second: the disk is not mounted");
 
       Files.move(folder.resolve("unmounted"), folder.resolve("second"));
       Files.move(home.firstDisk(), folder.resolve("unmounted"));
-      assertThatThrownBy(set::openAlone).hasMessageContaining("disk: no disk is there");
+      assertThatThrownBy(set::openAlone).hasMessageContaining("disk: the disk is not mounted");
 
       Files.createFile(home.catalog().resolve("some"));
       set.openAlone().close();

@@ -74,7 +74,7 @@ final class HomeOpenerTest {
     assertThat(told).hasSize(1);
     assertThat(told.getFirst())
         .startsWith("home " + folder + ": ")
-        .contains("has it open")
+        .contains("it is in use by")
         .contains("60 min");
   }
 
@@ -115,7 +115,8 @@ final class HomeOpenerTest {
     try (Home home = open()) {
       NODE.publish(home);
       assertThatThrownBy(() -> HomeOpener.own(folder, patient))
-          .hasMessageContaining("a node runs on it, process " + NODE.pid() + " at http://127")
+          .hasMessageContaining(
+              "a node is already running (process " + NODE.pid() + " at http://127")
           .isInstanceOfSatisfying(
               MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.HOME_IN_USE));
     }
@@ -125,7 +126,7 @@ final class HomeOpenerTest {
   void whoDoesNotWaitIsRefusedAndWhoIsStoppedStops() {
     try (Home _ = open()) {
       assertThatThrownBy(() -> HomeOpener.enter(folder, LockTimeout.none()))
-          .hasMessageContaining("has it open: wait for it (--wait)");
+          .hasMessageContaining(": wait for it (--wait)");
       assertThatThrownBy(() ->
               HomeOpener.enter(
                   folder, new LockTimeout(Duration.ofMillis(1), _ -> {}, new StopSignal())))

@@ -70,7 +70,7 @@ class LoginTest {
         login = "login " + api.publicUrl() + " --user ada --password-stdin";
         assertThat(run(1, login)).contains("can't be verified", fingerprint());
         assertThat(run(1, login + " --fingerprint " + "0".repeat(64))).contains("not the given");
-        assertThat(run(1, login + " --home server")).contains("a node runs on it");
+        assertThat(run(1, login + " --home server")).contains("a node is running on it");
         assertThat(file).doesNotExist();
 
         run(0, login + " --fingerprint " + fingerprint());
@@ -101,7 +101,7 @@ class LoginTest {
         assertThat(run(0, "ls")).contains("ada");
       }
     }
-    assertThat(run(1, "logout")).contains("could not end it");
+    assertThat(run(1, "logout")).contains("could not be revoked");
     assertThat(file).doesNotExist();
   }
 
@@ -111,7 +111,7 @@ class LoginTest {
     run(0, "ls");
     assertThat(run(1, login)).contains("cannot be reached");
     run(0, "mb lab");
-    assertThat(run(1, login)).contains("which a login would hide");
+    assertThat(run(1, login)).contains("logging in would hide");
     assertThat(run(0, "ls")).contains("lab");
   }
 

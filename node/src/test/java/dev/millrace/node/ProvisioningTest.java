@@ -118,7 +118,7 @@ final class ProvisioningTest extends AbstractS3LabTest {
     assertThat(start(older, lab.node()))
         .contains("Ignored: MINIO_UPDATE", "Ignored: MINIO_ACCESS_KEY");
     assertThat(start(Map.of("MILLRACE_MINIO_FOLDER", folder.toString()), lab.node()))
-        .contains("keeps its keys");
+        .contains("keeps its existing keys");
     assertThat(listing("older", "password-1")).isEqualTo(UNKNOWN);
     assertThat(listing("minioadmin", "minioadmin")).isEqualTo(UNKNOWN);
     try (var node = EmbeddedNode.open(folder.resolve("new"))) {
@@ -131,13 +131,13 @@ final class ProvisioningTest extends AbstractS3LabTest {
   void aKeyThatNoOneAskedForReplacesNoSecret() {
     start(Map.of(USER, "minioadmin", PASSWORD, "password-1"));
     assertThat(start(Map.of("MILLRACE_MINIO_FOLDER", folder.toString()), lab.node()))
-        .contains("keeps its keys");
+        .contains("keeps its existing keys");
     assertThat(start(OF_APPLICATION, lab.node())).contains("Ignored: MINIO_ACCESS_KEY");
     assertThat(listing("minioadmin", "minioadmin")).isEqualTo("403 SignatureDoesNotMatch");
     assertThat(listing("minioadmin", "password-1")).startsWith("200");
 
     assertThat(start(Map.of(USER, "minioadmin", PASSWORD, "minioadmin"), lab.node()))
-        .contains("Everyone knows that secret");
+        .contains("That secret is publicly known");
   }
 
   @Test
@@ -150,7 +150,7 @@ final class ProvisioningTest extends AbstractS3LabTest {
     }
     try (var node = EmbeddedNode.open(folder.resolve("new"))) {
       assertThat(List.of(start(ofImage, node), start(ofImage, node)))
-          .allMatch(it -> it.contains("Everyone knows that key"));
+          .allMatch(it -> it.contains("That key is publicly known"));
     }
   }
 
@@ -178,7 +178,7 @@ final class ProvisioningTest extends AbstractS3LabTest {
   void aDefaultBucketGetsItsPolicyOnlyWhenItIsMade() {
     String said =
         start(Map.of("MINIO_DEFAULT_BUCKETS", "pics:public,files:download,lab:public"), lab.node());
-    assertThat(said).contains("'lab' exists already");
+    assertThat(said).contains("'lab' already exists");
     assertThat(
             Stream.of(
                     "PUT /pics/a",
@@ -227,7 +227,7 @@ final class ProvisioningTest extends AbstractS3LabTest {
     assertThat(ids).map(id -> listing(id, "a secret")).containsOnly("200");
 
     assertThat(start(Map.of(USER, "chief", PASSWORD, "password-2"), lab.node()))
-        .contains("'added' has ended", "'imported' has ended", "'own' still works");
+        .contains("'added' has been revoked", "'imported' has been revoked", "'own' still works");
     assertThat(ids).map(id -> listing(id, "a secret")).containsExactly(UNKNOWN, UNKNOWN, "200");
   }
 

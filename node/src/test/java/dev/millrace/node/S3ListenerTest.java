@@ -77,7 +77,7 @@ final class S3ListenerTest {
             .contains(key.endpoint(), "https://", "port " + usual + " is taken; set s3.port");
 
         assertThat(new S3Requests(port, "PUT /anna/a").signed(key).send("plain").text())
-            .contains("403", "only HTTPS");
+            .contains("403", "only accepts HTTPS");
         assertThat(
                 new S3Requests(port, "PUT /anna/a")
                     .over(trusting())

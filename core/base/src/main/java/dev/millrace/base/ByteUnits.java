@@ -37,7 +37,9 @@ public final class ByteUnits {
       }
     }
     throw MillraceException.invalid(
-        "size '" + Text.printable(text) + "': not a size in bytes: write 512KiB, 64MiB or 2GiB");
+        "size '"
+            + Text.printable(text)
+            + "': invalid size: use a value such as 512KiB, 64MiB or 2GiB");
   }
 
   /// Three significant digits with a binary prefix, as in `1.27 GiB`.

@@ -27,7 +27,7 @@ public record Id128(long high, long low) implements Comparable<Id128> {
 
   private static MillraceException malformed(String text, @Nullable Throwable cause) {
     return MillraceException.invalid(
-        "id '" + Text.printable(text) + "': not an id: write 32 hexadecimal digits", cause);
+        "id '" + Text.printable(text) + "': invalid ID: use 32 hexadecimal digits", cause);
   }
 
   @Override

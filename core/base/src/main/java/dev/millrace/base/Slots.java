@@ -37,7 +37,7 @@ public record Slots(int processors, long heapBytes) {
     if (setting > most) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "compute.slots = %s: a heap of %s is enough for %s slots: lower the setting, or put -Xmx%sm into MILLRACE_JAVA_OPTS"
+          "compute.slots = %s: a heap of %s only supports %s slots: lower the setting, or add -Xmx%sm to MILLRACE_JAVA_OPTS"
               .formatted(setting, ByteUnits.format(heapBytes), most, setting * MIN_LIMIT_MIB));
     }
     return setting == 0 ? usual() : setting;

@@ -29,7 +29,7 @@ final class ByteUnitsTest {
   void refusesWhatIsNoSize(String text) {
     assertThatThrownBy(() -> ByteUnits.parse(text))
         .isInstanceOf(MillraceException.class)
-        .hasMessageContaining("not a size in bytes")
+        .hasMessageContaining("invalid size")
         .extracting(e -> ((MillraceException) e).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }

@@ -29,7 +29,6 @@ final class SlotsTest {
     assertThat(slots.configured(4)).isEqualTo(4);
     assertThatThrownBy(() -> slots.configured(5))
         .hasMessage(
-            "compute.slots = 5: a heap of 247 MiB is enough for 4 slots: lower the setting, or put"
-                + " -Xmx320m into MILLRACE_JAVA_OPTS");
+            "compute.slots = 5: a heap of 247 MiB only supports 4 slots: lower the setting, or add -Xmx320m to MILLRACE_JAVA_OPTS");
   }
 }

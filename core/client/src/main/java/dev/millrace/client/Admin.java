@@ -29,7 +29,7 @@ public interface Admin {
   /// with PRECONDITION_FAILED for a disk that is there.
   default void removeDisk(String path) {
     throw new MillraceException(
-        ErrorCode.UNSUPPORTED, "disks: this node can't give one up: upgrade the node");
+        ErrorCode.UNSUPPORTED, "disks: this node doesn't support removing disks: upgrade the node");
   }
 
   /// The count of the versions by their copies, on one machine or in a cluster, with the problems
@@ -78,7 +78,7 @@ public interface Admin {
   /// PRECONDITION_FAILED if `level` is not its current level.
   default void acceptSandboxLevel(SandboxLevel level) {
     throw new MillraceException(
-        ErrorCode.UNSUPPORTED, "sandbox: this node has no levels: upgrade it");
+        ErrorCode.UNSUPPORTED, "sandbox: this node doesn't support sandbox levels: upgrade it");
   }
 
   /// What the test found.

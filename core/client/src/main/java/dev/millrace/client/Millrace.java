@@ -34,7 +34,7 @@ public interface Millrace extends AutoCloseable {
   default <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED,
-        operation.name() + ": this node does not offer it: upgrade the node");
+        operation.name() + ": this node does not support it: upgrade the node");
   }
 
   /// Calls [EraseOperations#ERASE] until the erasure has ended.

@@ -25,7 +25,7 @@ public final class NoCluster implements ClusterAdmin {
   public static MillraceException refusal() {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
-        "home: it is not a part of a cluster: make it the first node of one with 'millrace up --cluster'");
+        "home: it is not part of a cluster: run 'millrace up --cluster' to start a cluster with this node");
   }
 
   @Override

@@ -78,8 +78,7 @@ public record S3Attributes(
 
   private static void checkHeader(String name, String value) {
     if (!HEADERS.contains(name)) {
-      throw invalid(
-          "header '" + Text.printable(name) + "': not one of " + HEADERS + ": leave it out");
+      throw invalid("header '" + Text.printable(name) + "': not one of " + HEADERS + ": remove it");
     }
     if (value.chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7f || c > 0xff)) {
       throw invalid("header " + name + ": HTTP can't carry its value: correct it");

@@ -227,7 +227,7 @@ final class JettyExchange implements Exchange {
       throw refused(
           "Content-Encoding",
           content,
-          "it is not supported: decode the body, and leave this header out");
+          "it is not supported: decode the body, and omit this header");
     }
     String range = all(HttpHeader.CONTENT_RANGE);
     if (!range.isEmpty()) {

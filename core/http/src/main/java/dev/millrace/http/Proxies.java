@@ -48,7 +48,7 @@ public record Proxies(List<Network> networks) {
     }
     throw new MillraceException(
         ErrorCode.CONFIGURATION,
-        "proxy '%s': not an address or a network: write one such as 10.0.0.5 or 10.0.0.0/24"
+        "proxy '%s': not an address or a network: use a value such as 10.0.0.5 or 10.0.0.0/24"
             .formatted(Text.printable(entry)));
   }
 

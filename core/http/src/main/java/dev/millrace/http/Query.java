@@ -42,7 +42,7 @@ public final class Query {
             "parameter name", equals < 0 ? pair : pair.substring(0, equals));
     String raw = equals < 0 ? "" : pair.substring(equals + 1);
     if (raw.indexOf('+') >= 0) {
-      throw invalid(name, "a bare '+' means two things: write %2B for it, or %20 for a space");
+      throw invalid(name, "a bare '+' is ambiguous: use %2B for a plus sign, or %20 for a space");
     }
     String value = PercentCoding.decodeStrictly("parameter '" + Text.printable(name) + "'", raw);
     if (values.putIfAbsent(name, value) != null) {
@@ -57,7 +57,7 @@ public final class Query {
         throw invalid(
             name,
             (names.isEmpty()
-                ? "not allowed, this route takes none: leave it out"
+                ? "not allowed, this route takes none: remove it"
                 : "unknown: use one of " + String.join(", ", names.stream().sorted().toList())));
       }
     }
@@ -103,7 +103,7 @@ public final class Query {
             switch (text) {
               case "true" -> true;
               case "false" -> false;
-              default -> throw invalid(name, "not true or false: write one of them");
+              default -> throw invalid(name, "not true or false: use one of them");
             })
         .orElse(false);
   }

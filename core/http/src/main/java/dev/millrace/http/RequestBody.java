@@ -50,7 +50,7 @@ final class RequestBody extends BlockInput {
       throw failed(
           new MillraceException(
               ErrorCode.TIMEOUT,
-              "request body: %s bytes in %s s are too slow: send at least %s bytes per second"
+              "request body: the upload is too slow (%s bytes in %s s): send at least %s bytes per second"
                   .formatted(
                       received,
                       (long) (waitedNanos / NANOS_PER_SECOND),
@@ -75,7 +75,7 @@ final class RequestBody extends BlockInput {
       if (t instanceof TimeoutException) {
         return new MillraceException(
             ErrorCode.TIMEOUT,
-            "request body: no bytes came for %s ms after %s bytes: send it again"
+            "request body: no data arrived for %s ms after %s bytes: send it again"
                 .formatted(limits.bodyIdle().toMillis(), received),
             cause);
       }

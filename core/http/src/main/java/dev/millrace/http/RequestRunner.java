@@ -129,7 +129,7 @@ final class RequestRunner extends Handler.Abstract {
   void refuseWhileStopping() {
     if (stopping) {
       throw new MillraceException(
-          ErrorCode.UNAVAILABLE, "node: it is stopping: try again when it runs again");
+          ErrorCode.UNAVAILABLE, "node: it is stopping: try again after it restarts");
     }
   }
 
@@ -163,7 +163,7 @@ final class RequestRunner extends Handler.Abstract {
     LOG.error("event=request-bug method={} path={}", method, path, e);
     return new MillraceException(
         ErrorCode.BUG,
-        "request: failed inside Millrace: " + e + ": the node's log has the details",
+        "request: failed inside Millrace: " + e + ": see the node's log for details",
         e);
   }
 
@@ -198,7 +198,7 @@ final class RequestRunner extends Handler.Abstract {
 
   static MillraceException busy() {
     return new MillraceException(
-        ErrorCode.BUSY, "node: it already runs as many requests as it accepts: try again soon");
+        ErrorCode.BUSY, "node: it is handling too many requests: try again soon");
   }
 
   private static MillraceException unanswered(JettyExchange exchange) {

@@ -50,7 +50,7 @@ public final class Router implements HttpHandler {
           errors.of(
               404,
               ErrorCode.INVALID_ARGUMENT,
-              "path '%s': no such route: docs/api.md lists them"
+              "path '%s': no such route: see docs/api.md"
                   .formatted(Text.printable(exchange.path()))));
     } else {
       refuseMethod(exchange, samePath);
@@ -70,7 +70,7 @@ public final class Router implements HttpHandler {
         errors.of(
             405,
             ErrorCode.INVALID_ARGUMENT,
-            "method %s: not for %s: use %s"
+            "method %s: not allowed for %s: use %s"
                 .formatted(
                     Text.printable(exchange.method()), Text.printable(exchange.path()), list));
     Map<String, String> headers = new HashMap<>(refusal.headers());

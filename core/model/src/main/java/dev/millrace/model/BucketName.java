@@ -41,7 +41,7 @@ public record BucketName(String value) implements Comparable<BucketName> {
     if (!valid(value)) {
       throw new MillraceException(
           ErrorCode.INVALID_BUCKET_NAME,
-          "bucket '%s': not a bucket name: use 3 to 63 of a-z, 0-9, '-' and '.', every part beginning and ending with a letter or digit"
+          "bucket '%s': invalid bucket name: use 3 to 63 lowercase letters, digits, hyphens and dots, starting and ending each dot-separated part with a letter or digit"
               .formatted(Text.printable(value)));
     }
   }

@@ -56,7 +56,7 @@ public sealed interface ByteRange {
     if (offset > sizeBytes || (offset == sizeBytes && sizeBytes > 0 && !(this instanceof Suffix))) {
       throw new MillraceException(
           ErrorCode.INVALID_RANGE,
-          "range from %s: the object has %s bytes: ask for a range inside it"
+          "range from %s: the object has %s bytes: request a range within that size"
               .formatted(offset, sizeBytes));
     }
     return new Resolved(offset, end - offset);

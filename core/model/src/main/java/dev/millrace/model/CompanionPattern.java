@@ -13,10 +13,12 @@ public record CompanionPattern(String input, String companion) {
   public CompanionPattern {
     String text = input + "=" + companion;
     if (text.contains("/")) {
-      throw invalid(text, "a companion is in the folder of its input, so it has no '/'");
+      throw invalid(
+          text,
+          "a companion must be in the same folder as its input, so the pattern can't contain '/'");
     }
     if (!input.contains("*") || literals(input).size() != literals(companion).size()) {
-      throw invalid(text, "both sides need a '*', and equally many");
+      throw invalid(text, "both sides need the same number of '*' wildcards, and at least one");
     }
     if (input.equals(companion)) {
       throw invalid(text, "both sides are the same");

@@ -20,7 +20,9 @@ public record CompanionRule(List<CompanionPattern> patterns) {
     patterns = List.copyOf(patterns);
     if (patterns.size() > MOST_PATTERNS) {
       throw MillraceException.invalid(
-          "--companion: an input may have " + MOST_PATTERNS + " companions: name fewer");
+          "--companion: an input can have at most "
+              + MOST_PATTERNS
+              + " companions: use fewer patterns");
     }
   }
 

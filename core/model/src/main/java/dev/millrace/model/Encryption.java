@@ -62,8 +62,8 @@ public record Encryption(Kind kind, String key) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           byCustomer()
-              ? "file: it is encrypted with its owner's key (SSE-C): read it with an S3 client that has this key"
-              : "file: it is not encrypted with a customer's key: leave the key out");
+              ? "file: it is encrypted with a customer-provided key (SSE-C): read it with an S3 client that has this key"
+              : "file: it is not encrypted with a customer-provided key: omit the key");
     }
   }
 }

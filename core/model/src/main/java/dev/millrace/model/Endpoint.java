@@ -36,7 +36,7 @@ public record Endpoint(String host, int port) {
       }
     }
     throw MillraceException.invalid(
-        "address '" + Text.printable(text) + "': not of the form host:port: write 10.0.0.1:7300");
+        "address '" + Text.printable(text) + "': not of the form host:port: use 10.0.0.1:7300");
   }
 
   /// The host and port of a URL. Unlike [URI#getHost], it also reads a name with `_`.

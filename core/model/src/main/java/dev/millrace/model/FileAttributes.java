@@ -34,7 +34,7 @@ public record FileAttributes(
   public FileAttributes {
     if (mode.isPresent() && (mode.get() & ~MODE_BITS) != 0) {
       throw MillraceException.invalid(
-          "mode %s: more than permission bits: write 0 to 0777"
+          "mode %s: more than permission bits: use 0 to 0777"
               .formatted(Integer.toOctalString(mode.get())));
     }
   }
@@ -63,7 +63,7 @@ public record FileAttributes(
       return Integer.parseUnsignedInt(text, OCTAL);
     } catch (NumberFormatException e) {
       throw MillraceException.invalid(
-          "mode '" + text + "': not an octal number: write one such as 0644", e);
+          "mode '" + text + "': not an octal number: use a value such as 0644", e);
     }
   }
 }

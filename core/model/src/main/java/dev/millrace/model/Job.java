@@ -115,7 +115,9 @@ public record Job(
         : stopped(
                 state.ended() ? state : JobState.CANCELLED,
                 state.ended() ? endedMillis : atMillis,
-                "job " + id + ": one of its inputs was erased: run it again over the others",
+                "job "
+                    + id
+                    + ": one of its inputs was erased: run it again on the remaining inputs",
                 List.of())
             .withoutSessionKey();
   }

@@ -52,7 +52,7 @@ public final class Missing {
     // Looking for a key that is not there is common, so the slower formatter is not used.
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY,
-        "%s/%s: no such object: 'millrace ls %s' lists what is there"
+        "%s/%s: no such object: run 'millrace ls %s' to list the bucket"
             .formatted(bucket, Text.printable(key), bucket));
   }
 
@@ -61,7 +61,7 @@ public final class Missing {
   public static MillraceException deleted(ObjectRef ref, VersionId marker) {
     return new MillraceException(
         ref.version().isPresent() ? ErrorCode.NO_SUCH_VERSION : ErrorCode.NO_SUCH_KEY,
-        "%s: it was deleted (marker %s): 'millrace versions %s' lists earlier versions, 'millrace restore' brings one back"
+        "%s: it was deleted (marker %s): run 'millrace versions %s' to list earlier versions, and 'millrace restore' to recover one"
             .formatted(
                 Text.printable(ref.toString()),
                 marker,
@@ -72,7 +72,7 @@ public final class Missing {
   public static MillraceException changed(BucketName bucket, ObjectKey key) {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,
-        "%s: another version was stored in the meantime, and stays: look at it, then try again"
+        "%s: another version was stored in the meantime and has been kept: review it, then try again"
             .formatted(Text.printable(bucket + "/" + key)));
   }
 
@@ -81,16 +81,16 @@ public final class Missing {
     return new MillraceException(
         ErrorCode.NO_SUCH_VERSION,
         Text.printable(ref.toString())
-            + ": no such version: 'millrace versions "
+            + ": no such version: run 'millrace versions "
             + Text.printable(ObjectRef.current(ref.bucket(), ref.key()).toString())
-            + "' lists them");
+            + "' to list them");
   }
 
   /// Returns NO_SUCH_KEY: no object of `bucket` is under the prefix that the user wrote as `name`.
   public static MillraceException prefix(String name, BucketName bucket) {
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY,
-        "%s: no such objects, no key begins with this: 'millrace ls %s' lists what is there"
+        "%s: no such objects, nothing has this prefix: run 'millrace ls %s' to list the bucket"
             .formatted(Text.printable(name), bucket));
   }
 
@@ -98,14 +98,14 @@ public final class Missing {
   public static MillraceException selected(String name, BucketName bucket) {
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY,
-        "%s: no such objects, no key matches this: 'millrace ls %s' lists what is there"
+        "%s: no such objects, nothing matches this pattern: run 'millrace ls %s' to list the bucket"
             .formatted(Text.printable(name), bucket));
   }
 
   /// Returns NO_SUCH_JOB.
   public static MillraceException job(JobId id) {
     return new MillraceException(
-        ErrorCode.NO_SUCH_JOB, "job " + id + ": no such job: 'millrace jobs' lists them");
+        ErrorCode.NO_SUCH_JOB, "job " + id + ": no such job: run 'millrace jobs' to list them");
   }
 
   /// Returns NO_SUCH_PROGRAM, and suggests the nearest of the other names.
@@ -117,7 +117,7 @@ public final class Missing {
         SpellingSuggestion.of(name, others)
             .map(near -> "did you mean '" + near + "'?")
             .orElse(
-                "choose one of %s; any other command runs with --exec CMD"
+                "choose one of %s; to run any other command, use --exec CMD"
                     .formatted(String.join(", ", others)));
     return new MillraceException(
         ErrorCode.NO_SUCH_PROGRAM,

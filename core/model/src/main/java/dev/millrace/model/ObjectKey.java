@@ -18,7 +18,7 @@ public record ObjectKey(String value) implements Comparable<ObjectKey> {
       throw invalid(value, "it is empty");
     }
     if (length > Limits.KEY_BYTES) {
-      throw invalid(value, length + " bytes are more than the " + Limits.KEY_BYTES + " allowed");
+      throw invalid(value, "it is " + length + " bytes long, but the limit is " + Limits.KEY_BYTES);
     }
     if (value.indexOf('\0') >= 0) {
       throw invalid(value, "it has a NUL character");

@@ -49,7 +49,7 @@ public record ObjectLock(Optional<Retention> retention, boolean legalHold) {
   public MillraceException refusal(ObjectRef version) {
     String why =
         legalHold || retention.isEmpty()
-            ? "it is under a legal hold: nothing was changed; lift the hold with an S3 client"
+            ? "it is under a legal hold: nothing was changed; remove the hold with an S3 client"
             : "it is locked until %s: nothing was changed; wait until then"
                 .formatted(Instant.ofEpochMilli(retention.get().untilMillis()));
     return new MillraceException(

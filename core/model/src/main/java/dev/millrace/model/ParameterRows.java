@@ -83,10 +83,10 @@ public final class ParameterRows {
   public static void checkCount(int rows) {
     if (rows == 0) {
       throw invalid(
-          "the table has no rows: write the names of the variables, and below them one row for each run");
+          "the table has no rows: put the variable names in the first row, followed by one row per task");
     }
     if (rows > MOST_ROWS) {
-      throw invalid("a job may have " + MOST_ROWS + " rows: split the table");
+      throw invalid("a job can have at most " + MOST_ROWS + " rows: split the table");
     }
   }
 
@@ -96,11 +96,11 @@ public final class ParameterRows {
     if (!NAME.matcher(name).matches()) {
       throw invalid(
           what
-              + " is not a valid name of a variable: begin the table with a row of names that have letters, digits and _, and a letter first");
+              + " is not a valid variable name: the first row must contain names that start with a letter and use only letters, digits and _");
     }
     if (RESERVED.matcher(name).matches()) {
       throw invalid(
-          "%s has a meaning for the shell or the system: rename it, for example to '%s'"
+          "%s is reserved by the shell or the system: rename it, for example to '%s'"
               .formatted(what, name.toLowerCase(Locale.ROOT)));
     }
   }

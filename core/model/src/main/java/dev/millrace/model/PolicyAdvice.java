@@ -53,7 +53,7 @@ public final class PolicyAdvice {
   /// Warns of stripes that take no writes while one of the machines is off.
   public static Optional<String> warning(StoragePolicy policy, int machines) {
     return policy instanceof StoragePolicy.Erasure && policy.minimum(machines) >= machines
-        ? Optional.of("it takes writes only while all " + machines + " machines are on")
+        ? Optional.of("it accepts writes only while all " + machines + " machines are running")
         : Optional.empty();
   }
 }

@@ -26,6 +26,6 @@ public enum Priority {
       }
     }
     throw MillraceException.invalid(
-        "priority '" + Text.printable(word) + "': not a priority: use low, normal or high");
+        "priority '" + Text.printable(word) + "': invalid priority: use low, normal or high");
   }
 }

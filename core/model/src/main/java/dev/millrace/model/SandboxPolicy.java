@@ -22,7 +22,7 @@ public record SandboxPolicy(SandboxLevel minimum, boolean restrictedCommands) {
     SandboxLevel level = sandbox.level();
     if (level == SandboxLevel.NONE && !(sandbox.trusted() && singleUser)) {
       return Optional.of(
-          "no sandbox is available, and only the owner of a single-node home without other accounts may run without one (rules never do): install bubblewrap or enable Landlock, see 'millrace doctor'");
+          "no sandbox is available, and only the owner of a single-node home without other accounts may run without one (rules never do): run 'millrace doctor' to see how to enable a sandbox");
     }
     boolean needsEnabling =
         level == SandboxLevel.RESTRICTED && !query && !sandbox.trusted() && !restrictedCommands;
@@ -36,7 +36,7 @@ public record SandboxPolicy(SandboxLevel minimum, boolean restrictedCommands) {
     }
     return needsEnabling
         ? Optional.of(
-            "the sandbox level is 'restricted', where commands from ordinary accounts and rules are disabled: install bubblewrap, or enable them as an administrator with 'millrace sandbox --restricted-commands on'")
+            "the sandbox level is 'restricted', where commands from ordinary accounts and rules are disabled: run 'millrace doctor' to see how to enable the full sandbox, or allow them as an administrator with 'millrace sandbox --restricted-commands on'")
         : Optional.empty();
   }
 }

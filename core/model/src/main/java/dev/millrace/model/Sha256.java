@@ -22,7 +22,7 @@ public record Sha256(Bytes value) {
   public static Sha256 parse(String text) {
     if (text.length() != 2 * BYTES || !text.chars().allMatch(HexFormat::isHexDigit)) {
       throw MillraceException.invalid(
-          "digest '" + Text.printable(text) + "': not a digest: write 64 hexadecimal digits");
+          "digest '" + Text.printable(text) + "': not a digest: use 64 hexadecimal digits");
     }
     return new Sha256(Bytes.copyOf(HexFormat.of().parseHex(text)));
   }

@@ -38,7 +38,7 @@ public sealed interface StoragePolicy {
             .matcher(text.replace(" ", ""));
     if (!matcher.matches()) {
       throw MillraceException.invalid(
-          "policy '%s': not a storage policy: write replicated(1) to replicated(8), auto, or erasure(DATA,PARITY) with 1 to 16 and 1 to 4"
+          "policy '%s': invalid storage policy: use replicated(1) to replicated(8), auto, or erasure(DATA,PARITY) with 1 to 16 data and 1 to 4 parity shards"
               .formatted(Text.printable(text)));
     }
     if (matcher.group(1) != null) {

@@ -45,7 +45,7 @@ public record Stored(
     if (metadataBytes > Limits.METADATA_BYTES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "metadata: %s bytes are more than the %s allowed: shorten it"
+          "metadata: it is %s bytes long, but the limit is %s: shorten it"
               .formatted(metadataBytes, Limits.METADATA_BYTES));
     }
   }

@@ -41,7 +41,7 @@ public record TaskId(int stage, int task) implements Comparable<TaskId> {
       }
     }
     throw MillraceException.invalid(
-        "task '" + Text.printable(text) + "': not a task's number: write 7 or 1.0");
+        "task '" + Text.printable(text) + "': invalid task number: use 7 or 1.0");
   }
 
   @Override

@@ -27,13 +27,13 @@ public record VolunteerLimits(
       throw invalid("cores " + cores + ": out of range: give 0.1 to 4096");
     }
     if (memoryBytes <= 0) {
-      throw invalid("memory: not a size: give one such as 1GiB");
+      throw invalid("memory: invalid size: use a value such as 1GiB");
     }
     if (hours.isPresent()
         && (!HOURS.matcher(hours.get()).matches()
             || hour(hours.get(), 0) == hour(hours.get(), 1))) {
       throw invalid(
-          "hours '%s': not two different hours: write them as 18-08"
+          "hours '%s': invalid range: use different start and end hours, such as 18-08"
               .formatted(Text.printable(hours.get())));
     }
   }

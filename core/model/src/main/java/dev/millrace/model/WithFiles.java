@@ -27,7 +27,8 @@ public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions
       var _ = new ObjectKey(path);
     }
     if (bucket.system()) {
-      throw invalid(bucket, path, "the bucket belongs to Millrace itself: name one of yours");
+      throw invalid(
+          bucket, path, "the bucket is reserved for Millrace: choose one of your own buckets");
     }
     for (ObjectRef version : versions) {
       String key = version.key().value();
@@ -37,7 +38,7 @@ public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions
         throw invalid(
             bucket,
             path,
-            "'%s' is not a version of one of its files: leave the versions out"
+            "'%s' is not a version of one of its files: omit the versions"
                 .formatted(Text.printable(version.toString())));
       }
     }

@@ -52,7 +52,7 @@ public interface VolumeLeases {
   default void admit(StoragePolicy policy) {
     if (policy instanceof StoragePolicy.Erasure) {
       throw MillraceException.invalid(
-          "policy %s: it needs a cluster of %s machines, and this node is alone: start one with 'millrace up --cluster', or choose replicated(1)"
+          "policy %s: it needs a cluster of %s machines, but this is a standalone node: start one with 'millrace up --cluster', or choose replicated(1)"
               .formatted(policy, policy.members()));
     }
   }

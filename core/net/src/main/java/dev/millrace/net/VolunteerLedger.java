@@ -20,7 +20,8 @@ public interface VolunteerLedger {
         @Override
         public void requireAllowed(BucketName bucket) {
           throw new MillraceException(
-              ErrorCode.UNSUPPORTED, "--volunteers: this node has none: leave the option out");
+              ErrorCode.UNSUPPORTED,
+              "--volunteers: this node doesn't support volunteers: remove the option");
         }
 
         @Override

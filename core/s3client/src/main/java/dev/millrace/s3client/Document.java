@@ -39,7 +39,7 @@ public record Document(Bytes body, Optional<Refusal> refusal, Map<String, String
     } catch (S3Exception | DateTimeParseException e) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "the answer of the server is not a valid %s: check that the URL names its S3 endpoint, with the bucket in the path"
+          "the server's response is not a valid %s: check that the URL points to its S3 endpoint, with the bucket in the path"
               .formatted(root),
           e);
     }

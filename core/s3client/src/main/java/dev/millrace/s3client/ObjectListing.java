@@ -111,6 +111,6 @@ public record ObjectListing(
   private static MillraceException endless() {
     return new MillraceException(
         ErrorCode.BAD_INPUT,
-        "the server sends the same page of its listing again: use a smaller prefix");
+        "the server keeps returning the same page of the listing: use a smaller prefix");
   }
 }

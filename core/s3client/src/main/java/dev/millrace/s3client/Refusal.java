@@ -70,9 +70,9 @@ public record Refusal(
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->
           failure(
               ErrorCode.ACCESS_DENIED,
-              "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to a valid key of that server");
+              "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to valid credentials for that server");
       case "RequestTimeTooSkewed" ->
-          failure(ErrorCode.ACCESS_DENIED, "set the clocks of both machines");
+          failure(ErrorCode.ACCESS_DENIED, "synchronise the clocks on both machines");
       case "AuthorizationHeaderMalformed",
           "IllegalLocationConstraintException",
           "PermanentRedirect",
@@ -84,10 +84,10 @@ public record Refusal(
       case "AccessDenied" ->
           failure(
               ErrorCode.BAD_INPUT,
-              "use a key that may list and read the bucket, with its versions");
+              "use a key with permission to list and read the bucket and its versions");
       case "NoSuchBucket" -> failure(ErrorCode.BAD_INPUT, "correct the name in the URL");
       case "NoSuchKey", "NoSuchVersion" ->
-          failure(ErrorCode.BAD_INPUT, "it was removed meanwhile, so try again");
+          failure(ErrorCode.BAD_INPUT, "it was removed in the meantime, so try again");
       case "InvalidObjectState" ->
           failure(
               ErrorCode.BAD_INPUT,
@@ -109,7 +109,7 @@ public record Refusal(
 
   /// The answer in words, for a message.
   public String said() {
-    return "the server answers "
+    return "the server returned "
         + status
         + (code.isEmpty() ? "" : " " + Text.printable(code + " (" + message + ")"));
   }

@@ -45,8 +45,8 @@ public record S3Address(Url server, Optional<String> bucket, String prefix) {
   private static MillraceException invalid(String text) {
     return MillraceException.invalid(
         text.contains("@")
-            ? "URL: it can't hold credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
-            : "URL '%s': not the address of an S3 server: write http[s]://HOST[:PORT][/BUCKET[/PREFIX]], and percent-encode %%, ? and #"
+            ? "URL: it must not contain credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+            : "URL '%s': not the address of an S3 server: use http[s]://HOST[:PORT][/BUCKET[/PREFIX]], and percent-encode %%, ? and #"
                 .formatted(Text.printable(text)));
   }
 }

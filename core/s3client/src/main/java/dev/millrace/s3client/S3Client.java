@@ -157,7 +157,7 @@ public final class S3Client {
                 && !request.method().equals("HEAD")
                 && length.matches("\\d{1,9}")
                 && body.length < Math.min(Integer.parseInt(length), DOCUMENT_BYTES)) {
-              throw new EOFException("the answer broke off");
+              throw new EOFException("the response was cut off");
             }
             return new Document(Bytes.copyOf(body), reply.refusal(), reply.headers());
           }
@@ -231,19 +231,19 @@ public final class S3Client {
     String through = access.client().through();
     String remedy;
     if (failure instanceof SSLException) {
-      remedy = "check that it speaks HTTPS, and name its certificate in AWS_CA_BUNDLE";
+      remedy = "check that it supports HTTPS, and set AWS_CA_BUNDLE to its certificate file";
     } else if (request.body().isPresent()) {
       // A server that refuses an upload may close the connection before its answer can be read.
-      remedy = "check that the server runs, and that the bucket is not full";
+      remedy = "check that the server is running, and that the bucket is not full";
     } else if (through.isEmpty()) {
-      remedy = "check the URL and that the server runs, and try again";
+      remedy = "check the URL and that the server is running, and try again";
     } else {
-      remedy = "check the URL and https_proxy, or name this server in no_proxy";
+      remedy = "check the URL and https_proxy, or add this server to no_proxy";
     }
     String reason = Text.printable(failure.getClass().getSimpleName() + " " + failure.getMessage());
     return new MillraceException(
         ErrorCode.UNAVAILABLE,
-        "the connection to " + server.origin() + through + " fails (" + reason + "): " + remedy,
+        "the connection to " + server.origin() + through + " failed (" + reason + "): " + remedy,
         failure);
   }
 

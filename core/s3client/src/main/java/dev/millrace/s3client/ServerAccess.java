@@ -54,7 +54,7 @@ public record ServerAccess(RequestSigner signer, ExternalHttpClient client) {
   private static MillraceException noKey() {
     return new MillraceException(
         ErrorCode.CONFIGURATION,
-        "S3 server: no access key: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to a key of that server");
+        "S3 server: no access key: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to credentials for that server");
   }
 
   private static SSLContext trusting(String file) {
@@ -63,7 +63,7 @@ public record ServerAccess(RequestSigner signer, ExternalHttpClient client) {
     } catch (IOException | GeneralSecurityException | InvalidPathException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "AWS_CA_BUNDLE '%s': no certificate can be read from it: name a file with certificates in PEM"
+          "AWS_CA_BUNDLE '%s': no certificate can be read from it: specify a file with certificates in PEM"
               .formatted(Text.printable(file)),
           e);
     }

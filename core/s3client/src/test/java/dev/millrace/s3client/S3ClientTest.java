@@ -117,7 +117,7 @@ final class S3ClientTest {
     assertThat(pauses).hasSize(3);
 
     refusals.addAll(Collections.nCopies(S3Client.ATTEMPTS, 503));
-    assertThatThrownBy(source(HOST)::buckets).hasMessageContaining("answers 503");
+    assertThatThrownBy(source(HOST)::buckets).hasMessageContaining("returned 503");
     assertThat(refusals).isEmpty();
     assertThat(pauses.stream().reduce(Duration.ZERO, Duration::plus).toSeconds())
         .isBetween(90L, 280L);
@@ -127,7 +127,7 @@ final class S3ClientTest {
   void aRefusalIsNotRepeatedAndARedirectIsNotFollowed() {
     for (int status : new int[] {302, 403, 501}) {
       refusals.add(status);
-      assertThatThrownBy(source(HOST)::buckets).hasMessageContaining("answers " + status);
+      assertThatThrownBy(source(HOST)::buckets).hasMessageContaining("returned " + status);
     }
     assertThat(pauses).isEmpty();
   }

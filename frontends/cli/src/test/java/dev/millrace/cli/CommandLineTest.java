@@ -164,7 +164,7 @@ final class CommandLineTest {
     assertThat(shell.waited).isEqualTo(Duration.ofHours(2));
     Outcome wrong = shell.run("ls", "--wait", "soon");
     assertThat(wrong.status()).isEqualTo(2);
-    assertThat(wrong.err()).contains("--wait 'soon': write a time such as 30s, 5min or 0");
+    assertThat(wrong.err()).contains("--wait 'soon': use a time such as 30s, 5min or 0");
   }
 
   @Test
@@ -177,7 +177,7 @@ final class CommandLineTest {
     for (String line : List.of("token", "masters", "drain 1", "remove 1", "policy lab auto")) {
       assertThat(shell.run(line.split(" ", -1)).err())
           .as(line)
-          .contains("not a part of a cluster", "up --cluster");
+          .contains("not part of a cluster", "up --cluster");
     }
   }
 
@@ -203,9 +203,9 @@ final class CommandLineTest {
             "one     replicated(2)  2026-11-21 08:33:20",
             "two     replicated(2)  2026-11-21 08:33:20");
     assertThat(shell.run("ls", "--json").json()).hasSize(2);
-    assertThat(shell.run("mb", "one").err()).contains("it exists");
+    assertThat(shell.run("mb", "one").err()).contains("it already exists");
     assertThat(shell.run("mb", "x", "--policy", "raid5").status()).isEqualTo(2);
-    assertThat(shell.run("mb", "Not_A_Bucket").err()).contains("not a bucket name");
+    assertThat(shell.run("mb", "Not_A_Bucket").err()).contains("invalid bucket name");
     shell.store("one", "a", "1");
     assertThat(shell.run("rb", "one").err()).contains("not empty");
     assertThat(shell.run("rb", "two", "--json").json()).hasSize(1);
@@ -310,7 +310,7 @@ final class CommandLineTest {
     assertThat(json.get("sizeBytes").asLong()).isEqualTo(1300);
     assertThat(json.get("producer").isNull()).isTrue();
     assertThat(shell.run("stat", "box/" + "k".repeat(1025)).err())
-        .contains("1025 bytes are more than the 1024 allowed");
+        .contains("it is 1025 bytes long, but the limit is 1024");
   }
 
   @Test
@@ -435,7 +435,7 @@ final class CommandLineTest {
         List.of("machine=", "rack=a/b", "a b=c", "machine=-x", "zone=a\n", "a=" + "b".repeat(64))) {
       assertThat(shell.run("up", "--cluster", "--label", label).err())
           .as(label)
-          .contains("not a plain name");
+          .contains("invalid label");
     }
     assertThat(shell.serverCalls).isEmpty();
     assertThat(shell.run("up", "--cluster", "--label", "zone=Köln-1.a_b").status()).isZero();

@@ -26,10 +26,11 @@ final class AdminRoutes {
 
   static final List<CustomRoute<AdminRoutes>> ROUTES =
       List.of(
-          RouteSchema.of("list-nodes", "GET /nodes", "Shows the node that answers")
+          RouteSchema.of("list-nodes", "GET /nodes", "Shows the node that handles the request")
               .answers(AdminSchemas.Nodes.class)
               .handledBy(AdminRoutes::nodes),
-          RouteSchema.at("add-disk", "POST", DISKS, "Adds a disk to the node that answers")
+          RouteSchema.at(
+                  "add-disk", "POST", DISKS, "Adds a disk to the node that handles the request")
               .takes(AdminSchemas.NewDisk.class)
               .answers(AdminSchemas.Disk.class)
               .handledBy(AdminRoutes::addDisk),
@@ -37,31 +38,39 @@ final class AdminRoutes {
                   "remove-disk",
                   "DELETE",
                   DISKS,
-                  "Gives up an absent disk of the node that answers")
-              .requiredQuery("path", "The folder of the disk")
+                  "Removes a missing disk from the node that handles the request")
+              .requiredQuery("path", "The disk's path")
               .answersNothing()
               .handledBy(AdminRoutes::removeDisk),
-          RouteSchema.of("ledger", "GET /ledger", "Counts the versions by their copies")
-              .query("current", boolean.class, "Look at the disks first, and wait for the count")
+          RouteSchema.of("ledger", "GET /ledger", "Counts file versions by redundancy state")
+              .query(
+                  "current",
+                  boolean.class,
+                  "Check the disks first, and wait for the count to finish")
               .answers(ClusterSchemas.Ledger.class)
               .handledBy(AdminRoutes::ledger),
-          RouteSchema.of("rotate-key", "POST /keys/rotate", "Makes a new master key")
+          RouteSchema.of("rotate-key", "POST /keys/rotate", "Rotates the master key")
               .answers(AdminSchemas.KeyRotation.class)
               .handledBy(AdminRoutes::rotateKey),
-          RouteSchema.at("scrub", "POST", SCRUB, "Verifies the chunks of the node that answers")
+          RouteSchema.at(
+                  "scrub",
+                  "POST",
+                  SCRUB,
+                  "Verifies the chunks of the node that handles the request")
               .answers(AdminSchemas.Scrub.class)
               .handledBy(AdminRoutes::scrub),
           RouteSchema.of("scrub-all", "POST /scrub/all", "Verifies the chunks of all nodes")
               .answers(AdminSchemas.Scrubs.class)
               .handledBy(AdminRoutes::scrubAll),
-          RouteSchema.at("doctor", "GET", DOCTOR, "Tests the sandbox of the node that answers")
+          RouteSchema.at(
+                  "doctor", "GET", DOCTOR, "Tests the sandbox of the node that handles the request")
               .answers(AdminSchemas.Checkup.class)
               .handledBy(AdminRoutes::doctor),
           RouteSchema.at(
                   "accept-sandbox-level",
                   "POST",
                   ACCEPT_LEVEL,
-                  "Accepts a lower sandbox level on the node that answers")
+                  "Accepts a lower sandbox level on the node that handles the request")
               .takes(AdminSchemas.AcceptedLevel.class)
               .answers(AdminSchemas.AcceptedLevel.class)
               .handledBy(AdminRoutes::acceptLevel));

@@ -22,7 +22,7 @@ final class BucketRoutes {
           RouteSchema.of("list-buckets", "GET /buckets", "Lists the buckets")
               .answers(FileSchemas.Buckets.class)
               .handledBy(BucketRoutes::buckets),
-          RouteSchema.of("create-bucket", "PUT /buckets/{bucket}", "Makes a bucket")
+          RouteSchema.of("create-bucket", "PUT /buckets/{bucket}", "Creates a bucket")
               .query("policy", String.class, "replicated(n), erasure(k,m) or auto")
               .answers(FileSchemas.Bucket.class)
               .handledBy(BucketRoutes::create),
@@ -30,11 +30,12 @@ final class BucketRoutes {
               .answersNothing()
               .handledBy(BucketRoutes::delete),
           RouteSchema.of("list-objects", "GET /list/{bucket}", "Lists one page of a bucket")
-              .query("prefix", String.class, "Only keys that begin with this")
+              .query("prefix", String.class, "Lists only keys with this prefix")
               .query("delimiter", String.class, "Groups keys into commonPrefixes")
               .query("versions", boolean.class, "Includes old versions and delete markers")
-              .query("after", String.class, "The next.key of the page before")
-              .query("afterVersion", String.class, "The next.version of the page before")
+              .query("after", String.class, "The value of next.key from the previous page")
+              .query(
+                  "afterVersion", String.class, "The value of next.version from the previous page")
               .query("limit", int.class, "From 1 to " + Limits.PAGE_ENTRIES)
               .answers(FileSchemas.Listing.class)
               .handledBy(BucketRoutes::list));

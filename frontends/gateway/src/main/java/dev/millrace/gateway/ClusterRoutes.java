@@ -32,11 +32,12 @@ final class ClusterRoutes {
               .answers(
                   Answer.of(
                       200,
-                      "The state, or {} on a home that is not a part of a cluster",
+                      "The cluster state, or {} on a standalone node",
                       Body.json(ClusterSchemas.Status.class),
                       Body.json(Operation.None.class)))
               .handledBy(ClusterRoutes::status),
-          RouteSchema.of("set-policy", "PUT /cluster/policies/{bucket}", "Sets a bucket's policy")
+          RouteSchema.of(
+                  "set-policy", "PUT /cluster/policies/{bucket}", "Sets a bucket's storage policy")
               .takes(ClusterSchemas.NewPolicy.class)
               .answers(FileSchemas.Bucket.class)
               .handledBy(ClusterRoutes::setPolicy),
@@ -46,44 +47,53 @@ final class ClusterRoutes {
           RouteSchema.of("list-monitors", "GET /cluster/monitors", "Lists the monitors")
               .answers(ClusterSchemas.Monitors.class)
               .handledBy(ClusterRoutes::monitors),
-          RouteSchema.of("finish-upgrade", "POST /cluster/upgrade", "Turns the newest format on")
+          RouteSchema.of(
+                  "finish-upgrade",
+                  "POST /cluster/upgrade",
+                  "Finishes an upgrade by enabling the newest data format")
               .answers(ClusterSchemas.Upgraded.class)
               .handledBy(ClusterRoutes::finishUpgrade),
-          RouteSchema.of("list-join-tokens", "GET /cluster/tokens", "Lists the tokens for joining")
+          RouteSchema.of("list-join-tokens", "GET /cluster/tokens", "Lists join tokens")
               .answers(ClusterSchemas.Tokens.class)
               .handledBy(ClusterRoutes::tokens),
-          RouteSchema.of("create-join-token", "POST /cluster/tokens", "Makes a token for joining")
+          RouteSchema.of("create-join-token", "POST /cluster/tokens", "Creates a join token")
               .takes(ClusterSchemas.NewToken.class)
               .answers(ClusterSchemas.IssuedToken.class)
               .handledBy(ClusterRoutes::createToken),
-          RouteSchema.of("revoke-join-token", "DELETE /cluster/tokens", "Ends a token")
+          RouteSchema.of("revoke-join-token", "DELETE /cluster/tokens", "Revokes a join token")
               .requiredQuery("id", "The id of the token")
               .answersNothing()
               .handledBy(ClusterRoutes::revokeToken),
-          RouteSchema.of("list-client-keys", "GET /cluster/clients", "Lists the keys for ZeroMQ")
+          RouteSchema.of("list-client-keys", "GET /cluster/clients", "Lists ZeroMQ client keys")
               .answers(ClusterSchemas.ClientKeys.class)
               .handledBy(ClusterRoutes::clientKeys),
-          RouteSchema.of("create-client-key", "POST /cluster/clients", "Makes a key for ZeroMQ")
+          RouteSchema.of(
+                  "create-client-key", "POST /cluster/clients", "Creates a ZeroMQ client key")
               .takes(ClusterSchemas.NewClientKey.class)
               .answers(ClusterSchemas.KeyFile.class)
               .handledBy(ClusterRoutes::issueClientKey),
-          RouteSchema.of("revoke-client-key", "DELETE /cluster/clients", "Ends a key for ZeroMQ")
+          RouteSchema.of(
+                  "revoke-client-key", "DELETE /cluster/clients", "Revokes a ZeroMQ client key")
               .requiredQuery("id", "The id of the key")
               .answersNothing()
               .handledBy(ClusterRoutes::revokeClientKey),
-          RouteSchema.of("add-masters", "POST /cluster/masters", "Makes nodes masters")
+          RouteSchema.of("add-masters", "POST /cluster/masters", "Promotes nodes to masters")
               .takes(ClusterSchemas.NewMasters.class)
               .answersNothing()
               .handledBy(ClusterRoutes::addMasters),
           RouteSchema.of("remove-master", "DELETE /cluster/masters/{node}", "Removes a master")
               .answersNothing()
               .handledBy(ClusterRoutes::removeMaster),
-          RouteSchema.of("drain-node", "POST /cluster/nodes/{node}/drain", "Begins to empty a node")
+          RouteSchema.of("drain-node", "POST /cluster/nodes/{node}/drain", "Starts draining a node")
               .answersNothing()
               .handledBy(ClusterRoutes::drain),
-          RouteSchema.of("remove-node", "DELETE /cluster/nodes/{node}", "Removes a node for good")
-              .query("lost", boolean.class, "The node will not come back")
-              .query("force", boolean.class, "Even if it runs, or has a last copy")
+          RouteSchema.of(
+                  "remove-node", "DELETE /cluster/nodes/{node}", "Permanently removes a node")
+              .query("lost", boolean.class, "Confirms that the node is permanently lost")
+              .query(
+                  "force",
+                  boolean.class,
+                  "Removes the node even if it is running or holds the only copy of a file")
               .answersNothing()
               .handledBy(ClusterRoutes::remove));
 

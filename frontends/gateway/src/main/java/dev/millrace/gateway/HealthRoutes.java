@@ -22,11 +22,14 @@ final class HealthRoutes {
   /// The routes that need no token.
   static final List<CustomRoute<HealthRoutes>> PROBES =
       List.of(
-          RouteSchema.at("live", "GET", "/health/live", "Says that the process answers")
+          RouteSchema.at("live", "GET", "/health/live", "Checks that the process is alive")
               .answers(AdminSchemas.Probe.class)
               .handledBy(HealthRoutes::live),
           RouteSchema.at(
-                  "ready", "GET", "/health/ready", "Says whether the node can serve requests")
+                  "ready",
+                  "GET",
+                  "/health/ready",
+                  "Checks whether the node is ready to serve requests")
               .answers(AdminSchemas.Probe.class)
               .handledBy(HealthRoutes::ready));
 
@@ -36,7 +39,8 @@ final class HealthRoutes {
               .answers(AdminSchemas.Sessions.class)
               .handledBy(HealthRoutes::sessions),
           RouteSchema.at("metrics", "GET", "/metrics", "Shows the metrics")
-              .answers(Answer.of(200, "The text format of Prometheus", Body.bytes("text/plain")))
+              .answers(
+                  Answer.of(200, "Metrics in the Prometheus text format", Body.bytes("text/plain")))
               .handledBy(HealthRoutes::metrics));
 
   private final Supplier<Optional<String>> notReady;

@@ -57,8 +57,9 @@ final class ObjectRoutes {
       PutHeaders.describe(
               RouteSchema.of("put-object", "PUT /objects/{bucket}", "Stores a new version"))
           .requiredQuery("key", KEY)
-          .query("plan", boolean.class, "Asks for a write plan; the request then has no bytes")
-          .header(ApiNames.SHARED_FILE, String.class, "Names a file; only on the node's socket")
+          .query("plan", boolean.class, "Requests a write plan. Send no body with this")
+          .header(
+              ApiNames.SHARED_FILE, String.class, "Passes a local file by path (Unix socket only)")
           .takes(Body.bytes(RouteSchema.BYTES))
           .answers(
               Answer.of(
@@ -69,19 +70,23 @@ final class ObjectRoutes {
                   Body.lines(FileSchemas.TransferLine.class)));
 
   private static final RouteSchema GET =
-      RouteSchema.of("get-object", "GET /objects/{bucket}", "Reads the bytes of a version")
+      RouteSchema.of("get-object", "GET /objects/{bucket}", "Downloads a version")
           .requiredQuery("key", KEY)
           .query("version", String.class, VERSION)
-          .query("plan", boolean.class, "Asks for a read plan instead of the bytes")
+          .query("plan", boolean.class, "Requests a read plan instead of the content")
           .header("Range", String.class, "One range of bytes")
-          .header("If-Range", String.class, "The ETag for which the range holds")
+          .header("If-Range", String.class, "Applies the range only if the ETag matches")
           .header("If-Match", String.class, "As in RFC 9110")
           .header("If-None-Match", String.class, "As in RFC 9110")
           .header("If-Modified-Since", String.class, "As in RFC 9110")
           .header("If-Unmodified-Since", String.class, "As in RFC 9110")
-          .header(ApiNames.PLAN_FROM_BYTES, long.class, "Prefers a plan from this length on")
-          .header(ApiNames.PART, String.class, "Keeps the version for the next part")
-          .header(ApiNames.SHARED_FILE, String.class, "'later'; only on the node's socket")
+          .header(
+              ApiNames.PLAN_FROM_BYTES,
+              long.class,
+              "Prefers a read plan for content of at least this size")
+          .header(
+              ApiNames.PART, String.class, "Keeps the version available for the next range request")
+          .header(ApiNames.SHARED_FILE, String.class, "Set to 'later' (Unix socket only)")
           .answers(
               Answer.of(
                       200,
@@ -94,7 +99,8 @@ final class ObjectRoutes {
               Answer.of(206, "The bytes of the range", Body.bytes(RouteSchema.BYTES))
                   .withHeaders(VERSION_HEADERS)
                   .withHeaders(List.of("Content-Range")))
-          .answers(Answer.of(304, "The caller has this version").withHeaders(VERSION_HEADERS));
+          .answers(
+              Answer.of(304, "The caller already has this version").withHeaders(VERSION_HEADERS));
 
   static final List<CustomRoute<ObjectRoutes>> ROUTES =
       List.of(
@@ -102,10 +108,10 @@ final class ObjectRoutes {
           GET.handledBy(ObjectRoutes::get),
           RouteSchema.of("delete-object", "DELETE /objects/{bucket}", "Deletes a key or a version")
               .requiredQuery("key", KEY)
-              .query("version", String.class, "Destroys this version")
-              .query("current", String.class, "Deletes only while this version is the current one")
+              .query("version", String.class, "Permanently deletes this version")
+              .query("current", String.class, "Deletes only if this version is the current one")
               .answers(FileSchemas.DeleteMarker.class)
-              .answers(Answer.of(204, "The version is destroyed"))
+              .answers(Answer.of(204, "The version was permanently deleted"))
               .handledBy(ObjectRoutes::delete),
           RouteSchema.of("stat-object", "GET /stat/{bucket}", "Shows a version")
               .requiredQuery("key", KEY)
@@ -114,8 +120,8 @@ final class ObjectRoutes {
               .handledBy(ObjectRoutes::stat),
           RouteSchema.of("list-versions", "GET /versions/{bucket}", "Lists the versions of a key")
               .requiredQuery("key", KEY)
-              .query("limit", int.class, "Asks for a page of at most this many versions")
-              .query("after", String.class, "The last version of the page before")
+              .query("limit", int.class, "The maximum number of versions per page")
+              .query("after", String.class, "The last version on the previous page")
               .answers(FileSchemas.Versions.class)
               .handledBy(ObjectRoutes::versions),
           RouteSchema.of("copy-object", "POST /copy", "Copies a version to a key")
@@ -130,9 +136,9 @@ final class ObjectRoutes {
               .takes(FileSchemas.Copy.class)
               .answers(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::copy),
-          RouteSchema.of("restore-version", "POST /restore/{bucket}", "Brings an old version back")
+          RouteSchema.of("restore-version", "POST /restore/{bucket}", "Restores an earlier version")
               .requiredQuery("key", KEY)
-              .requiredQuery("version", "The version whose bytes come back")
+              .requiredQuery("version", "The version to restore")
               .requiredQuery("current", "The newest version or delete marker of the key")
               .answers(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::restore));
@@ -268,7 +274,7 @@ final class ObjectRoutes {
     if (exchange.query().flag("move")) {
       if (file.isPresent() || ifCurrent) {
         throw MillraceException.invalid(
-            "move: it changes no attributes: leave out 'file' and 'ifCurrent'");
+            "move: it changes no attributes: omit 'file' and 'ifCurrent'");
       }
       Json.respond(exchange, VersionJson.of(files.move(source, bucket, key)));
     } else if (!ifCurrent) {

@@ -78,7 +78,7 @@ public final class PeerApi implements HttpHandler {
             ErrorCode.NOT_LEADER,
             ofJobs
                 ? "node: it does not run the jobs now: see 'millrace balancers'"
-                : "node: it is not the leading master: ask that one");
+                : "node: it is not the leading master: send the request to the leader");
       }
       handler.handle(exchange);
     } catch (MillraceException e) {

@@ -14,21 +14,23 @@ import java.util.function.Supplier;
 final class PlanRoutes {
   static final List<CustomRoute<PlanRoutes>> ROUTES =
       List.of(
-          RouteSchema.of("place-chunk", "POST /plans/{plan}/place", "Finds a place for a chunk")
+          RouteSchema.of("place-chunk", "POST /plans/{plan}/place", "Allocates storage for a chunk")
               .takes(FileSchemas.PlaceChunk.class)
               .answers(FileSchemas.PlacedChunk.class)
               .handledBy(step(PlanRoutes::place)),
-          RouteSchema.of("fail-chunk", "POST /plans/{plan}/failed", "Gives a place up")
+          RouteSchema.of("fail-chunk", "POST /plans/{plan}/failed", "Releases a chunk allocation")
               .takes(FileSchemas.FailedChunk.class)
               .answers(Operation.None.class)
               .handledBy(step(PlanRoutes::failed)),
           RouteSchema.of(
-                  "commit-plan", "POST /plans/{plan}/commit", "Makes a version of the chunks")
+                  "commit-plan",
+                  "POST /plans/{plan}/commit",
+                  "Commits the uploaded chunks as a new version")
               .takes(FileSchemas.Commit.class)
               .answers(FileSchemas.Version.class)
               .handledBy(step(PlanRoutes::commit)),
           RouteSchema.of(
-                  "abort-plan", "POST /plans/{plan}/abort", "Ends a plan, and frees its chunks")
+                  "abort-plan", "POST /plans/{plan}/abort", "Aborts a plan and frees its chunks")
               .answers(Operation.None.class)
               .handledBy(step((routes, plan, _) -> routes.abort(plan))));
 

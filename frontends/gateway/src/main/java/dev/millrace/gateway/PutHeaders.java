@@ -30,15 +30,21 @@ final class PutHeaders {
   /// Adds the header fields that [#read] reads to the declaration of a route.
   static RouteSchema describe(RouteSchema route) {
     return route
-        .header("If-None-Match", String.class, "* stores only when the key does not exist")
-        .header("If-Match", String.class, "Stores only when this ETag is the current one")
-        .header("Content-MD5", String.class, "The digest of the bytes, in base 64")
-        .header(ApiNames.METADATA, String.class, "A JSON object of strings, in base 64")
-        .header(ApiNames.FILE_ATTRIBUTES, String.class, "The file attributes as JSON, in base 64")
-        .header(ApiNames.S3_ATTRIBUTES, String.class, "The headers and tags of S3, in base 64")
+        .header(
+            "If-None-Match",
+            String.class,
+            "With *, stores the object only if the key doesn't exist")
+        .header("If-Match", String.class, "Stores the object only if the current ETag matches")
+        .header("Content-MD5", String.class, "The digest of the bytes, in base64")
+        .header(ApiNames.METADATA, String.class, "A JSON object of strings, in base64")
+        .header(ApiNames.FILE_ATTRIBUTES, String.class, "The file attributes as JSON, in base64")
+        .header(ApiNames.S3_ATTRIBUTES, String.class, "S3 headers and tags, in base64")
         .header(ApiNames.VERSION, String.class, "The id of the new version")
-        .header(ApiNames.EXPECTED_BYTES, long.class, "The length of a body in chunks")
-        .header(ApiNames.REQUIRE_FULL, boolean.class, "Fails rather than store fewer copies");
+        .header(ApiNames.EXPECTED_BYTES, long.class, "The total length of a chunked body")
+        .header(
+            ApiNames.REQUIRE_FULL,
+            boolean.class,
+            "Fails unless all required copies can be written");
   }
 
   static PutRequest read(Exchange exchange, ObjectRef ref) {
@@ -92,7 +98,7 @@ final class PutHeaders {
       exchange
           .header(name)
           .ifPresent(value -> {
-            throw invalid(name, value, "no such condition can be set here: leave it out");
+            throw invalid(name, value, "no such condition can be set here: remove it");
           });
     }
   }
@@ -149,7 +155,7 @@ final class PutHeaders {
   private static Bytes md5(String value) {
     byte[] md5 = unBase64("Content-MD5", value);
     if (md5.length != MD5_BYTES) {
-      throw invalid("Content-MD5", value, "not 16 bytes in base 64: send those of the MD5");
+      throw invalid("Content-MD5", value, "not 16 bytes in base64: send those of the MD5");
     }
     return Bytes.copyOf(md5);
   }
@@ -158,7 +164,7 @@ final class PutHeaders {
     try {
       return Base64.getDecoder().decode(value);
     } catch (IllegalArgumentException e) {
-      throw invalid(header, value, "not base 64: encode the bytes in base 64");
+      throw invalid(header, value, "not base 64: encode the bytes in base64");
     }
   }
 

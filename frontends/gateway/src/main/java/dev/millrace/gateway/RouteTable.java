@@ -70,7 +70,7 @@ final class RouteTable {
             throw new MillraceException(
                 ErrorCode.ACCESS_DENIED,
                 operation.name()
-                    + ": passwords from other machines are taken only under HTTPS: use an address with https://");
+                    + ": passwords from other machines are only accepted over HTTPS: use an address with https://");
           }
           Map<String, String> values = new HashMap<>(path);
           parameters.forEach(

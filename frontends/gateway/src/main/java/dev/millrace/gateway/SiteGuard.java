@@ -38,14 +38,14 @@ final class SiteGuard implements HttpHandler {
           Json.error(
               MISDIRECTED_REQUEST,
               ErrorCode.ACCESS_DENIED,
-              "host '%s': not a name of this node: call it by its address, or add the name to api.names"
+              "host '%s': this node doesn't recognise that name: use its IP address, or add the name to api.names"
                   .formatted(Text.printable(authority))));
       return;
     }
     if (!site.plainHttp() && !exchange.local() && !exchange.secure()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "request: this node answers only HTTPS: call https://" + Text.printable(authority));
+          "request: this node only accepts HTTPS: use https://" + Text.printable(authority));
     }
     checkSite(exchange, authority);
     next.handle(exchange);
@@ -75,7 +75,7 @@ final class SiteGuard implements HttpHandler {
     if (origin.isEmpty() && cookie) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "request: it has a cookie, but does not say which site sent it: send the header Origin, or a bearer token and no cookie");
+          "request: it has a cookie, but no Origin header: send that header, or use a bearer token instead of the cookie");
     }
   }
 
@@ -93,7 +93,7 @@ final class SiteGuard implements HttpHandler {
   private static MillraceException fromAnotherSite(String what) {
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,
-        what + ": another site's page may not call this node: open the node's own");
+        what + ": cross-site requests are not allowed: use the node's own console");
   }
 
   private static String hostOf(String authority) {

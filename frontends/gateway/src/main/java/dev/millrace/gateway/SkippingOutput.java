@@ -40,7 +40,7 @@ final class SkippingOutput extends BlockOutput {
     if (expected.isPresent() && (skip > 0 || expected.get() != crc.getValue())) {
       throw new MillraceException(
           ErrorCode.DIGEST_MISMATCH,
-          "result: a lost piece was computed again, with other bytes: read it from its beginning");
+          "result: a lost piece was recomputed and produced different output: read the result again from the start");
     }
   }
 

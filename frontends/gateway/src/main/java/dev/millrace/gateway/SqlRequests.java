@@ -86,7 +86,7 @@ final class SqlRequests {
     try {
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
     } catch (CharacterCodingException e) {
-      throw MillraceException.invalid("query: not valid UTF-8: save it as that", e);
+      throw MillraceException.invalid("query: not valid UTF-8: save it as UTF-8", e);
     }
   }
 

@@ -53,16 +53,14 @@ final class SqlRoutes {
 
   static final List<CustomRoute<SqlRoutes>> ROUTES =
       List.of(
-          withRows(
-                  RouteSchema.of(
-                      "run-query", "POST /sql", "Runs a query, and answers with its rows"))
+          withRows(RouteSchema.of("run-query", "POST /sql", "Runs a query and returns its rows"))
               .header("Accept", String.class, "The format of the rows; CSV by default")
               .takes(Body.bytes("text/plain"))
               .takes(SqlRequest.class)
               .handledBy(SqlRoutes::run),
           withRows(
                   RouteSchema.of(
-                      "get-query-rows", "GET /sql/{job}", "Gives the rows of a query again"))
+                      "get-query-rows", "GET /sql/{job}", "Returns the rows of an earlier query"))
               .handledBy(SqlRoutes::resume));
 
   private final Jobs jobs;
@@ -73,7 +71,10 @@ final class SqlRoutes {
 
   private static RouteSchema withRows(RouteSchema route) {
     return route
-        .query("wait", long.class, "Milliseconds after which the answer is 202; by default never")
+        .query(
+            "wait",
+            long.class,
+            "Milliseconds to wait before responding with 202 (default: no limit)")
         .answers(
             Answer.of(
                     200,
@@ -82,7 +83,8 @@ final class SqlRoutes {
                     Body.bytes(ApiNames.LINES),
                     Body.bytes(PARQUET))
                 .withHeaders(List.of(JOB, NOTES, NOTES_LEFT_OUT)))
-        .answers(Answer.of(202, "The query still runs", Body.json(JobSchemas.Progress.class)));
+        .answers(
+            Answer.of(202, "The query is still running", Body.json(JobSchemas.Progress.class)));
   }
 
   private void run(Exchange exchange, Map<String, String> path) {
@@ -118,7 +120,7 @@ final class SqlRoutes {
         .findFirst()
         .orElseThrow(() ->
             MillraceException.invalid(
-                "Accept: it names no format of rows: ask for %s, %s or %s"
+                "Accept: no supported format was requested: use %s, %s or %s"
                     .formatted(CSV, ApiNames.LINES, PARQUET)));
   }
 
@@ -172,7 +174,7 @@ final class SqlRoutes {
   }
 
   private static MillraceException failure(JobInfo job) {
-    String message = job.failure().orElse("job " + job.id() + ": it was cancelled: ask again");
+    String message = job.failure().orElse("job " + job.id() + ": it was cancelled: try again");
     if (job.state() == JobState.CANCELLED || job.failures().isEmpty()) {
       return new MillraceException(
           job.state() == JobState.CANCELLED ? ErrorCode.CANCELLED : ErrorCode.JOB_FAILED, message);

@@ -41,7 +41,7 @@ final class UploadMetadata {
     for (String pair : header.isBlank() ? new String[0] : header.split(",", -1)) {
       Matcher matcher = PAIR.matcher(pair);
       if (!matcher.matches()) {
-        throw invalid("'" + Text.printable(pair) + "' is not a name and a value in base 64");
+        throw invalid("'" + Text.printable(pair) + "' is not a name and a value in base64");
       }
       if (values.put(matcher.group(1), Optional.ofNullable(matcher.group(2)).orElse("")) != null) {
         throw invalid("'" + Text.printable(matcher.group(1)) + "' is given twice");
@@ -63,7 +63,7 @@ final class UploadMetadata {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(value));
       return Optional.of(UTF_8.newDecoder().decode(bytes).toString());
     } catch (IllegalArgumentException | CharacterCodingException e) {
-      throw invalid("'" + name + "' is not UTF-8 in base 64");
+      throw invalid("'" + name + "' is not UTF-8 in base64");
     }
   }
 

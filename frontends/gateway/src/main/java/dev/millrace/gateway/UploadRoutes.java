@@ -44,19 +44,18 @@ final class UploadRoutes {
   private static final String OFFSET = "The position of the first byte of the body";
 
   private static final Answer STATE =
-      Answer.of(200, "The header has the state of the upload")
+      Answer.of(200, "The headers describe the upload's state")
           .withHeaders(PROGRESS_HEADERS)
           .withHeaders(List.of("Upload-Length", "Upload-Metadata"));
 
   static final List<CustomRoute<UploadRoutes>> ROUTES =
       List.of(
-          RouteSchema.of(
-                  "upload-options", "OPTIONS /uploads", "Shows what the server supports of tus")
+          RouteSchema.of("upload-options", "OPTIONS /uploads", "Lists the supported tus features")
               .answers(
                   Answer.of(NO_CONTENT, "Done")
                       .withHeaders(OFFER.keySet().stream().sorted().toList()))
               .handledBy((_, exchange, _) -> respond(exchange, empty(NO_CONTENT, OFFER))),
-          tus("create-upload", "POST /uploads", "Begins a resumable upload")
+          tus("create-upload", "POST /uploads", "Starts a resumable upload")
               .requiredHeader("Upload-Length", long.class, "The size of the file")
               .requiredHeader(
                   "Upload-Metadata", String.class, "bucket, key and mtime, as tus encodes them")
@@ -70,18 +69,21 @@ final class UploadRoutes {
                       .withHeaders(PROGRESS_HEADERS)
                       .withHeaders(List.of("Location")))
               .handledBy(checked((routes, exchange, _) -> routes.create(exchange))),
-          tus("get-upload", "GET /uploads/{id}", "Shows where an upload continues")
+          tus("get-upload", "GET /uploads/{id}", "Returns the offset at which to resume an upload")
               .answers(STATE)
               .handledBy(checked((routes, _, id) -> routes.status(id))),
-          tus("append-upload", "PATCH /uploads/{id}", "Stores the next bytes of an upload")
+          tus("append-upload", "PATCH /uploads/{id}", "Appends data to an upload")
               .requiredHeader("Upload-Offset", long.class, OFFSET)
               .takes(Body.bytes(BYTES_TYPE))
               .answers(Answer.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
               .handledBy(checked(UploadRoutes::append)),
-          tus("cancel-upload", "DELETE /uploads/{id}", "Ends an upload, and frees its bytes")
+          tus("cancel-upload", "DELETE /uploads/{id}", "Aborts an upload and frees its data")
               .answersNothing()
               .handledBy(checked((routes, _, id) -> routes.cancel(id))),
-          tus("override-upload-method", "POST /uploads/{id}", "Stands for PATCH, DELETE or HEAD")
+          tus(
+                  "override-upload-method",
+                  "POST /uploads/{id}",
+                  "Acts as PATCH, DELETE or HEAD, for clients that can't send those methods")
               .requiredHeader("X-HTTP-Method-Override", String.class, "PATCH, DELETE or HEAD")
               .header("Upload-Offset", long.class, OFFSET)
               .takes(Body.bytes(BYTES_TYPE))
@@ -204,7 +206,7 @@ final class UploadRoutes {
         List.of("Upload-Defer-Length", "Upload-Concat", "Upload-Checksum", "Content-MD5")) {
       Optional<String> value = exchange.header(name);
       if (value.isPresent()) {
-        throw invalid(name, value.get(), "leave this header out");
+        throw invalid(name, value.get(), "omit this header");
       }
     }
   }

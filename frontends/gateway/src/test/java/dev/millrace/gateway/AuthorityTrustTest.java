@@ -74,7 +74,7 @@ class AuthorityTrustTest {
     callAndStop(gateway(Optional.of("ours"), token));
     callAndStop(gateway(Optional.of("ours"), token));
     assertThatThrownBy(() -> callAndStop(gateway(Optional.empty(), token)))
-        .hasMessageContaining("does not speak HTTPS");
+        .hasMessageContaining("does not support HTTPS");
     assertThat(received).containsExactly("http", "https", "https");
     assertThat(warnings).hasSize(1);
   }
@@ -82,11 +82,11 @@ class AuthorityTrustTest {
   @Test
   void aStrangerNeverGetsTheToken() {
     assertThatThrownBy(() -> callAndStop(gateway(Optional.of("theirs"), BearerToken.random())))
-        .hasMessageContaining("does not know this home's token");
+        .hasMessageContaining("doesn't recognise this home's token");
     assertThat(temp.resolve("authority.pem")).doesNotExist();
     callAndStop(gateway(Optional.of("ours"), token));
     assertThatThrownBy(() -> callAndStop(gateway(Optional.of("theirs"), token)))
-        .hasMessageContainingAll("not a valid one of this home's cluster", "authority.pem");
+        .hasMessageContainingAll("not valid for this home's cluster", "authority.pem");
     assertThat(received).containsExactly("https");
   }
 }

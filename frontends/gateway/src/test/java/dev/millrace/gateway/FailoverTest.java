@@ -103,7 +103,7 @@ final class FailoverTest {
   void theRestOfAPipeIsNeverStoredAsTheWhole() {
     first.up.set(1 << 20);
     assertThatThrownBy(() -> client.files().put(PUT, new ByteArrayInputStream(large)))
-        .hasMessageContaining("the connection broke");
+        .hasMessageContaining("the connection was lost");
     assertThatThrownBy(this::read)
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SUCH_KEY));
@@ -122,7 +122,7 @@ final class FailoverTest {
     ObjectInfo source = backend.files.put(PUT, new ByteArrayInputStream(new byte[1]));
     first.down.set(0);
     assertThatThrownBy(() -> client.files().copy(source.ref(), LAB, KEY))
-        .hasMessageContaining("what was done");
+        .hasMessageContaining("whether the operation completed");
     assertThat(backend.files.versions(LAB, KEY)).hasSize(2);
   }
 

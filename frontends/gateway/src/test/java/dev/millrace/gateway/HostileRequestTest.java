@@ -319,7 +319,7 @@ class HostileRequestTest {
                     + condition
                     + "\r\n\r\n"))
         .startsWith("HTTP/1.1 400")
-        .contains("leave it out");
+        .contains("remove it");
   }
 
   @ParameterizedTest

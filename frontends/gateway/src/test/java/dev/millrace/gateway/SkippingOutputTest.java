@@ -28,13 +28,13 @@ final class SkippingOutputTest {
   @Test
   void nothingFollowsOtherBytes() {
     assertThatThrownBy(() -> rest.write("023456789ab".getBytes(UTF_8)))
-        .hasMessageContaining("other bytes");
+        .hasMessageContaining("different output");
     assertThat(sink.size()).isZero();
   }
 
   @Test
   void anAnswerThatHasBecomeShorterIsRefused() throws IOException {
     rest.write("1234".getBytes(UTF_8));
-    assertThatThrownBy(rest::verify).hasMessageContaining("other bytes");
+    assertThatThrownBy(rest::verify).hasMessageContaining("different output");
   }
 }

@@ -106,7 +106,7 @@ final class S3Handler implements HttpHandler {
       S3Exception failure,
       Map<String, String> headers) {
     if (exchange.committed()) {
-      throw new MillraceException(ErrorCode.IO_ERROR, "answer: it broke off: ask again", failure);
+      throw new MillraceException(ErrorCode.IO_ERROR, "answer: it broke off: try again", failure);
     }
     Predicate<String> shown = name -> !name.isEmpty() && Text.printable(name).equals(name);
     XmlWriter document =
@@ -137,7 +137,7 @@ final class S3Handler implements HttpHandler {
 
   private void serve(Exchange exchange, S3Request sent, Map<String, String> answerHeaders) {
     if (!config.plainHttp() && !exchange.secure()) {
-      throw S3Error.ACCESS_DENIED.exception("This endpoint answers only HTTPS");
+      throw S3Error.ACCESS_DENIED.exception("This endpoint only accepts HTTPS");
     }
     Optional<HealthProbe> probe = HealthProbe.of(sent);
     if (probe.isPresent()) {

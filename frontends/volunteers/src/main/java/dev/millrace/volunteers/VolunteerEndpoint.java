@@ -96,7 +96,7 @@ public final class VolunteerEndpoint implements Registration {
     if (!exchange.confidential()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "volunteer: other machines may connect only under HTTPS: use an address with https://");
+          "volunteer: other machines may connect only over HTTPS: use an address with https://");
     }
     String token =
         exchange
@@ -126,7 +126,7 @@ public final class VolunteerEndpoint implements Registration {
     }
     if (closed || sessions.size() >= mostSessions) {
       throw new MillraceException(
-          ErrorCode.BUSY, "gateway: it takes no more volunteers now: try again later");
+          ErrorCode.BUSY, "gateway: it can't accept more volunteers right now: try again later");
     }
     if (!stepping) {
       stepping = true;

@@ -125,7 +125,7 @@ final class VolunteerSession {
               + ", or no slot and place: see docs/design/protocol.md",
           false);
     } else if (shared(first).isEmpty()) {
-      end("it has no program in the cluster's version: install the cluster's release", false);
+      end("its Millrace version doesn't match the cluster's: install the cluster's release", false);
     } else {
       try {
         pause = first.pause().map(text -> Text.printable(text, PAUSE_CHARS));

@@ -71,7 +71,7 @@ final class ForeignTask {
   static MillraceException notInFlight(ClientRequest.Attempt attempt) {
     return new MillraceException(
         ErrorCode.CANCELLED,
-        "attempt %s of job %s: it is not under way at this worker: ask for the next task"
+        "attempt %s of job %s: it is not in progress at this worker: ask for the next task"
             .formatted(attempt.number(), attempt.job()));
   }
 

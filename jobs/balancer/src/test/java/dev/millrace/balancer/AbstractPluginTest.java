@@ -51,7 +51,7 @@ abstract class AbstractPluginTest {
 
   void assertItsFault(String failure, String... words) {
     assertThat(failure)
-        .contains(FakePlugin.JAR, "'odd'", "report it to the plug-in's maker")
+        .contains(FakePlugin.JAR, "'odd'", "report it to the plug-in's author")
         .contains(words)
         .doesNotContain("\n");
   }

@@ -127,7 +127,7 @@ final class AdmissionTest {
                 false,
                 List.of())),
         ErrorCode.INVALID_ARGUMENT,
-        "record end: it has more than 4096 bytes");
+        "record end: it is larger than 4096 bytes");
   }
 
   @Test

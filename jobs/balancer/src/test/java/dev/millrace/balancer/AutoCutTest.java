@@ -64,8 +64,8 @@ final class AutoCutTest {
     assertThat(ended.notes())
         .hasSize(3)
         .startsWith(
-            "1 input: a table, cut between the rows of CSV; --header 1 gives each piece the first row",
-            "2 inputs: binary, not cut");
+            "1 input: a CSV table, split between rows; --header 1 passes the first row to every piece",
+            "2 inputs: binary, not split");
     assertThat(output(ended)).startsWith("3000000\n").endsWith("\n3000000\n");
   }
 

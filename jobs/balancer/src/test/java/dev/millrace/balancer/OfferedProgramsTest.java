@@ -185,7 +185,7 @@ final class OfferedProgramsTest extends AbstractPluginTest {
   void theNextWorkerIsAskedWhenOneDoesNotAnswer() {
     workers.join(1, true, new Silent(plugin.guarded().info()));
     assertThat(refused(ErrorCode.UNAVAILABLE, () -> submit("odd")))
-        .contains("no worker that has it answers");
+        .contains("none of the workers that have it is responding");
     workers.join(2, true, plugin.guarded());
     plugin.split = Split.WholeFile::new;
     assertThat(jobs.progress(submit("odd")).piecesTotal()).isEqualTo(1);

@@ -103,6 +103,6 @@ final class OriginsTest {
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SUCH_VERSION))
         .hasMessageContaining("files/b@")
-        .hasMessageContaining("destroyed since: it can't be run again");
+        .hasMessageContaining("permanently deleted: the job can't be run again");
   }
 }

@@ -141,7 +141,7 @@ final class SandboxLevelsTest {
     Program program =
         command("cat").with(ProgramSettings.NONE.withEnvironmentArchive(Optional.of(input)));
     assertThatThrownBy(() -> run(program, true))
-        .hasMessageContainingAll("environment", "install bubblewrap");
+        .hasMessageContainingAll("environment", "run 'millrace doctor'");
   }
 
   @Test

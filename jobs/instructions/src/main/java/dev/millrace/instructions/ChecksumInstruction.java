@@ -14,7 +14,7 @@ public final class ChecksumInstruction implements Instruction {
           "checksum",
           "Prints the MD5, SHA-256 (the default) or CRC32C of each input, as md5sum does.",
           "checksum sha256 mr://lab/nci",
-          Option.choice("algorithm", List.of("md5", "sha256", "crc32c"), "The algorithm")
+          Option.choice("algorithm", List.of("md5", "sha256", "crc32c"), "The checksum algorithm")
               .word()
               .usual("sha256"));
 

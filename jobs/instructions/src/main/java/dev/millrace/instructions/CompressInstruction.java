@@ -25,8 +25,7 @@ public final class CompressInstruction implements Instruction {
               1,
               ZSTD_MOST,
               "A higher level is slower and gives a smaller file: 1 to 19 for zstd (default: 3), 1 to 9 for gzip (default: 6)"),
-          Option.choice("format", List.of("zstd", "gzip"), "The format of the output")
-              .usual("zstd"));
+          Option.choice("format", List.of("zstd", "gzip"), "The output format").usual("zstd"));
 
   @Override
   public InstructionInfo info() {
@@ -45,7 +44,7 @@ public final class CompressInstruction implements Instruction {
     }
     if (level > GZIP_MOST) {
       throw INFO.invalid(
-          "--level " + level, "gzip has levels 1 to 9 only; lower it or leave out --format gzip");
+          "--level " + level, "gzip has levels 1 to 9 only; lower it or omit --format gzip");
     }
     return new GzipCall(level);
   }

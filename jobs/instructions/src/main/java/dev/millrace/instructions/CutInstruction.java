@@ -25,20 +25,20 @@ public final class CutInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
           "cut",
-          "Takes parts of each line, as cut does. A LIST is like 1,3-5,7-.",
+          "Selects parts of each line, as cut does. A LIST looks like 1,3-5,7-.",
           "cut -d , -f 2,5- table.csv -o columns.csv",
-          Option.text("bytes", "LIST", "Take these bytes").letter("b"),
+          Option.text("bytes", "LIST", "Select these bytes").letter("b"),
           Option.text("characters", "LIST", "The same as -b").letter("c"),
-          Option.text("fields", "LIST", "Take these fields").letter("f"),
-          Option.text("delimiter", "DELIMITER", "The separator of the fields (default: a tab)")
-              .letter("d"),
-          Option.flag("only-delimited", "With -f, leave out lines without a delimiter").letter("s"),
+          Option.text("fields", "LIST", "Select these fields").letter("f"),
+          Option.text("delimiter", "DELIMITER", "The field delimiter (default: a tab)").letter("d"),
+          Option.flag("only-delimited", "With -f, skip lines that contain no delimiter")
+              .letter("s"),
           Option.flag("zero-terminated", "Lines end with a NUL, not a line feed").letter("z"),
-          Option.flag("complement", "Take everything except the LIST"),
+          Option.flag("complement", "Select everything except LIST"),
           Option.text(
               "output-delimiter",
               "TEXT",
-              "The separator of the parts in the output (default: with -f the delimiter)"));
+              "The output delimiter (default: with -f, the input delimiter)"));
 
   @Override
   public long semantics() {

@@ -21,7 +21,7 @@ public final class DecompressInstruction implements Instruction, Unpacker {
   private static final InstructionInfo INFO =
       new InstructionInfo(
           "decompress",
-          "Decompresses zstd and gzip data, recognised by its content.",
+          "Decompresses zstd or gzip data, detecting the format automatically.",
           "decompress big.log.zst -o big.log");
 
   private static final int STEP_BYTES = (int) (256 * ByteUnits.KIB);

@@ -31,14 +31,16 @@ public final class GrepInstruction implements Instruction {
           "grep",
           "Finds lines that match a basic regular expression, as grep does.",
           "grep -i -c 'time-out' mr://lab/logs/",
-          Option.flag("ignore-case", "Ignore the difference between upper and lower case")
-              .letter("i"),
+          Option.flag("ignore-case", "Ignore case").letter("i"),
           Option.flag("invert-match", "Print the lines that don't match").letter("v"),
-          Option.flag("count", "Print only the number of lines").letter("c"),
-          Option.flag("line-number", "Print the number of each line").letter("n"),
+          Option.flag("count", "Print only the number of matching lines").letter("c"),
+          Option.flag("line-number", "Prefix each line with its line number").letter("n"),
           Option.flag("only-matching", "Print only the matching parts of lines").letter("o"),
-          Option.flag("fixed-strings", "Use the pattern as plain text").letter("F"),
-          Option.text("regexp", "PATTERN", "A pattern, instead of the word before the inputs")
+          Option.flag("fixed-strings", "Treat the pattern as plain text").letter("F"),
+          Option.text(
+                  "regexp",
+                  "PATTERN",
+                  "Give the pattern as an option instead of as the first argument")
               .letter("e")
               .repeated(),
           Option.text("pattern", "PATTERN", "The text to search for").word());

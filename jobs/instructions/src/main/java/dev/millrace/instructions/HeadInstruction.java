@@ -23,7 +23,7 @@ public final class HeadInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
           "head",
-          "The first lines or bytes of each input, as head does.",
+          "Prints the first lines or bytes of each input, as head does.",
           "head -n 20 mr://lab/nci",
           Option.text("lines", "COUNT", "The number of lines")
               .letter("n")

@@ -23,7 +23,11 @@ public final class SampleInstruction implements Instruction {
           Option.text("percent", "P", "The percentage of lines, such as 0.5")
               .letter("p")
               .required(),
-          Option.number("seed", 0, Integer.MAX_VALUE, "Another seed selects other lines")
+          Option.number(
+                  "seed",
+                  0,
+                  Integer.MAX_VALUE,
+                  "The random seed. Change it to select different lines")
               .usual("0"));
 
   private static final double ALL_PERCENT = 100;

@@ -16,23 +16,23 @@ public final class SplitInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
           "split",
-          "Cuts one input into files with the names of split (xaa, xab …). The default is 1,000 lines per file.",
+          "Splits one input into files named xaa, xab and so on, as split does. The default is 1,000 lines per file.",
           "split -b 1G mr://lab/image -o mr://lab/parts/",
           true,
           List.of(
-              Option.text("lines", "N", "The lines of each file").letter("l"),
-              Option.text("bytes", "SIZE", "The bytes of each file, such as 100M").letter("b"),
+              Option.text("lines", "N", "The number of lines per file").letter("l"),
+              Option.text("bytes", "SIZE", "The size of each file, such as 100M").letter("b"),
               Option.text(
-                      "line-bytes", "SIZE", "The most bytes of each file, which has whole lines")
+                      "line-bytes",
+                      "SIZE",
+                      "The maximum size of each file, without splitting lines")
                   .letter("C"),
-              Option.text(
-                      "suffix-length",
-                      "N",
-                      "The number of letters after the prefix (default: 2 or more)")
+              Option.text("suffix-length", "N", "The suffix length (default: 2, growing as needed)")
                   .letter("a"),
-              Option.flag("numeric-suffixes", "Use digits instead of these letters").letter("d"),
-              Option.text("additional-suffix", "TEXT", "The end of all names"),
-              Option.text("prefix", "TEXT", "The beginning of all names").usual("x")));
+              Option.flag("numeric-suffixes", "Use numeric suffixes instead of letters")
+                  .letter("d"),
+              Option.text("additional-suffix", "TEXT", "Text to append to every file name"),
+              Option.text("prefix", "TEXT", "The file name prefix").usual("x")));
 
   private static final long USUAL_LINES = 1000;
 

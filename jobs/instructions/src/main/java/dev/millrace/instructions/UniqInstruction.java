@@ -21,13 +21,13 @@ public final class UniqInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
           "uniq",
-          "Prints one line for each run of equal lines, as uniq does.",
+          "Removes adjacent duplicate lines, as uniq does.",
           "uniq -c sorted.txt",
-          Option.flag("count", "Print the length of the run before each line").letter("c"),
+          Option.flag("count", "Prefix each line with its number of occurrences").letter("c"),
           Option.flag("repeated", "Print only lines that are repeated").letter("d"),
           Option.flag("unique", "Print only lines that are not repeated").letter("u"),
-          Option.flag("all-repeated", "Print all lines of each run of repeated lines").letter("D"),
-          Option.flag("ignore-case", "Compare letters without their case").letter("i"),
+          Option.flag("all-repeated", "Print all duplicate lines").letter("D"),
+          Option.flag("ignore-case", "Ignore case").letter("i"),
           Option.flag("zero-terminated", "Lines end with a NUL, not with a line feed").letter("z"),
           count("skip-fields", "f", "Don't compare the first N fields"),
           count("skip-chars", "s", "Don't compare the first N bytes, after the skipped fields"),
@@ -46,7 +46,7 @@ public final class UniqInstruction implements Instruction {
   public Call call(Options options) {
     boolean all = options.has("all-repeated");
     if (all && options.has("count")) {
-      throw INFO.invalid("-D and -c", "all lines of a run have no count of their own");
+      throw INFO.invalid("-D and -c", "printing all duplicate lines with counts is meaningless");
     }
     return new UniqCall(
         options.has("count"),

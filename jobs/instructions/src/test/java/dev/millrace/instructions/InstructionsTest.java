@@ -42,7 +42,7 @@ final class InstructionsTest {
     assertSuggests("decompres", "did you mean 'decompress'?");
     assertSuggests("check", "did you mean 'checksum'?");
     assertSuggests("sed", "choose one of archive, checksum, compress, count, cut");
-    assertSuggests("sed", "any other command runs with --exec CMD");
+    assertSuggests("sed", "to run any other command, use --exec CMD");
     assertSuggests("", "choose one of");
     assertSuggests("x".repeat(100_000), "choose one of");
   }

@@ -152,7 +152,7 @@ final class UnpackTest {
       assertThatThrownBy(() -> answer(program.with(UNPACK), truncated))
           .hasMessageContaining("'f0': it ends in the middle of a gzip member");
       assertThatThrownBy(() -> answer(program.with(UNPACK), bzip2))
-          .hasMessageStartingWith("--unpack 'f0': it is compressed, but not by gzip or zstd");
+          .hasMessageStartingWith("--unpack 'f0': it is compressed, but not with gzip or zstd");
     }
     assertThatThrownBy(() -> answer(instruction("decompress").with(UNPACK), truncated))
         .hasMessageContaining("does that itself");

@@ -3,25 +3,25 @@ package dev.millrace.program;
 /// What a worker finds when it looks at the input of a command. Tasks count the inputs of each
 /// kind, so that the job can say how it was cut.
 public enum InputKind {
-  LINES("text, cut between lines"),
-  CSV("a table, cut between the rows of CSV"),
-  FASTA("FASTA, cut between sequences"),
-  FASTQ("FASTQ, cut between reads"),
-  SDF("SDF, cut between molecules"),
-  VCF("VCF, cut between variants"),
-  SAM("SAM, cut between alignments"),
+  LINES("text, split at line breaks"),
+  CSV("a CSV table, split between rows"),
+  FASTA("FASTA, split between sequences"),
+  FASTQ("FASTQ, split between reads"),
+  SDF("SDF, split between molecules"),
+  VCF("VCF, split between variants"),
+  SAM("SAM, split between alignments"),
 
   /// Text in which no second record begins after the first piece.
-  ONE_RECORD("not cut, because no place between two records was found"),
-  DOCUMENT("a JSON or XML document, not cut"),
-  WIDE_TEXT("UTF-16 or UTF-32 text, not cut"),
+  ONE_RECORD("not split, because no record boundary was found"),
+  DOCUMENT("a JSON or XML document, not split"),
+  WIDE_TEXT("UTF-16 or UTF-32 text, not split"),
 
   /// The input is compressed by gzip or zstd.
-  COMPRESSED("compressed, not cut; --unpack gives the command the decompressed bytes"),
+  COMPRESSED("compressed, not split; use --unpack to decompress it for the command"),
 
   /// The input is compressed by a method that Millrace can't unpack.
-  ARCHIVE("compressed, not cut"),
-  BINARY("binary, not cut");
+  ARCHIVE("compressed, not split"),
+  BINARY("binary, not split");
 
   private final String words;
 

@@ -114,14 +114,14 @@ public final class RunNotes {
         && !program.settings().asFile()
         && !Placeholder.replace(text).equals(text)) {
       notes.add(
-          "standard input was empty, because {} stands for the path of the input: --keep-braces leaves {} to the command, as xargs needs, and --as-file says that you mean the path");
+          "standard input was empty, because {} was replaced with the input's path: --keep-braces passes {} through unchanged (for xargs), and --as-file confirms that you want the path");
     }
     List<String> forms = Placeholder.unsupported(text);
     if (!forms.isEmpty()) {
       notes.add(
           String.join(", ", forms)
               + (forms.size() == 1 ? " is" : " are")
-              + " not replaced, only {} is: make names in the shell, such as \"${MILLRACE_INPUT%.*}\"");
+              + " not replaced, only {} is: build other names in the shell, such as \"${MILLRACE_INPUT%.*}\"");
     }
     return notes;
   }
@@ -143,7 +143,7 @@ public final class RunNotes {
     }
     if (sum(pieces, WITHOUT_HEADER) > 0) {
       notes.add(
-          "only the first piece of a file got its header, so that the header is not taken for data again: --header-prefix gives it to each piece");
+          "only the first piece of each file received the header, to avoid it being processed repeatedly as data: --header-prefix passes it to every piece");
     }
     if (sum(pieces, OWN_HEADERS) > 1) {
       notes.add(
@@ -184,7 +184,9 @@ public final class RunNotes {
       long count = sum(pieces, kind.counter());
       if (count > 0) {
         String hint =
-            kind == InputKind.CSV && !headed ? "; --header 1 gives each piece the first row" : "";
+            kind == InputKind.CSV && !headed
+                ? "; --header 1 passes the first row to every piece"
+                : "";
         notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.words() + hint);
       }
     }
@@ -200,8 +202,9 @@ public final class RunNotes {
     long runs = pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(RUNS, 1L)).sum();
     return cut && runs > 1 && command.reduce().isEmpty()
         ? Optional.of(
-            runs
-                + " runs of the command each saw only a piece: if it needs the whole file, as sort and wc do, add --split whole, or combine what the runs print with --reduce")
+            "the command ran "
+                + runs
+                + " times, each time on only a piece of the input: if it needs the whole file, as sort and wc do, add --split whole, or combine the outputs with --reduce")
         : Optional.empty();
   }
 

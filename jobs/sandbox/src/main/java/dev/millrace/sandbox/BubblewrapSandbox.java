@@ -159,7 +159,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
       return stopped(
           IsolationProperty.HOST_FILES,
           "none of " + facts.publicFolders() + " can be created so that all users can enter it",
-          "let root create one of them");
+          "create one of them as root");
     }
     try {
       return testBestLevel(open, HostView.of(Path.of("/"), clock).with(shared.folders()));
@@ -308,7 +308,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     if (!complete().level().hasNamespaces()) {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
-          "--environment: it needs bubblewrap, which this machine can't use: install it, and see 'millrace doctor'");
+          "--environment: it needs bubblewrap, which this machine can't use: run 'millrace doctor' to see why and how to fix it");
     }
     return resources().newEnvironmentFolder();
   }

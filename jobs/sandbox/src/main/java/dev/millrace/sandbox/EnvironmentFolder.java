@@ -39,7 +39,7 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, boolean writable
           || TAKEN.matcher(prefix.toString()).matches()
           || prefixes.stream().filter(prefix::startsWith).count() > 1) {
         throw MillraceException.invalid(
-            "it was made in '%s', a path that the sandbox needs itself: make it in another folder, or pack it with conda-pack"
+            "it was created in '%s', a path that the sandbox reserves: create it in another folder, or pack it with conda-pack"
                 .formatted(Text.printable(prefix.toString())));
       }
     }

@@ -61,8 +61,7 @@ final class GroupsFinder {
       return v2(mounts.v2().get());
     }
     return new NoGroups(
-        "no control groups are mounted",
-        "mount -t cgroup2 none /sys/fs/cgroup, or boot with systemd");
+        "no cgroups are mounted", "mount -t cgroup2 none /sys/fs/cgroup, or boot with systemd");
   }
 
   private ControlGroups v1(Map<Controller, GroupMounts.Place> places) throws IOException {

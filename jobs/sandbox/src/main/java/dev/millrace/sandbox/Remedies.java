@@ -10,9 +10,9 @@ final class Remedies {
   static final String INSTALL_UTIL_LINUX =
       "apt install util-linux (elsewhere: the package that has setpriv)";
   static final String REPORT =
-      "update bubblewrap and the kernel; if the problem stays, report it with both versions";
+      "update bubblewrap and the kernel; if the problem persists, report it with both versions";
   static final String NO_REUSE =
-      "none is needed: each run gets a new sandbox, which only makes short runs slower";
+      "no action is needed: each task gets a new sandbox, which only slows down short tasks";
   static final String BUSY =
       "the machine was too busy for the test: test again when its load is lower";
 
@@ -48,7 +48,7 @@ final class Remedies {
           .formatted(CONTAINER_OPTIONS);
 
   static final String LANDLOCK =
-      "install bubblewrap, or use Linux 5.13 or later with 'landlock' in the boot parameter lsm=";
+      "fix the bubblewrap problem that 'millrace doctor' reports, or use Linux 5.13 or later with 'landlock' in the lsm= boot parameter";
 
   /// How bubblewrap fails if the machine forbids namespaces, or a container's seccomp filter
   /// refuses any step of their set-up.
@@ -76,10 +76,10 @@ final class Remedies {
   /// @param why the error message of bubblewrap
   static String namespaces(String why, MachineFacts facts) {
     if (facts.setting(COUNT_SETTING).filter("0"::equals).isPresent()) {
-      return "as root: sysctl -w user.max_user_namespaces=10000, and the same in /etc/sysctl.d";
+      return "as root: sysctl -w user.max_user_namespaces=10000, and make it permanent in /etc/sysctl.d";
     }
     if (facts.setting(CLONE_SETTING).filter("0"::equals).isPresent()) {
-      return "as root: sysctl -w kernel.unprivileged_userns_clone=1, and the same in /etc/sysctl.d";
+      return "as root: sysctl -w kernel.unprivileged_userns_clone=1, and make it permanent in /etc/sysctl.d";
     }
     if (why.contains("Unknown option")) {
       return NEWER_BUBBLEWRAP;
@@ -91,7 +91,7 @@ final class Remedies {
     }
     // house: the words of bubblewrap again
     if (why.contains("ENOSPC") || why.contains("No space left on device")) {
-      return "user namespaces are used up or forbidden: as root: sysctl -w user.max_user_namespaces=10000, and the same in /etc/sysctl.d";
+      return "user namespaces are used up or forbidden: as root: sysctl -w user.max_user_namespaces=10000, and make it permanent in /etc/sysctl.d";
     }
     if (why.contains("No permissions to creat")
         || why.contains("does not support user namespaces")) {

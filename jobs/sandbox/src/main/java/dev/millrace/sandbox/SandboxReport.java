@@ -91,7 +91,7 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
             .orElseThrow(() -> new IllegalStateException("bug: nothing is refused"));
     String remedy =
         missing.remedy().lines().map(String::strip).reduce((a, b) -> a + " " + b).orElse("");
-    return "sandbox, %s: %s: %s ('millrace doctor' shows all)"
+    return "sandbox, %s: %s: %s (see 'millrace doctor' for details)"
         .formatted(missing.name(), missing.detail(), remedy);
   }
 }

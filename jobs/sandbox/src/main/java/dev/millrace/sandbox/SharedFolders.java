@@ -60,11 +60,11 @@ public final class SharedFolders {
       }
       for (Path own : secret) {
         if (overlap(Files.exists(own) ? own.toRealPath() : own, real)) {
-          return Optional.of("would show files of Millrace in " + own);
+          return Optional.of("would expose Millrace's files in " + own);
         }
       }
       return root && !ShownFiles.othersMayEnter(real)
-          ? Optional.of("can't be entered by all users, and programs run without rights")
+          ? Optional.of("is not accessible to all users, and programs run as an unprivileged user")
           : Optional.empty();
     } catch (IOException e) {
       return Optional.of("can't be read: " + e.getMessage());

@@ -107,8 +107,8 @@ final class BubblewrapSandboxTest {
             Path.of("/"), "belongs to the system",
             Path.of("/etc"), "belongs to the system",
             Path.of("/proc/sys"), "belongs to the system",
-            temp.resolve("above"), "would show files of Millrace",
-            temp.resolve("link/keys"), "would show files of Millrace",
+            temp.resolve("above"), "would expose Millrace's files",
+            temp.resolve("link/keys"), "would expose Millrace's files",
             temp.resolve("missing"), "does not exist");
 
     refused.forEach((folder, why) ->

@@ -262,7 +262,7 @@ final class CgroupsV2Test {
   @Test
   void withoutAnyTreeNothingIsLimited() throws IOException {
     ControlGroups none = open(facts().mounts(""));
-    assertThat(none.detail()).isEqualTo("no control groups are mounted");
+    assertThat(none.detail()).isEqualTo("no cgroups are mounted");
     ControlGroup group = none.make("a1");
     group.limit(Sandboxes.LIMITS);
     assertThat(group.joins()).isEmpty();

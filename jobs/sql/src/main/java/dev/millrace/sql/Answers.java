@@ -89,6 +89,6 @@ public record Answers(List<String> typed) {
 
   private static MillraceException invalid(String answer, String form) {
     return MillraceException.invalid(
-        "--answer '" + Text.printable(answer) + "': not valid: write " + form);
+        "--answer '" + Text.printable(answer) + "': not valid: use " + form);
   }
 }

@@ -41,7 +41,7 @@ public final class ColumnReferences {
         if (!certain || aliases.contains(written) || renamed.containsValue(written)) {
           throw new MillraceException(
               ErrorCode.BAD_INPUT,
-              "sql: the name %s is ambiguous, because a file has columns that differ only in case: write %s for that file's column, and change the case of the name where it means something else"
+              "sql: the name %s is ambiguous, because a file has columns that differ only in case: use %s for that file's column, and change the case of the name where it means something else"
                   .formatted(Text.printable(written), Text.printable(SqlQuotes.identifier(name))));
         }
         replacements.put(token, SqlQuotes.identifier(name));

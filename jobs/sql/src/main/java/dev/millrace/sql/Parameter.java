@@ -45,7 +45,7 @@ public record Parameter(String name, String type, Optional<String> value) {
   public static Parameter parse(String word) {
     Matcher parts = WORD.matcher(word);
     if (!parts.matches()) {
-      throw invalid(word, "not valid: write NAME:TYPE=VALUE");
+      throw invalid(word, "not valid: use NAME:TYPE=VALUE");
     }
     return new Parameter(parts.group(1), parts.group(2), Optional.ofNullable(parts.group(3)));
   }

@@ -45,7 +45,8 @@ final class Placeholders {
         if (i > 0
             && (tokens.get(i - 1).is("from") || tokens.get(i - 1).is("join"))
             && parameter.value().orElse("").startsWith(StoredName.SCHEME)) {
-          throw Parameter.invalid(name, "it can't name a file: write the name into the query");
+          throw Parameter.invalid(
+              name, "a parameter can't be used as a file name: put the name directly in the query");
         }
         unused.remove(name);
         text.append(sql, copied, mark.start());
@@ -56,7 +57,7 @@ final class Placeholders {
     if (!unused.isEmpty()) {
       throw Parameter.invalid(
           unused.iterator().next(),
-          "the query has no place for it: write ? or $name there, without quotes");
+          "the query has no placeholder for it: write ? or $name there, without quotes");
     }
     return text.append(sql, copied, sql.length()).toString();
   }

@@ -111,14 +111,14 @@ public record Query(
       if (name.meansInputs()) {
         throw QueryText.invalid(
             "'{}' stands for the files of a rule or of 'millrace run'",
-            "name the files here as 'mr://BUCKET/KEY'");
+            "specify the files here as 'mr://BUCKET/KEY'");
       }
       KeySelection keys = name.keys();
       if (output.isPresent()
           && output.get().bucket().equals(name.bucket())
           && keys.selects(output.get().key().value())) {
         throw QueryText.invalid(
-            "its output would be among its inputs '" + Text.printable(name.text()) + "'",
+            "its output would also match its input '" + Text.printable(name.text()) + "'",
             "choose another output");
       }
       if (keys.single()) {

@@ -166,7 +166,7 @@ public final class QueryText {
     }
     all.removeIf(List::isEmpty);
     if (all.isEmpty()) {
-      throw invalid("it is empty", "write one such as select * from 'mr://BUCKET/KEY'");
+      throw invalid("it is empty", "use a value such as select * from 'mr://BUCKET/KEY'");
     }
     return all;
   }
@@ -175,10 +175,12 @@ public final class QueryText {
     if (!(last ? QUERIES : PREPARATIONS).contains(first.keyword())) {
       String start = "begins with '" + Text.printable(first.value()) + "'";
       throw last
-          ? invalid("its last statement " + start, "end with a SELECT, whose result -o can store")
+          ? invalid(
+              "its last statement " + start,
+              "end the query with a SELECT, and use -o to store its result")
           : invalid(
               "a statement before the last " + start,
-              "only prepare tables or macros there with CREATE, or SET the time zone");
+              "earlier statements can only CREATE tables or macros, or SET the time zone");
     }
   }
 
@@ -246,7 +248,7 @@ public final class QueryText {
       before = token.name();
     }
     if (scopes.size() != 1) {
-      throw invalid("its brackets do not match", "close each one that it opens");
+      throw invalid("its brackets do not match", "check for a missing or extra bracket");
     }
     return Token.replace(sql, copies);
   }
@@ -263,7 +265,8 @@ public final class QueryText {
     } else if (READER.matcher(scope.function).matches()) {
       if (name.contains("[")) {
         throw invalid(
-            scope.function + " would take the [ in a name for a wildcard", "write ? in its place");
+            scope.function + " would treat the [ in a file name as a wildcard",
+            "write ? in its place");
       }
       rawFiles.add(StoredName.parse(name));
       readsRawCsv |= CSV_READERS.contains(scope.function);

@@ -122,7 +122,11 @@ record Token(Kind kind, String value, int start, int end) {
 
   private static MillraceException unclosed(String what, String sql, int start) {
     return QueryText.invalid(
-        "the " + what + " in line " + sql.substring(0, start + 1).lines().count() + " does not end",
+        "the "
+            + what
+            + " in line "
+            + sql.substring(0, start + 1).lines().count()
+            + " is not closed",
         "close it");
   }
 }

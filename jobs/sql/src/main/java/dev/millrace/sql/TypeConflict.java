@@ -8,7 +8,7 @@ public enum TypeConflict {
   ZONES(
       "some of its times have a zone, and others have none",
       "give them the query's zone, UTC by default"),
-  DIGITS("no type of number keeps the digits of all its values", "round them"),
+  DIGITS("no numeric type can hold all of its values exactly", "round them"),
   RANGE(
       "some of its times have nanoseconds, and others lie outside the years 1678 to 2261",
       "round them to microseconds"),

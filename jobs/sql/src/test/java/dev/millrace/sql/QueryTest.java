@@ -37,7 +37,7 @@ final class QueryTest {
     var output = ObjectRef.current(new BucketName("lab"), new ObjectKey("in/sum.csv"));
     assertThatThrownBy(
             () -> QUERY.request(Optional.of(output), JobOptions.USUAL, JobRequest.Reuse.ALLOWED))
-        .hasMessageContaining("among its inputs");
+        .hasMessageContaining("would also match its input");
   }
 
   @Test

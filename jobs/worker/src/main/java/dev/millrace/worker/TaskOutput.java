@@ -60,7 +60,7 @@ abstract sealed class TaskOutput extends OutputStream
     if (length > order.mostBytes() - writtenBytes) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "%s: it writes more than the %s allowed for %s of input: if that is right, allow more with --max-output"
+          "%s: it writes more than the %s allowed for %s of input: if this is expected, allow more with --max-output"
               .formatted(
                   subject(),
                   ByteUnits.format(order.mostBytes()),

@@ -130,7 +130,8 @@ public final class BalancerClient implements AutoCloseable {
 
   private static MillraceException none() {
     return new MillraceException(
-        ErrorCode.UNAVAILABLE, "cluster: no balancer runs its jobs now: see 'millrace balancers'");
+        ErrorCode.UNAVAILABLE,
+        "cluster: no balancer (job scheduler) is available: see 'millrace balancers'");
   }
 
   /// Breaks off the calls that are under way.

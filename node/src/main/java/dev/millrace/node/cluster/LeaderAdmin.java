@@ -238,7 +238,7 @@ public final class LeaderAdmin implements ClusterAdmin {
         if (node.format() < newest) {
           throw refusal(
               node.member().id(),
-              "it has not reported that it knows format " + newest,
+              "it has not reported that it supports format " + newest,
               "start it with the new version, or remove it");
         }
       }
@@ -262,7 +262,7 @@ public final class LeaderAdmin implements ClusterAdmin {
     if (!changing.compareAndSet(false, true)) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "cluster: another change of its members is under way: try again when that is done");
+          "cluster: another membership change is in progress: try again when it has finished");
     }
     try {
       change.run();

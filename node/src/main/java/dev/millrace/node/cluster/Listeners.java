@@ -66,25 +66,26 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     if (!Endpoint.isStandardHost(host)) {
       throw wrong(
           host,
-          "not an IP address, nor a host name of only letters, digits, '-' and '.': name this machine's IP address, without a port, with --listen or cluster.advertise");
+          "not an IP address, nor a host name of only letters, digits, '-' and '.': specify this machine's IP address, without a port, with --listen or cluster.advertise");
     }
     if (resolve(host).isAnyLocalAddress()) {
       throw wrong(
           host,
-          "other machines can't reach a node by it: name an address of this machine with --listen, or set cluster.advertise");
+          "other machines can't connect to this address: specify this machine's network address with --listen, or set cluster.advertise");
     }
     if (Hosts.literal(host).isEmpty()
         && resolve(host).isLoopbackAddress()
         && master.filter(other -> !resolve(other).isLoopbackAddress()).isPresent()) {
       throw wrong(
           host,
-          "on this machine it stands for "
+          "it resolves to "
               + resolve(host).getHostAddress()
-              + " (see /etc/hosts), where other machines can't reach a node: name this machine's address in the network with --listen, or give --listen auto");
+              + " on this machine (see /etc/hosts), which other machines can't reach: specify this machine's network address with --listen, or use --listen auto");
     }
     if (!isFree(bind, 0)) {
       throw wrong(
-          bind, "not an address of this machine: name one with --listen ('ip address' lists them)");
+          bind,
+          "not an address of this machine: specify one with --listen ('ip address' lists them)");
     }
     String apiBind = wanted.apiBind().orElse(bind);
     Ports ports = new Ports(new HashSet<>(), Files.exists(file), pid);
@@ -173,7 +174,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     try {
       return InetAddress.getByName(host);
     } catch (UnknownHostException e) {
-      throw wrong(host, "no such host: write an address without a port, such as 10.0.0.1");
+      throw wrong(host, "no such host: use an address without a port, such as 10.0.0.1");
     }
   }
 

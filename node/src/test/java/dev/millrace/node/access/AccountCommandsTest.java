@@ -31,7 +31,8 @@ final class AccountCommandsTest {
     run("mb lab", 0);
     assertThat(run("users add anna --password-stdin", 0))
         .contains("anna (read,write,delete,share)");
-    assertThat(run("users add lab", 0)).contains("exists already, so the account has no right");
+    assertThat(run("users add lab", 0))
+        .contains("already exists, so the new account was not given access");
     assertThat(run("users add Bo", 1)).contains("not a valid name");
     assertThat(run("users grant anna lab/=scans read,write", 0))
         .contains("lab/=scans/ (read,write)");
@@ -73,7 +74,7 @@ final class AccountCommandsTest {
     run("users rm anna", 0);
     run("audit verify", 0);
     assertThat(run("catalog restore --to " + Instant.ofEpochMilli(before), 0))
-        .contains("stay as they were last");
+        .contains("were kept in their latest state");
     assertThatThrownBy(() -> nameOf(ofAnna)).hasMessageContaining("no token or a wrong one");
     assertThat(nameOf(ofBen)).isEqualTo("ben");
     assertThat(run("audit", 0)).contains("remove-user");

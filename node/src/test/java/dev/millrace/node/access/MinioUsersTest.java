@@ -212,7 +212,8 @@ final class MinioUsersTest extends AbstractS3LabTest {
     run(0, "groups detach readers edited");
     run(0, "policies rm edited");
     assertThat(run(1, "users attach holder edited")).contains("no such policy");
-    assertThat(run(1, "users attach boss readonly")).contains("no policy binds an administrator");
+    assertThat(run(1, "users attach boss readonly"))
+        .contains("policies don't apply to administrators");
     run(0, "users attach holder readonly");
     assertAllowed("holder", "GET /lab/open");
   }
@@ -250,7 +251,7 @@ final class MinioUsersTest extends AbstractS3LabTest {
                 .signed(key("app"))
                 .send(policy.replace("\"*\"", "\"app\""))
                 .text())
-        .contains("binds only anonymous callers");
+        .contains("applies only to anonymous callers");
 
     IssuedAccessKey other = user("other");
     assertThat(request("GET /theirs/a").outcome()).startsWith("200");

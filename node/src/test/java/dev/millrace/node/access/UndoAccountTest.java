@@ -89,7 +89,7 @@ final class UndoAccountTest extends AbstractS3LabTest {
     assertThat(text("anna/d/twice")).isEqualTo("bad");
     assertThat(run(0, undo))
         .contains("restored 5 objects", "anna/d/new: it has no version", "left 2", "--delete")
-        .contains("anna/d/own: the audit log does not say");
+        .contains("anna/d/own: the audit log doesn't record");
     assertThat(List.of("twice", "deleted", "s3", "moved", "berts", "between", "own"))
         .map(name -> text("anna/d/" + name))
         .containsExactly("good", "good", "good", "good", "by bert", "by bert", "by the home");
@@ -167,7 +167,7 @@ final class UndoAccountTest extends AbstractS3LabTest {
     run("gail", 0, "mv --whole --yes --merge --conflicts replace -r gail/in gail/out");
 
     assertThat(run(1, "restore -r gail/out/ --delete -n" + then))
-        .contains("gail/out/b: its file was at gail/in/b", "would restore 1 object, remove 0");
+        .contains("gail/out/b: the file was at gail/in/b", "would restore 1 object, remove 0");
     String undo = "restore -r gail/ --by gail --delete" + then;
     assertThat(run(0, undo))
         .contains(
@@ -259,7 +259,8 @@ final class UndoAccountTest extends AbstractS3LabTest {
 
     run(0, "keep lena --old-versions always");
     for (String command : List.of(restore, restore + " -n", restore.replace(" --by lena", ""))) {
-      assertThat(run(1, command)).contains("lena/before: it may be new", "use a backup");
+      assertThat(run(1, command))
+          .contains("lena/before: it was kept because it may not be new", "use a backup");
     }
     assertThat(List.of(text("lena/before"), text("lena/reused"), text("lena/twice")))
         .containsExactly("bad", "bad", "worse");

@@ -133,7 +133,7 @@ public abstract class AbstractAdminTest {
     java.nio.file.Files.delete(folder);
     java.nio.file.Files.move(elsewhere, folder);
     assertThat(failureOf(() -> admin().removeDisk(folder.toString())))
-        .hasMessageContaining("it is back");
+        .hasMessageContaining("it is available again");
     assertThat(admin().addDisk(folder.toString()).writable()).isTrue();
     assertThat(admin().ledger(true).healthy()).isTrue();
     assertThat(failureOf(() -> admin().removeDisk(folder.toString())))
@@ -177,7 +177,7 @@ public abstract class AbstractAdminTest {
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     for (String name : List.of("full/notes", "full/notes/below")) {
       assertThat(failureOf(() -> admin().addDisk(temp.resolve(name).toString())))
-          .hasMessageContaining("not a folder in which this user can write");
+          .hasMessageContaining("not a writable folder");
     }
     restart();
     assertThat(only(admin().nodes()).disks()).hasSize(1);

@@ -137,7 +137,7 @@ final class BackupRecoveryTest {
     shell.fails("backup run");
     Files.move(temp.resolve("unplugged"), temp.resolve("usb"));
     shell.ok("backup verify");
-    assertThat(shell.fails("health")).contains("a run has failed");
+    assertThat(shell.fails("health")).contains("a backup failed");
   }
 
   @Test
@@ -189,7 +189,7 @@ final class BackupRecoveryTest {
 
     Files.createDirectory(temp.resolve("short"));
     Files.writeString(temp.resolve("short/millrace.toml"), "compute.keep-results = 7\n");
-    assertThat(shell.ok("backup restore usb KEY --home short")).contains("the saved store had 365");
+    assertThat(shell.ok("backup restore usb KEY --home short")).contains("the backup had 365");
     assertThat(shell.ok("backup resume --dry-run --home short"))
         .contains("bucket 'lab': its keep rule ends 1 of its versions");
     assertThat(shell.ok("backup status --home short")).contains("paused");
@@ -275,7 +275,8 @@ final class BackupRecoveryTest {
   void disksTakeTurnsAtOnePathAndEachFollowsANewKey() throws IOException {
     String oldKey = shell.init("usb");
     shell.snapshot();
-    assertThat(shell.fails("backup init usb --disk blue")).contains("this is its disk 'first'");
+    assertThat(shell.fails("backup init usb --disk blue"))
+        .contains("the connected disk is already registered as 'first'");
     swap("first", "blue");
     assertThat(shell.fails("backup init usb")).contains("--disk NAME");
     shell.ok("backup init usb --disk blue");
@@ -287,13 +288,15 @@ final class BackupRecoveryTest {
 
     String newKey = shell.ok("backup new-key usb");
     assertThat(shell.ok("backup run")).contains("encrypted under the new recovery key");
-    assertThat(shell.ok("health")).contains("still opens disk 'first'").doesNotContain("'blue'");
-    assertThat(shell.fails("backup ls usb KEY")).contains("another recovery key");
+    assertThat(shell.ok("health"))
+        .contains("can still decrypt disk 'first'")
+        .doesNotContain("'blue'");
+    assertThat(shell.fails("backup ls usb KEY")).contains("a different recovery key");
     swap("blue", "first");
     shell.useKey(oldKey);
     shell.ok("backup ls usb KEY");
     shell.snapshot();
-    assertThat(shell.ok("health")).doesNotContain("still opens");
+    assertThat(shell.ok("health")).doesNotContain("can still decrypt");
     shell.useKey(newKey);
     shell.ok("backup verify usb KEY");
 
@@ -364,7 +367,7 @@ final class BackupRecoveryTest {
     assertThat(shell.ok("erase --yes lab/study/note")).contains("disk 'first' of");
     shell.snapshot();
     assertThat(shell.ok("backup status"))
-        .contains("disk first can still give")
+        .contains("can still be restored from disk first")
         .doesNotContain("blue can still");
     swap("blue", "first");
     shell.snapshot();

@@ -288,20 +288,21 @@ final class BackupTest {
     assertThat(shell.fails("backup restore usb KEY --snapshot 7 --home new"))
         .contains("no snapshot '7'");
     assertThat(shell.fails("backup ls usb --home new")).contains("--recovery-key-stdin");
-    assertThat(shell.fails("backup init usb")).contains("knows it already");
+    assertThat(shell.fails("backup init usb")).contains("already uses it");
     assertThat(shell.fails("backup init home/inside")).contains("is inside the home");
     assertThat(shell.fails("backup init usb --home other")).contains("already holds a backup");
     assertThat(shell.fails("backup init usb KEY --home other")).contains("another store");
     assertThat(shell.fails("backup schedule daily --keep 0d")).contains("7d,4w,12m");
     assertThat(shell.run("backup verify --read 200%", 2)).contains("0% to 100%");
     shell.init("second");
-    assertThat(shell.fails("backup restore usb KEY --home new")).contains("another recovery key");
+    assertThat(shell.fails("backup restore usb KEY --home new"))
+        .contains("a different recovery key");
     assertThat(temp.resolve("new")).doesNotExist();
 
     Files.move(temp.resolve("second"), temp.resolve("unplugged"));
     Files.createDirectory(temp.resolve("second"));
     assertThat(shell.fails("backup run"))
-        .contains("second: no backup is there", "usb: made snapshot");
+        .contains("second: no backup was found", "usb: made snapshot");
     assertThat(temp.resolve("second")).isEmptyDirectory();
     assertThat(shell.ok("health")).contains("there is no good backup in");
   }

@@ -56,7 +56,7 @@ final class RestoredPoliciesTest {
   @Test
   void aCatalogFromItsCopiesKeepsEachDenyAndOpensNothing() {
     FolderTree.remove(temp.resolve("home/catalog"));
-    assertThat(shell.ok("catalog restore")).contains("each Deny stays: anna");
+    assertThat(shell.ok("catalog restore")).contains("Deny statements still apply: anna");
     shell.ok("users enable anna");
     assertThat(outcomes("home")).containsExactly(DENIED, "200", DENIED, DENIED);
   }

@@ -189,7 +189,7 @@ final class ClusterCommandsTest {
             {"id": "000000000000000000000000000000c1", "publicKey": "public", "secretKey": "secret",
              "gateways": [{"address": "tcp://a:1", "publicKey": "gateway"}]}
             """);
-    assertThat(run(1, "clients add camera --rights all")).contains("no such right");
+    assertThat(run(1, "clients add camera --rights all")).contains("no such permission");
     assertThat(run(1, "clients add sort --rights work")).contains("has an instruction");
     assertThat(run(0, "clients")).containsPattern("000000c1 +camera +read,write");
     assertThat(run(0, "clients --json")).containsIgnoringWhitespaces("\"name\":\"camera\"");
@@ -215,20 +215,20 @@ final class ClusterCommandsTest {
     assertThat(duties.list()).hasSize(2);
     assertThat(run(0, "masters add 00000003"))
         .containsPattern("00000003 +follower")
-        .doesNotContain("worse");
+        .doesNotContain("less reliable");
     assertThat(run(1, "masters remove 00000004")).contains("not a master");
 
     List<String> meanwhile = new CopyOnWriteArrayList<>();
     duties.duringRemoval = () -> meanwhile.add(run(1, "masters remove 00000003"));
     assertThat(run(0, "masters remove 00000002"))
-        .contains("two are worse than one")
+        .contains("two are less reliable than one")
         .doesNotContain("00000002");
-    assertThat(meanwhile).singleElement().asString().contains("another change");
+    assertThat(meanwhile).singleElement().asString().contains("another membership change");
   }
 
   @Test
   void aNodeThatIsNeededIsNotRemoved() {
-    assertThat(run(1, "remove 0000")).contains("several ids");
+    assertThat(run(1, "remove 0000")).contains("several node IDs");
     assertThat(run(1, "remove f")).contains("no such node");
     assertThat(run(2, "remove lab/file")).contains("millrace rm");
     assertThat(run(1, "remove 00000002 --lost")).contains("masters remove 00000002");
@@ -280,7 +280,7 @@ final class ClusterCommandsTest {
   void balancersSaysThatJobsWaitWithoutAPrimary() {
     assertThat(run(0, "balancers"))
         .containsPattern("primary +- ")
-        .contains("refused: 0 commands", "jobs wait");
+        .contains("refused: 0 commands", "jobs are waiting");
     assertThat(run(0, "balancers --json")).containsPattern("\"primary\" ?: ?null");
   }
 

@@ -201,7 +201,8 @@ final class ClusterKeysTest {
   void aKeyThatOnlyHalfOfTheMastersHaveIsNotUsed() {
     Holder leader = lead(start(Role.MASTER));
     lose(start(Role.MASTER));
-    assertThatThrownBy(() -> leader.shared().rotate(register)).hasMessageContaining("no majority");
+    assertThatThrownBy(() -> leader.shared().rotate(register))
+        .hasMessageContaining("didn't reach a quorum");
     assertThat(leader.keys().current()).isOne();
   }
 

@@ -82,7 +82,7 @@ final class ListenersTest {
             Optional.of("localhost"), Optional.empty(), Optional.empty(), any, any, any, any);
     assertThatThrownBy(
             () -> Listeners.choose(temp.resolve("listen"), listen, Optional.of("203.0.113.9"), 1))
-        .hasMessageContainingAll("stands for 127.0.0.1", "/etc/hosts");
+        .hasMessageContainingAll("resolves to 127.0.0.1", "/etc/hosts");
     assertThat(temp).isEmptyDirectory();
     assertThat(choose(Optional.of("localhost"), any).addresses().host()).isEqualTo("localhost");
   }

@@ -115,7 +115,7 @@ final class ConsoleAccountTest {
     ConsoleUser here = console.add("paul", Role.USER);
     ConsoleUser there = console.stranger().signIn("paul", PASSWORD);
     String next = "another good one";
-    assertThat(changePassword(here, "guess", next).text()).contains("it is wrong");
+    assertThat(changePassword(here, "guess", next).text()).contains("it is incorrect");
     assertThat(there.get("/account").status()).isEqualTo(200);
 
     assertThat(changePassword(here, PASSWORD, next).text()).contains("Changed your password");

@@ -284,7 +284,7 @@ final class ConsoleAttentionTest {
         .noneMatch(it -> it.contains("smith") || it.contains("SpO2") || it.contains("finn"));
     assertThat(mails.getFirst())
         .matches(
-            "a recording needs a look: this is not an alarm system; see https://ward.example.org/findings/\\w{32}");
+            "a recording needs review: this is not an alarm system; see https://ward.example.org/findings/\\w{32}");
     assertThat(mails.getLast()).startsWith("2 more recordings need");
     assertThat(send("mail", true)).isEmpty();
     assertThat(send("webhook", true)).hasSize(6);

@@ -116,7 +116,7 @@ final class ConsoleFileLifeTest {
     put("two/b", "private");
     String link = share("subfolder", "one/");
     Answer question = post("rename", "subfolder", "one/", "name", "two", "join", "on");
-    assertThat(question.text()).contains("is suspended, because it would also give the other");
+    assertThat(question.text()).contains("will be suspended, because it would also expose the other");
     assertThat(visit(link + "?path=a")).isEqualTo("shared");
     assertThat(user.submit(question.one("form")).text()).contains("1 link is suspended");
     put("one/b", "next patient");

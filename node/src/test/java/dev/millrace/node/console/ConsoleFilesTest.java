@@ -206,8 +206,8 @@ final class ConsoleFilesTest {
     put("names/b", "B");
     put("names/d/x", "");
     put("names/e/y", "");
-    assertThat(rename("file", "names/a", "b").text()).contains("it exists already");
-    assertThat(rename("subfolder", "names/d/", "e").text()).contains("it exists already");
+    assertThat(rename("file", "names/a", "b").text()).contains("it already exists");
+    assertThat(rename("subfolder", "names/d/", "e").text()).contains("it already exists");
     assertThat(rename("subfolder", "names/d/", "d/inner").text()).contains("inside itself");
     assertThat(rename("file", "names/a", "../a").status()).isEqualTo(400);
     assertThat(rename("file", "names/a", "n".repeat(1024)).status()).isEqualTo(400);
@@ -270,7 +270,7 @@ final class ConsoleFilesTest {
     assertThat(both.html().select(".copy input")).hasSize(1);
     // The second is a file, and must not become a link to the folder of its name.
     assertThat(user.post(share, "file", "share/b", "file", "share/d/", "newest", "on").text())
-        .contains("a folder has none");
+        .contains("folders don't have versions");
     var all = new LinkOperations.ListLinks(true, Optional.empty());
     assertThat(console.node().call(LinkOperations.LIST_LINKS, all).links())
         .singleElement()
@@ -328,7 +328,7 @@ final class ConsoleFilesTest {
     for (String action : List.of("/view", "/compare", "/download", "/image")) {
       var refusal = guest.get(Folder.urlOf(secret.ref(), action));
       assertThat(refusal.status()).as(action).isEqualTo(403);
-      assertThat(refusal.body()).as(action).contains("private/secret.png: you lack the right");
+      assertThat(refusal.body()).as(action).contains("private/secret.png: you don't have");
     }
     assertThat(guest.get(url("", "") + "&find=e").body()).doesNotContain("secret");
     var zip = guest.get(url("private/", "/zip"));

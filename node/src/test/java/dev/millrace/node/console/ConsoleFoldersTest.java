@@ -211,7 +211,7 @@ final class ConsoleFoldersTest {
                 "target",
                 target);
 
-    assertThat(move.apply("jane/full/").text()).contains("it exists already");
+    assertThat(move.apply("jane/full/").text()).contains("it already exists");
     assertThat(move.apply("jane/from/in/x/").text()).contains("inside itself");
     assertThat(move.apply("jane/to/").text()).contains("Moved 2 files to to", "1 link follows");
     assertThat(names(jane.get("/files/jane?folder=to/"))).containsExactly("in", "a");

@@ -409,7 +409,7 @@ final class ConsoleSharingTest {
     assertThat(access("jane/in/")).contains("(whoever has the link) [WRITE]");
 
     assertThat(stranger.put(link + "?name=..%2Fout", "x").status()).isEqualTo(400);
-    assertThat(stranger.put(link + "/large", "x".repeat(11)).body()).contains("room for only 10 B");
+    assertThat(stranger.put(link + "/large", "x".repeat(11)).body()).contains("only 10 B of space left");
     assertThat(stranger.put(link + "/a.txt", "new").status()).isEqualTo(201);
     assertThat(stranger.put(link + "?name=" + Url.encode("5% ü;+#"), "odd").status())
         .isEqualTo(201);

@@ -22,7 +22,7 @@ final class ConsoleVolunteersTest {
       String command = admin.post("/machines/volunteers", "name", "laptop").one("#copy").val();
       assertThat(command).matches("millrace volunteer \\S+ --token laptop:\\p{XDigit}{40}");
       assertThat(admin.post("/machines/volunteers", "name", "a b; c").text())
-          .containsIgnoringCase("not a name");
+          .containsIgnoringCase("invalid name");
       String card = "[aria-label='Volunteer laptop']";
       assertThat(admin.get("/machines").one(card).text()).contains("Invited");
 

@@ -46,9 +46,9 @@ final class UploadRoomTest {
       assertThat(visitor.put(link + "?name=a&room=10", "").status()).isEqualTo(200);
       assertThat(rows(uma)).isEmpty();
       assertThat(visitor.put(link + "?name=a&room=11", "").status()).isEqualTo(413);
-      assertThat(rows(uma)).singleElement().asString().contains("turned a file away", "quota");
+      assertThat(rows(uma)).singleElement().asString().contains("rejected a file", "quota");
       assertThat(visitor.put(link + "/a", "x".repeat(11)).body())
-          .contains("room for only 10 B")
+          .contains("only 10 B of space left")
           .doesNotContain("uma");
       uma.post("/attention/seen", "item", uma.get("/").one("#attention [name=item]").val());
       assertThat(rows(uma)).isEmpty();

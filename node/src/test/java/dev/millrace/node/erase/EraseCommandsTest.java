@@ -169,16 +169,17 @@ final class EraseCommandsTest {
     run(0, "users add doctor");
     run(0, "users grant doctor ward/in/ read");
     assertThat(run(0, "mv --whole --dry-run -r ward/in ward/out"))
-        .contains("The right of doctor", "would move");
+        .contains("The permission for doctor", "would move");
     assertThat(run(1, "mv --whole -r ward/in ward/out"))
-        .contains("The right of doctor", "add --yes");
+        .contains("The permission for doctor", "add --yes");
     assertThat(run(2, "mv --dry-run -r ward/in ward/out")).contains("need --whole");
     assertThat(run(0, "mv --whole --yes -r ward/in ward/out")).contains("moved ");
     assertThat(run(0, "ls -r --versions ward")).contains("out/a.csv").doesNotContain("in/");
 
     run(0, "put b.csv ward/taken");
     assertThat(run(1, "mv --whole --yes ward/out/a.csv ward/taken")).contains("would be replaced");
-    assertThat(run(0, "mv ward/out/a.csv ward/a.csv")).contains("earlier versions stay");
+    assertThat(run(0, "mv ward/out/a.csv ward/a.csv"))
+        .contains("earlier versions and permissions stay");
   }
 
   @Test
@@ -189,7 +190,7 @@ final class EraseCommandsTest {
     assertThat(run(1, "mv -r ward/in/ ward/out/")).contains("quota", "'mv --whole'");
     run(0, "mv --whole ward/in/a.csv ward/c.csv");
     assertThat(run(1, "mv --whole ward/c.csv ward/in/b.csv"))
-        .contains("one history at ward/in/b.csv", "add --yes");
+        .contains("will be merged at ward/in/b.csv", "add --yes");
     run(0, "mv --whole --yes ward/c.csv ward/in/b.csv");
   }
 

@@ -32,7 +32,7 @@ final class RetentionCommandsTest {
 
   @Test
   void aRuleIsStatedAndAppliedWhenTheClockIsBelieved() {
-    assertThat(run("keep lab --old-versions 30", 2)).contains("write a time such as 30d");
+    assertThat(run("keep lab --old-versions 30", 2)).contains("use a time such as 30d");
     assertThat(run("why lab/d/a --json", 0)).contains("\"keptUntilMillis\":null");
     assertThat(run("keep lab --files by-requests", 0))
         .contains("2 stored versions will be destroyed later");

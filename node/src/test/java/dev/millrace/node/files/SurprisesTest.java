@@ -33,12 +33,13 @@ final class SurprisesTest {
     run(0, "put in lab/in");
     Said first = run(0, "run mr://lab/in --exec", "wc -l");
     assertThat(first.err())
-        .contains(first.out().lines().count() + " runs", "--split whole", "--reduce");
+        .contains("ran " + first.out().lines().count() + " times", "--split whole", "--reduce");
     assertThat(run(0, "run mr://lab/in --exec", "wc -l").err())
         .contains("reused")
         .endsWith(first.err());
     assertThat(run(0, "run mr://lab/in --split lines --exec", "wc -l").err()).isEmpty();
-    assertThat(run(0, "run mr://lab/in --reduce cat --exec", "wc -l").err()).doesNotContain("runs");
+    assertThat(run(0, "run mr://lab/in --reduce cat --exec", "wc -l").err())
+        .doesNotContain("only a piece");
   }
 
   @Test
@@ -100,7 +101,7 @@ final class SurprisesTest {
     Path node = Files.writeString(folder.resolve("home/node"), "mine");
     assertThat(run(1, "ls").err()).contains("would overwrite 'node'");
     Files.delete(node);
-    assertThat(run(0, "ls").err()).contains("it has other files ('thesis.tex')");
+    assertThat(run(0, "ls").err()).contains("it contains other files ('thesis.tex')");
     assertThat(run(0, "ls").err()).isEmpty();
   }
 

@@ -46,7 +46,7 @@ final class CompanionsTest {
     pair("~a/in/b", "3", "4");
     shell.write("~a/in/lone_R2.fq", "5");
     String line = PAIRS + "~a/in/ -o ~a/out/ --exec";
-    assertThat(shell.run(0, line, BOTH)).contains("left out", "'lone_R2.fq'");
+    assertThat(shell.run(0, line, BOTH)).contains("skipped", "'lone_R2.fq'");
 
     shell.write("~a/in/b_R2.fq", "6");
     pair("~a/in/c", "7", "8");

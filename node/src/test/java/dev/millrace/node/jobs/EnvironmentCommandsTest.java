@@ -178,11 +178,11 @@ final class EnvironmentCommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "mac | conda-meta/python.json | {\"subdir\": \"osx-arm64\"} | it is for osx-arm64, and workers run Linux",
-        "win | Scripts/python.exe | MZ | it has no programs in a folder bin",
+        "mac | conda-meta/python.json | {\"subdir\": \"osx-arm64\"} | it was built for osx-arm64, but workers run Linux",
+        "win | Scripts/python.exe | MZ | it has no programs in a top-level bin folder",
         "uv | pyvenv.cfg | home = /opt/uv/bin | it needs the Python in '/opt/uv/bin'",
         "env.zip | . | PK | it is not a complete tar archive",
-        "environment.yml | . | name: lab | micromamba builds it, and is not installed"
+        "environment.yml | . | name: lab | building it requires micromamba, which is not installed"
       })
   void whatNoWorkerCanRunIsNotStored(String source, String file, String text, String message)
       throws IOException {

@@ -161,7 +161,8 @@ final class FilesByNameTest {
     assertThat(run(1, "run --exec cat --with mr://lab/open/none" + in)).contains("open/none");
     assertThat(run(2, "run --exec cat --with reference" + in)).contains("store it first");
     assertThat(run(2, "run --with mr://lab/open/in/ count" + in)).contains("only with --exec");
-    assertThat(run(2, "run --as-file --split lines --exec cat" + in)).contains("is not cut");
+    assertThat(run(2, "run --as-file --split lines --exec cat" + in))
+        .contains("passed as a whole file");
     assertThat(run(1, "run --as-file --unpack" + in + " --exec", "cat {}")).contains("--unpack");
     assertThat(run(1, "run --as-file" + in + " --exec", "cat '{}'")).contains("single quotes");
   }

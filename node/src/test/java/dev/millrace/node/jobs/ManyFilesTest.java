@@ -165,7 +165,7 @@ final class ManyFilesTest {
     assertThat(run(1, "run --each sort mr://lab/raw/ -o mr://lab/raw/sorted/"))
         .contains("an input of this job too");
     assertThat(run(1, "run --each sort mr://lab/raw/ mr://lab/more/ -o mr://lab/out/"))
-        .contains("output 'x': two inputs would write it");
+        .contains("output 'x': two inputs would write to this output");
     assertThat(folder.resolve("in/x")).hasContent("2\n1\n");
 
     run(0, "run --each compress --exclude *.zst mr://lab/raw/ -o mr://lab/raw/");

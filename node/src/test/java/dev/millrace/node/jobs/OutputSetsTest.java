@@ -43,7 +43,7 @@ final class OutputSetsTest {
     shell.write("~a/in/x", "1\n2\n");
     shell.write("~a/out/x/notes", "mine");
     assertThat(shell.run(0, split))
-        .contains("1 output is up to date", "1 file that your jobs did not write", "'x/notes'")
+        .contains("1 output is up to date", "1 file that your jobs didn't write", "'x/notes'")
         .doesNotContain("this run deletes");
     assertThat(shell.read("~a/out/"))
         .containsOnlyKeys("x/xaa", "x/xab", "x/notes", "y/xaa", "y/xab");
@@ -62,7 +62,7 @@ final class OutputSetsTest {
     shell.run(0, "run --each split -l 1 ~n/one/ -o ~n/out/");
     for (String other : List.of("-l 2 ~n/one/", "-l 2 ~n/two/")) {
       assertThat(shell.run(0, "run --each split " + other + " -o ~n/out/"))
-          .contains("another input left in 'x'");
+          .contains("a different command or input in 'x'");
     }
     shell.write("~n/out/x/", "");
     assertThat(shell.run(0, "run --each sort ~n/two/ -o ~n/out/"))

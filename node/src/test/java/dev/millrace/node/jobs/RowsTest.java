@@ -117,7 +117,7 @@ final class RowsTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "1,2/3,4 | --fresh | 1 | column '1' is not a valid name",
+        "1,2/3,4 | --fresh | 1 | column '1' is not a valid variable name",
         "BASH_ENV/$(id) | --fresh | 1 | has a meaning for the shell",
         "a,a/1,2 | --fresh | 1 | two columns have the same name",
         "a,b/1,2/3 | --fresh | 1 | line 3 has 1 cell for 2 names",
@@ -125,7 +125,7 @@ final class RowsTest {
         "a | --fresh | 1 | the table has no rows",
         "a/1 | --env a=2 | 1 | both --env and --rows set it",
         "a/1 | --unpack | 1 | its runs have no input",
-        "a/1 | --split lines | 2 | with --rows an input is not cut",
+        "a/1 | --split lines | 2 | inputs are not split when you use --rows",
         "a/1 | bad.csv | 2 | the rows are the inputs",
         "a/1 | -o bad.csv | 2 | is input and output"
       })

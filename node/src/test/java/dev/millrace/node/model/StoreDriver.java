@@ -395,7 +395,7 @@ final class StoreDriver implements AutoCloseable {
                     .collect(Collectors.joining("\n")))
             .filter(it ->
                 move.conflicts() != Conflicts.CANCEL
-                    || !(said.conflictCount() > 0 || it.contains("one history")));
+                    || !(said.conflictCount() > 0 || it.contains("version histories")));
     // One form of the console changes either the name or the place.
     if (move.via() == Via.API || !(renames || name.equals(KeyPaths.name(from.path())))) {
       return api.move(request, _ -> {});
@@ -405,7 +405,7 @@ final class StoreDriver implements AutoCloseable {
         post(
             renames ? "rename" : "move", move.from(), "name", name, "target", target, "join", "on");
     if (question.html().select("[name=conflicts]").isEmpty()) {
-      return move.conflicts() == Conflicts.CANCEL && question.text().contains("one history")
+      return move.conflicts() == Conflicts.CANCEL && question.text().contains("version histories")
           ? question.text()
           : confirm(question).text();
     }

@@ -100,7 +100,7 @@ final class LostFilesCommandsTest {
     Files.write(keys, old);
     for (String command : List.of("health", "scrub")) {
       assertThat(run(1, command))
-          .contains("master key 2 is missing", "lab/f0", "put the right key file back")
+          .contains("master key 2 is missing", "lab/f0", "restore the correct key file")
           .doesNotContain("delete");
     }
     Files.write(keys, right);

@@ -141,7 +141,7 @@ final class RecoveryTest {
                 new HomeAccess(Clock.system())
                     .undoCatalog(home, Optional.empty(), LockTimeout.none()))) {
       assertThatThrownBy(command::run)
-          .hasMessageContaining("it is newer than this Millrace")
+          .hasMessageContaining("which is newer than this Millrace supports")
           .hasMessageNotContaining("restore");
     }
     assertThat(contents()).isEqualTo(before);

@@ -74,7 +74,7 @@ final class ReplacedDiskTest {
     copy(part, temp.resolve("good"));
     assertThat(node.admin().ledger(true).healthy()).isTrue();
     assertThat(failureOf(() -> node.admin().addDisk(disk.toString())))
-        .hasMessageContaining("this node uses it already");
+        .hasMessageContaining("this node already uses it");
 
     replace(part, temp.resolve("old"));
     assertThat(node.admin().scrub().bytes()).isZero();
@@ -141,7 +141,7 @@ final class ReplacedDiskTest {
     damageTheLastFile();
     node.files().destroy(version.ref());
     assertThat(node.admin().ledger(true).problems())
-        .anyMatch(problem -> problem.remedy().contains("ends when the unused chunks are freed"));
+        .anyMatch(problem -> problem.remedy().contains("clears once the unused chunks are freed"));
   }
 
   private void damageTheLastFile() throws IOException {

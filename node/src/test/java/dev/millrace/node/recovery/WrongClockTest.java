@@ -104,6 +104,6 @@ final class WrongClockTest {
       lockFirst(node);
     }
     assertThat(HomeCommands.run(temp, "restore -r lab/ --at 2026-06-01T00:00:00Z", 1))
-        .contains("a date in the future");
+        .contains("dated in the future");
   }
 }

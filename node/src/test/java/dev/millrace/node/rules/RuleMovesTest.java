@@ -155,7 +155,7 @@ final class RuleMovesTest extends AbstractRulesTest {
     assertThat(questions("in/vip/", "done/vip/"))
         .singleElement()
         .asString()
-        .contains("Deny", "follows");
+        .contains("Deny", "will move with the files");
     move("in/vip/", "done/vip/");
     assertThat(s3.access(bucket).policy().orElseThrow().json())
         .contains("out/moved/done/vip/*")
@@ -172,7 +172,7 @@ final class RuleMovesTest extends AbstractRulesTest {
     List.of("sort", "pack").forEach(RuleMovesTest::settle);
     var _ = user("rita", "out/bed1/", Right.READ);
 
-    String gain = "For the results: rita gains the right to read.";
+    String gain = "For the results: rita gains permission to read.";
     assertThat(questions("in/bed2/w", "in/bed1/w")).containsExactly(gain);
     assertThat(questions("in/bed2/", "in/bed1/")).containsExactly(gain);
     assertThat(questions("in/bed1/v", "done/v")).singleElement().asString().contains("rita loses");
@@ -196,7 +196,7 @@ final class RuleMovesTest extends AbstractRulesTest {
     assertThat(questions("in/bed1/", "in/adams/"))
         .singleElement()
         .asString()
-        .contains("doc", "follows");
+        .contains("doc", "will move with the files");
     assertThat(lab.node().move(request("in/bed1/", "in/adams/"), _ -> {}).files()).isOne();
     assertThat(settle("beds").rule().done()).isOne();
     move("in/adams/", "done/adams/");
@@ -209,7 +209,7 @@ final class RuleMovesTest extends AbstractRulesTest {
     Millrace doc = as("doc");
     assertThat(Lab.get(doc, Lab.ref(bucket + "/out/moved/old/adams/a/cleaned.csv"))).contains("72");
     assertThatThrownBy(() -> Lab.get(doc, Lab.ref(bucket + "/out/bed1/a/cleaned.csv")))
-        .hasMessageContaining("lack the right");
+        .hasMessageContaining("don't have");
     assertThat(rows("out/cohort.csv")).containsExactly("bed1/a a.csv", "moved/old/adams/a a.csv");
   }
 
@@ -223,7 +223,7 @@ final class RuleMovesTest extends AbstractRulesTest {
 
     assertThat(nurse.move(request("in/one/", "in/adams/"), _ -> {}).links()).isOne();
     assertThat(nurse.call(MoveOperations.PLAN, request("in/two/", "in/baker/")).effects())
-        .anyMatch(it -> it.text().contains("out/two/ stay, and cover the next results"))
+        .anyMatch(it -> it.text().contains("out/two/ stay there, and will apply to future results"))
         .anyMatch(it -> it.outcome() == Outcome.LOSES && it.text().contains("link"));
     var _ = nurse.move(request("in/two/", "in/baker/"), _ -> {});
     assertThat(settle("sort").rule().done()).isEqualTo(2);

@@ -43,7 +43,7 @@ final class RuleOutputsTest extends AbstractRulesTest {
 
     RuleStatus beds = settle("beds").rule();
     assertThat(rows("out/cohort.csv")).containsExactly("bed bed.csv", "own/rejects rejects.csv");
-    assertThat(beds.note().orElseThrow()).contains("leaves out the results");
+    assertThat(beds.note().orElseThrow()).contains("skips analysis results");
     settle("all");
     assertThat(files("sorted/")).containsExactly("sorted/bed.csv", "sorted/own/rejects.csv");
     assertThat(settle("named").rule().done()).isEqualTo(2);

@@ -67,7 +67,8 @@ public final class RulesTest extends AbstractRulesTest {
   @Test
   void aRuleThatCouldNeverWorkIsRefused() {
     assertThatThrownBy(() -> add("a", "in/", "in/out/", COMPRESS)).hasMessageContaining("cycle");
-    assertThatThrownBy(() -> add("a", "in", "out/", COMPRESS)).hasMessageContaining("one file");
+    assertThatThrownBy(() -> add("a", "in", "out/", COMPRESS))
+        .hasMessageContaining("must be a folder or pattern");
     assertThatThrownBy(() -> add("a b", "in/", "out/", COMPRESS)).hasMessageContaining("name");
     assertThatThrownBy(
             () -> add("a", "in/", "out/", new Program.Instruction("compress", List.of("--wrong"))))
@@ -134,7 +135,7 @@ public final class RulesTest extends AbstractRulesTest {
     RuleDetails first = settle("beds");
     assertThat(first.incomplete())
         .extracting(RuleInput::reason)
-        .containsExactly("it waits for signals.dat");
+        .containsExactly("it is waiting for signals.dat");
     assertThat(first.failures()).singleElement().asString().contains("doubt.csv", "day-first");
 
     put("in/signals.dat", "AAAAAAAA");

@@ -180,7 +180,7 @@ final class SqlRouteTest {
           .contains("parameter");
     }
     assertThat(failure(ask("{`query`: `from ?`, `parameters`: [`mr://lab/in/a.csv`]}")))
-        .contains("can't name a file");
+        .contains("can't be used as a file name");
     assertThat(failure(ask("select 1"))).contains("not valid JSON");
     assertThat(failure(ask("[" + "{},".repeat(20_000)))).startsWith("413 TOO_LARGE");
     assertThat(failure(send(reader, "POST /sql", "select 1", "Accept", "image/png")))

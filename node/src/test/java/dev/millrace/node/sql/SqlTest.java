@@ -121,7 +121,7 @@ final class SqlTest {
     shell.write("~seen.jsonl", "{\"a\":1}\n");
     shell.write("~unseen.csv", "a\n1\n");
     assertThat(sql(1, "", "from '~seen.jsonl', read_csv('mr:' || '//lab/own/unseen.csv')"))
-        .contains("reads only stored files");
+        .contains("can only read stored files");
     assertThat(sql(1, "", "set enable_external_access = true; select 1")).contains("locked");
     assertThat(
             rows(

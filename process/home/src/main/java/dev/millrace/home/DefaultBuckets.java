@@ -34,7 +34,7 @@ public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Con
       s3.change(Caller.HOME, name, "set-bucket-policy", it -> it.withPolicy(policy));
     } else if ((bucket.download() || bucket.upload()) && s3.access(name).policy().isEmpty()) {
       say.accept(
-          "The bucket '%s' exists already, and stays without a policy: 'mc anonymous set' gives it one"
+          "The bucket '%s' already exists, so no policy was applied: set one with 'mc anonymous set'"
               .formatted(name));
     }
     if (made && asAtMinio) {

@@ -53,7 +53,7 @@ public final class FolderBuckets {
     try {
       name = new BucketName(folder.getName());
     } catch (MillraceException e) {
-      buckets.say().accept(shown + " becomes no bucket: " + e.getMessage());
+      buckets.say().accept(shown + " was not turned into a bucket: " + e.getMessage());
       return;
     }
     buckets.make(new DefaultBucket(name, false, false));
@@ -63,7 +63,7 @@ public final class FolderBuckets {
           .say()
           .accept(
               shown
-                  + " has files, which are not in its bucket: store them with 'millrace put' or an S3 client");
+                  + " contains files that were not added to its bucket: upload them with 'millrace put' or an S3 client");
     }
   }
 }

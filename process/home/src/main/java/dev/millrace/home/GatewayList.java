@@ -123,7 +123,7 @@ public final class GatewayList {
     }
     throw new MillraceException(
         ErrorCode.CONFIGURATION,
-        "file %s: '%s' is not an address: write http://HOST:PORT in each line"
+        "file %s: '%s' is not an address: use http://HOST:PORT in each line"
             .formatted(file, Text.printable(line)));
   }
 }

@@ -163,7 +163,7 @@ public final class Home implements AutoCloseable {
     if (number != ALONE && number != IN_CLUSTER && !knownFeature) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,
-          "home %s: it is newer than this Millrace, which does not know its format %s: nothing was changed; use the version of Millrace that wrote it, or a later one"
+          "home %s: it uses format %s, which is newer than this Millrace supports: nothing was changed; use the version of Millrace that wrote it, or a later one"
               .formatted(file.getParent(), Text.printable(format[2])));
     }
     return number;
@@ -225,13 +225,13 @@ public final class Home implements AutoCloseable {
     if (inCluster) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,
-          "home %s: it is a part of a cluster, and can't be opened by itself: start its node with 'millrace up'"
+          "home %s: it is part of a cluster, and can't be opened by itself: start its node with 'millrace up'"
               .formatted(folder));
     }
     if (Files.exists(cluster()) && !Files.exists(catalog()) && !Files.exists(firstDisk())) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,
-          "home %s: it began to enter a cluster: repeat 'millrace up' with --join or --cluster, or remove its folder 'cluster' to use it by itself"
+          "home %s: it didn't finish joining a cluster: rerun 'millrace up' with --join or --cluster, or delete its 'cluster' folder to use it as a standalone node"
               .formatted(folder));
     }
   }

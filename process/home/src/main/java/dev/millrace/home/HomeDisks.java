@@ -80,7 +80,7 @@ public final class HomeDisks {
   public static Path checked(String path) {
     if (path.isBlank() || path.indexOf('\n') >= 0 || !Path.of(path).isAbsolute()) {
       throw MillraceException.invalid(
-          "disk '" + path + "': not an absolute path: write one that begins with /");
+          "disk '" + path + "': not an absolute path: use one that begins with /");
     }
     return Path.of(path).normalize();
   }
@@ -103,7 +103,7 @@ public final class HomeDisks {
 
   private static MillraceException unusable(Path folder, @Nullable IOException cause) {
     return MillraceException.invalid(
-        "disk %s: not a folder in which this user can write, nor can one be made there: name another"
+        "disk %s: it is not a writable folder, and can't be created: choose another path"
             .formatted(folder),
         cause);
   }

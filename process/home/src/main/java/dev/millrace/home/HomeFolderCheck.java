@@ -54,12 +54,12 @@ public final class HomeFolderCheck {
     if (List.of(names).contains(".minio.sys")) {
       throw refusal(
           folder,
-          "it holds the data of MinIO, which Millrace can't read: use an empty folder, and copy from the running MinIO with 'millrace import s3'");
+          "it contains MinIO data, which Millrace can't read directly: use an empty folder, and copy the data from the running MinIO server with 'millrace import s3'");
     }
     if (PrivateFile.ignoresModes(folder)) {
       throw refusal(
           folder,
-          "its file system keeps no permissions, as exFAT and FAT don't, so every user could read the keys: put the home on another one, such as ext4 or XFS; this disk can still hold backups");
+          "its file system doesn't support permissions (exFAT and FAT don't), so any user could read the keys: put the home on a file system such as ext4 or XFS; you can still use this disk for backups");
     }
     List<String> others =
         Stream.of(names)
@@ -69,7 +69,7 @@ public final class HomeFolderCheck {
     if (others.isEmpty()) {
       return;
     }
-    String found = "it has other files (" + shown(others) + ")";
+    String found = "it contains other files (" + shown(others) + ")";
     List<String> endangered = Stream.of(names).filter(OVERWRITTEN::contains).sorted().toList();
     if (!endangered.isEmpty()) {
       throw refusal(
@@ -78,8 +78,7 @@ public final class HomeFolderCheck {
               .formatted(found, shown(endangered)));
     }
     warn.accept(
-        ("home %s: %s, and a new, empty store is made beside them. They stay as they are, but files in a home can't be stored: "
-                + "if this is the wrong folder, set MILLRACE_HOME, or --home, to another")
+        ("home %s: %s, and a new, empty store is being created next to them. They won't be changed, but files inside a home can't be uploaded: if this is the wrong folder, choose another with MILLRACE_HOME or --home")
             .formatted(folder, found));
   }
 

@@ -122,9 +122,9 @@ public final class HomeRights {
     String owner = owner(file);
     String why =
         owner.equals(user)
-            ? "its mode does not let its owner, %s, use it: run 'chmod -R u+rwX %s'"
+            ? "its permissions deny access to its owner, %s: run 'chmod -R u+rwX %s'"
                 .formatted(user, folder)
-            : "it belongs to %s, and this is %s: run 'sudo chown -R %s %s', or this command as %s"
+            : "it belongs to %s, but you are running as %s: run 'sudo chown -R %s %s', or run this command as %s"
                 .formatted(owner, user, user, folder, owner);
     return new MillraceException(
         ErrorCode.ACCESS_DENIED, "file " + file + ": permission denied: " + why, cause);
@@ -137,9 +137,9 @@ public final class HomeRights {
     String owner = owner(file);
     String why =
         owner.equals(user)
-            ? "its mode does not let its owner, %s, use it: run 'chmod -R u+rwX' on the home"
+            ? "its permissions deny access to its owner, %s: run 'chmod -R u+rwX' on the home"
                 .formatted(user)
-            : "it belongs to %s, and this is %s: if the home is %s's, give it back with 'sudo chown -R %s' and the home; otherwise set MILLRACE_HOME to a folder of your own"
+            : "it belongs to %s, but you are running as %s: if the home should belong to %s, run 'sudo chown -R %s' on it; otherwise set MILLRACE_HOME to a folder that you own"
                 .formatted(owner, user, user, user);
     return new MillraceException(
         ErrorCode.ACCESS_DENIED, "file " + file + ": permission denied: " + why, cause);

@@ -84,7 +84,7 @@ public record RunningNode(long pid, URI address, Optional<URI> s3) {
     } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "file " + file + ": not a process id and an address: remove it when no node runs",
+          "file " + file + ": not a process id and an address: remove it when no node is running",
           e);
     }
   }

@@ -165,7 +165,7 @@ public record StartVariables(
     if (!policy.matches("none|private|download|upload|public")) {
       throw invalid(
           variable,
-          "'%s' is not a policy: write none, download, upload or public"
+          "'%s' is not a policy: use none, download, upload or public"
               .formatted(Text.printable(policy)));
     }
     try {

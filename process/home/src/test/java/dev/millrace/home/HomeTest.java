@@ -53,7 +53,7 @@ final class HomeTest {
     Files.writeString(file, later);
     assertThatThrownBy(() -> Home.open(temp, ids))
         .isInstanceOf(MillraceException.class)
-        .hasMessageContaining("newer than this Millrace, which does not know its format 3")
+        .hasMessageContaining("format 3, which is newer than this Millrace supports")
         .extracting(e -> ((MillraceException) e).code())
         .isEqualTo(ErrorCode.HOME_VERSION);
     assertThat(file).hasContent(later);

@@ -24,7 +24,7 @@ public final class Detached {
   public static final String LAST_LINE = "Its log is ";
 
   /// The beginning of the line with which it says that it can't finish its start alone.
-  public static final String WAITING_LINE = "waiting for a majority of the masters at ";
+  public static final String WAITING_LINE = "waiting for a quorum of the masters at ";
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 

@@ -36,7 +36,7 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.CONFIGURATION,
-                    "nodes can't be started: MILLRACE_LAUNCHER is not set: run this command with the script 'millrace'"));
+                    "nodes can't be started: MILLRACE_LAUNCHER is not set: use the 'millrace' launcher script"));
     return new Launcher(script, variables, Map.of());
   }
 

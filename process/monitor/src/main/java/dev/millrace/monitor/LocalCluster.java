@@ -218,7 +218,7 @@ final class LocalCluster {
             if (nodes.isEmpty() || !members.contains(home)) {
               throw ended(home);
             }
-            told.accept("going on without " + ended(home).getMessage());
+            told.accept("continuing without " + ended(home).getMessage());
           }
         });
   }
@@ -227,7 +227,7 @@ final class LocalCluster {
     Output output = new Output(folder);
     return new MillraceException(
         ErrorCode.CONFIGURATION,
-        "%s: its process has ended with \"%s\": see %s"
+        "%s: its process exited with \"%s\": see %s"
             .formatted(folder, output.lastLine(), output.file()));
   }
 

@@ -99,7 +99,7 @@ public final class ProcessSupervision implements Supervision {
       if (one.stream().anyMatch(Processes::runs)) {
         throw new MillraceException(
             ErrorCode.TIMEOUT,
-            "process %s: it has not ended after %s s: see %s, or end it with 'kill -9', which loses no stored file"
+            "process %s: it is still running after %s s: see %s, or stop it with 'kill -9' (no stored files will be lost)"
                 .formatted(process.pid(), STOP_WAIT.toSeconds(), process.log()));
       }
     }
@@ -119,7 +119,7 @@ public final class ProcessSupervision implements Supervision {
                 .orElseThrow(() ->
                     new MillraceException(
                         ErrorCode.HOME_IN_USE,
-                        "home %s: 'millrace %s' runs on it already: stop that first, or choose another home"
+                        "home %s: 'millrace %s' is already running on it: stop it first, or choose another home"
                             .formatted(home, command)));
         ShutdownSignal shutdown = new ShutdownSignal(terminal.interrupts())) {
       action.accept(shutdown);

@@ -186,7 +186,7 @@ public final class BackupAdmin {
           .target()
           .failure(
               ErrorCode.PRECONDITION_FAILED,
-              "its key can't be replaced while a task runs, or before this store has taken it over: see 'millrace backup status'");
+              "its key can't be replaced while a task is running, or before this store has taken it over: see 'millrace backup status'");
     }
     if (secrets.earlierKeys().size() >= MAX_EARLIER_KEYS) {
       throw secrets
@@ -273,7 +273,7 @@ public final class BackupAdmin {
       throw MillraceException.invalid("share to read: it is not a percentage: choose 0 to 100");
     }
     if (request.force().isPresent() && request.forget().isEmpty()) {
-      throw MillraceException.invalid("backup: force is only for forget: leave it out");
+      throw MillraceException.invalid("backup: force is only for forget: remove it");
     }
     if (request.dryRun().isPresent() || request.forget().isPresent()) {
       if (request.action() != BackupAction.PRUNE
@@ -335,7 +335,7 @@ public final class BackupAdmin {
     if (restored.nextVolume().isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "store: its files are not all copied from the backup yet: run 'millrace backup fill' first");
+          "store: some files haven't been copied from the backup yet: run 'millrace backup fill' first");
     }
     List<String> notes =
         new ArrayList<>(expiring.get().stream().map(it -> "expires now: " + it).toList());
@@ -357,7 +357,7 @@ public final class BackupAdmin {
                 (request.restoreAccess() ? "works again: " : "stays switched off: ") + label));
     changes.change(BackupRecords.RESTORED.delete(StorePause.KEY));
     notes.add(
-        "this store makes no backups yet. If the old store is gone, run 'millrace backup init %s --recovery-key-stdin'"
+        "this store is not being backed up yet. If the old store is gone, run 'millrace backup init %s --recovery-key-stdin'"
             .formatted(restored.source().target()));
     return new BackupReport(Optional.of(restored.snapshot()), Map.of(), notes, List.of());
   }

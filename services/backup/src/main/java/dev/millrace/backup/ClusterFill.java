@@ -68,7 +68,7 @@ final class ClusterFill {
           .failure(
               ErrorCode.IO_ERROR,
               unreadable.get()
-                  + " can't be read: check the disk or the share, and run 'millrace backup fill' again. It then continues without what it still can't read");
+                  + " can't be read: check the disk or network share, and run 'millrace backup fill' again. It then continues without what it still can't read");
     }
     missingBefore = missing;
     note(Optional.of(volume + 1), Optional.empty());

@@ -79,7 +79,7 @@ record HeldSnapshots(SnapshotWriter.Source store, TargetSecrets target) {
     return ids.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "snapshots that another store may have written stay until you forget each by name (%s: %s%s). They may have files that this store lacks: 'millrace backup get TARGET BUCKET/ --snapshot ID -o mr://BUCKET/ --dry-run' names those"
+            "snapshots that another store may have written are kept until you forget each by name (%s: %s%s). They may have files that this store lacks: run 'millrace backup get TARGET BUCKET/ --snapshot ID -o mr://BUCKET/ --dry-run' to list them"
                 .formatted(
                     ids.size(),
                     ids.size() > MAX_NAMED ? "…, " : "",

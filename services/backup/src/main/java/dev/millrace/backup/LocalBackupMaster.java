@@ -197,7 +197,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.PRECONDITION_FAILED,
-                    "backup fill: no files are waiting: it only follows 'millrace backup restore --cluster'"));
+                    "backup fill: no files are waiting: this command is only needed after 'millrace backup restore --cluster'"));
     var _ = filling(parts);
     return restored.source();
   }

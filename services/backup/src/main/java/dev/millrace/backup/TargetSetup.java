@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 final class TargetSetup {
 
   private static final String SAME_DISK =
-      "the target is on the same disk as the store, so it can fill that disk, and is lost with it: if another disk should be mounted there, check that it is";
+      "the target is on the same disk as the store, so it can fill that disk, and would be lost with it: if another disk should be mounted there, check that it is";
 
   private static final int MAX_TARGETS = 32;
   private static final int MAX_DISKS = 16;
@@ -97,7 +97,7 @@ final class TargetSetup {
     if (!target.address().startsWith("/") || request.recoveryKey().isPresent()) {
       throw target.failure(
           ErrorCode.INVALID_ARGUMENT,
-          "--disk is for a folder, and needs no recovery key: leave one of them out");
+          "--disk only applies to folder targets, and can't be combined with a recovery key: remove one of the options");
     }
     if (!DISK_NAME.matcher(name).matches()) {
       throw target.failure(
@@ -115,7 +115,7 @@ final class TargetSetup {
           .target()
           .failure(
               ErrorCode.RECORD_EXISTS,
-              "it already holds a backup: choose another place, or add --recovery-key-stdin to continue using it");
+              "it already holds a backup: choose another location, or add --recovery-key-stdin to continue using it");
     }
     var marker = new Marker(Ids.random().toString(), disk, List.of());
     repository.claim(marker);
@@ -135,11 +135,11 @@ final class TargetSetup {
         disk.orElseThrow(() ->
             target.failure(
                 ErrorCode.RECORD_EXISTS,
-                "this store knows it already: use it with 'millrace backup run'. If another disk is used in rotation at this path, or replaces the old one, name it with --disk NAME"));
+                "this store already uses it: run 'millrace backup run' to back up to it. To add or replace a disk at this path, give the new disk a name with --disk NAME"));
     if (known.owner().isEmpty()) {
       throw target.failure(
           ErrorCode.PRECONDITION_FAILED,
-          "it belongs to the store that was saved: first take one of its disks over with --recovery-key-stdin");
+          "it belongs to the original store: first take over one of its disks with --recovery-key-stdin");
     }
     Repository repository = TargetSecrets.of(known.sealed(), store.keys()).repository();
     target.create();
@@ -176,7 +176,9 @@ final class TargetSetup {
       throw copy.target()
           .failure(
               ErrorCode.RECORD_EXISTS,
-              "this is its disk '" + marker.diskName() + "': plug in another, empty disk");
+              "the connected disk is already registered as '"
+                  + marker.diskName()
+                  + "': connect a different, empty disk");
     }
     disks.update(
         address,
@@ -271,7 +273,7 @@ final class TargetSetup {
           .target()
           .failure(
               ErrorCode.PRECONDITION_FAILED,
-              "it records the erasure of files that this store has (%s: %s%s): if that erasure was a mistake, add --keep-files, and new snapshots have them. If it was meant, repeat it in this store first"
+              "it records the erasure of files that are still in this store (%s: %s%s): if the erasure was a mistake, add --keep-files to include them in new snapshots. Otherwise, erase them from this store first"
                   .formatted(
                       names.size(),
                       Text.printable(
@@ -291,7 +293,7 @@ final class TargetSetup {
           .target()
           .failure(
               ErrorCode.PRECONDITION_FAILED,
-              "its snapshots are of another store: choose another place, or restore it into an empty home with 'millrace backup restore'");
+              "its snapshots belong to another store: choose another location, or restore it into an empty home with 'millrace backup restore'");
     }
   }
 
@@ -299,7 +301,8 @@ final class TargetSetup {
     Path existing = Path.of(target.address());
     if (!mayCreate && !Files.isDirectory(existing)) {
       throw target.failure(
-          ErrorCode.NO_SUCH_FILE, "no master has this folder: make it on the machine of a master");
+          ErrorCode.NO_SUCH_FILE,
+          "no master has this folder: create it on a machine that runs a master");
     }
     while (!Files.exists(existing)) {
       existing = Objects.requireNonNull(existing.getParent());

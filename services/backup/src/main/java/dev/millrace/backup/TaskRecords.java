@@ -82,7 +82,7 @@ final class TaskRecords {
     }
     return ofOtherTask && !runFailed
         ? target.withFailure(Optional.empty())
-        : target.failed("a run has failed, and a verification has found no damage since");
+        : target.failed("a backup failed, but a later verification found no damage");
   }
 
   /// Makes a task the running one.

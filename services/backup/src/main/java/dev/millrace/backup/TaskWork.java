@@ -182,9 +182,9 @@ final class TaskWork {
           "snapshot "
               + snapshot.id()
               + (missing > 0
-                  ? ": it lacks %s chunks that the store can't read, but has everything else: see 'millrace health --lost'"
+                  ? ": it is complete except for %s chunks that the store can't read: see 'millrace health --lost'"
                       .formatted(missing)
-                  : ": the target can't return all of it: check the disk or the share, and run it again"));
+                  : ": some of it can't be read back from the target: check the disk or network share, and run it again"));
     }
     failures.addAll(outcome.failures());
     disk(marker).update(disk -> parts.withPlacement(disk).withEarlierKey(outcome.hasEarlierKey()));

@@ -118,9 +118,9 @@ final class DamagedTargetTest {
       assertThat(store.run(StartBackupTask.forget("/usb", id, true)).failures())
           .singleElement()
           .asString()
-          .contains("no other one is undamaged");
+          .contains("no other undamaged snapshot");
       assertThatThrownBy(() -> store.read(id))
-          .hasMessageContaining("check the disk or the share")
+          .hasMessageContaining("check the disk or network share")
           .hasMessageNotContaining("check the name");
     }
     target.behave();
@@ -132,7 +132,8 @@ final class DamagedTargetTest {
     List<String> ids = List.of(store.snapshot(), store.snapshot());
     target.misbehave((fault, file) -> fault == Fault.EMPTY_LISTING && file.contains("packs"), 1000);
     ids.forEach(store::forget);
-    assertThatThrownBy(() -> store.read(ids.getLast())).hasMessageContaining("has lost rows");
+    assertThatThrownBy(() -> store.read(ids.getLast()))
+        .hasMessageContaining("is missing some catalog records");
     target.behave();
     assertThat(store.open().snapshots().ids()).isEqualTo(ids);
   }
@@ -318,7 +319,7 @@ final class DamagedTargetTest {
     assertThat(store.forget(first).failures())
         .singleElement()
         .asString()
-        .contains("has lost nothing");
+        .contains("is intact, so it was kept");
     assertThat(failures(BackupAction.VERIFY)).isEmpty();
   }
 
@@ -397,6 +398,6 @@ final class DamagedTargetTest {
         .files()
         .forEach((file, bytes) -> assertThat(bytes).as(file).isNotEqualTo(before.get(file)));
     assertThatThrownBy(() -> new Repository(target, old, List.of()).open())
-        .hasMessageContaining("another recovery key");
+        .hasMessageContaining("a different recovery key");
   }
 }

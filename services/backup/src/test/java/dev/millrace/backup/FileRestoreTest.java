@@ -160,7 +160,7 @@ final class FileRestoreTest {
     assertThat(get("lab/d/a", "other/a").notes())
         .singleElement()
         .asString()
-        .contains("made the bucket");
+        .contains("created the bucket");
   }
 
   @Test

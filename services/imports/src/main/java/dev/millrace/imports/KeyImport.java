@@ -88,7 +88,7 @@ final class KeyImport implements AutoCloseable {
 
   private String blockage() {
     HistoryEntry own = history.current().orElseThrow();
-    return "%s was not imported from this bucket, and stays: remove it with 'millrace rm --version %s', or choose another bucket with --to"
+    return "%s was not imported from this bucket, so it was kept: remove it with 'millrace rm --version %s', or choose another bucket with --to"
         .formatted(
             own.deleteMarker()
                 ? "its delete marker in Millrace"
@@ -244,7 +244,7 @@ final class KeyImport implements AutoCloseable {
         .map(this::difference)
         .flatMap(Optional::stream)
         .findFirst()
-        .map(how -> how + ": stop the writers of the source, and import again")
+        .map(how -> how + ": stop any programs that are writing to the source, then import again")
         .or(() ->
             history
                 .surplus()
@@ -270,10 +270,10 @@ final class KeyImport implements AutoCloseable {
               : name
                   + (version.latest()
                       ? " is the current one only at the source"
-                      : " has another place among the versions"));
+                      : " is in a different position in the version history"));
     }
     return run.mode() == ImportRun.Mode.CHECK
-        ? newDetails(step).map(_ -> name + " has other tags or another lock")
+        ? newDetails(step).map(_ -> name + " has different tags or a different lock")
         : Optional.empty();
   }
 

@@ -46,7 +46,7 @@ public record MinioArchive(
       return new Contents(zip).read();
     } catch (ZipException | EOFException | DateTimeException e) {
       throw MillraceException.invalid(
-          "%s: not a whole export of MinIO's users (%s): give the ZIP file of 'mc admin cluster iam export ALIAS'"
+          "%s: not a complete MinIO user export (%s): use the ZIP file created by 'mc admin cluster iam export ALIAS'"
               .formatted(Text.printable(file.toString()), e.getMessage()),
           e);
     }

@@ -79,7 +79,7 @@ final class SourceBody extends BlockInput {
       close();
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "the source sends bytes that differ from its listing: stop its writers, and run the import again");
+          "the data from the source doesn't match its listing: stop any programs that are writing to it, then import again");
     }
   }
 

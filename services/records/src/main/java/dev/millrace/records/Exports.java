@@ -58,7 +58,7 @@ public final class Exports {
     var kind = kinds.get(request.kind());
     if (kind == null) {
       throw MillraceException.invalid(
-          "kind '%s': unknown: write one of %s"
+          "kind '%s': unknown: use one of %s"
               .formatted(
                   Text.printable(request.kind()),
                   String.join(", ", new TreeSet<>(kinds.keySet()))));

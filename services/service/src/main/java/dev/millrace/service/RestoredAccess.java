@@ -52,7 +52,8 @@ public final class RestoredAccess {
     takeAuditLog(newest);
 
     return has(restored, RestoredAccounts.KIND)
-        ? Optional.of("accounts, rights, tokens, links and the audit log stay as they were last")
+        ? Optional.of(
+            "accounts, permissions, tokens, links and the audit log were kept in their latest state")
         : Optional.empty();
   }
 
@@ -71,12 +72,12 @@ public final class RestoredAccess {
     List<String> notes = new ArrayList<>();
     if (any) {
       notes.add(
-          "the last changes to access may be missing, so all sessions, tokens, access keys and links have ended, and all accounts are disabled: check them with 'millrace users ls', then run 'millrace users enable NAME'; 'millrace users keys' lists the access keys");
+          "recent access changes may be missing, so all sessions, tokens, access keys and links have been revoked, and all accounts are disabled: review them with 'millrace users ls', then run 'millrace users enable NAME'; 'millrace users keys' lists the access keys");
     }
     List<String> closed = RestoredBuckets.suspend(restored);
     if (!closed.isEmpty()) {
       notes.add(
-          "what the policies and ACLs of these buckets allowed is switched off, and each Deny stays: "
+          "access granted by the policies and ACLs of these buckets has been disabled, but Deny statements still apply: "
               + String.join(", ", closed));
     }
     return notes.stream().reduce((first, second) -> first + "; " + second);

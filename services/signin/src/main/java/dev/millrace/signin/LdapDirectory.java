@@ -199,7 +199,7 @@ public final class LdapDirectory implements AutoCloseable {
       throw ProviderFailures.of(
           "directory",
           "it shows no person with " + nameAttribute() + " and " + id + " under " + base,
-          "check ldap.base-dn, ldap.user-filter and the rights of the search account");
+          "check ldap.base-dn, ldap.user-filter and the search account's permissions");
     }
   }
 
@@ -356,7 +356,7 @@ public final class LdapDirectory implements AutoCloseable {
               "check ldap.bind-dn and ldap.bind-password";
           case ResultCode.INVALID_DN_SYNTAX_INT_VALUE -> "check ldap.bind-dn and ldap.base-dn";
           case ResultCode.NO_SUCH_OBJECT_INT_VALUE, ResultCode.REFERRAL_INT_VALUE ->
-              "check ldap.base-dn, and the rights of the search account";
+              "check ldap.base-dn, and the search account's permissions";
           case ResultCode.STRONG_AUTH_REQUIRED_INT_VALUE,
               ResultCode.CONFIDENTIALITY_REQUIRED_INT_VALUE ->
               "use ldaps://, or set ldap.start-tls to on";

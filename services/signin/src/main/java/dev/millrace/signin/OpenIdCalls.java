@@ -145,7 +145,9 @@ final class OpenIdCalls {
             .orElseThrow(() ->
                 ProviderFailures.of(
                     what,
-                    "its answer with status " + reply.status() + " is not one of OpenID Connect",
+                    "its response (status "
+                        + reply.status()
+                        + ") is not a valid OpenID Connect response",
                     "check oidc.issuer, and the provider"));
       }
     } catch (IOException e) {

@@ -102,8 +102,8 @@ public final class OpenIdProvider {
     if (!normalIssuer(found.text("issuer")).equals(issuer())) {
       throw ProviderFailures.of(
           "provider " + issuer(),
-          "it calls itself '" + found.text("issuer") + "'",
-          "write that into oidc.issuer");
+          "it reports its issuer as '" + found.text("issuer") + "'",
+          "set oidc.issuer to that value");
     }
     return found;
   }
@@ -112,7 +112,7 @@ public final class OpenIdProvider {
     String url = metadata.get(METADATA_KEPT).text(name);
     if (!OpenIdCalls.isSecure(url)) {
       throw ProviderFailures.of(
-          "provider " + issuer(), "it names no " + name + " with HTTPS", "check the provider");
+          "provider " + issuer(), "it doesn't advertise an HTTPS " + name, "check the provider");
     }
     return url;
   }
@@ -195,7 +195,7 @@ public final class OpenIdProvider {
     if (seed.isEmpty() || !state.equals(digest("state " + seed))) {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,
-          "sign-in: it was begun in another window, or too long ago: sign in again");
+          "sign-in: it was started in another window, or too long ago: sign in again");
     }
     Fields answer = post(TOKEN_ENDPOINT, codeForm(code, redirectUri, seed)).fields();
     if (List.of("not_allowed", "invalid_scope").contains(answer.text("error"))) {
@@ -258,7 +258,7 @@ public final class OpenIdProvider {
     if (metadata.get(METADATA_KEPT).text(DEVICE_ENDPOINT).isEmpty()) {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,
-          "sign-in: the provider has no device flow: make a token in the console, under My account");
+          "sign-in: the provider doesn't support the device flow: create a token in the console, under My account");
     }
     Fields answer = granted(post(DEVICE_ENDPOINT, request(seed)).fields());
     String url = answer.first("verification_uri_complete", "verification_uri", "verification_url");
@@ -356,7 +356,7 @@ public final class OpenIdProvider {
         "client '" + Text.printable(clientId) + "'",
         answer.has("error")
             ? "the provider refuses it (" + reason(answer) + ")"
-            : "the provider's answer is not one of OpenID Connect",
+            : "the provider didn't send a valid OpenID Connect response",
         "check oidc.client-id, oidc.client-secret, and " + alsoCheck);
   }
 

@@ -33,11 +33,11 @@ final class ProviderFailures {
         ? of(
             what,
             "its certificate is not accepted (" + reason + ")",
-            "use a host name that the certificate has, and put the certificate of its authority into "
+            "use a host name listed in the certificate, and put the CA certificate in "
                 + authority.path())
         : of(
             what,
             "no connection (" + reason + ")",
-            "check " + address.path() + ", and that the server runs");
+            "check " + address.path() + ", and that the server is running");
   }
 }

@@ -114,13 +114,13 @@ public final class SignInSettings {
       return Optional.of("it has several lines: write one");
     }
     return switch (key.type()) {
-      case NUMBER -> unless(value.matches("\\d{1,5}"), "not valid: write a number from 0 to 99999");
+      case NUMBER -> unless(value.matches("\\d{1,5}"), "not valid: use a number from 0 to 99999");
       case POSITIVE ->
-          unless(value.matches("[1-9]\\d{0,4}"), "not valid: write a number from 1 to 99999");
+          unless(value.matches("[1-9]\\d{0,4}"), "not valid: use a number from 1 to 99999");
       case CHOICE ->
           unless(
               key.choices().contains(value),
-              "not valid: write one of " + String.join(", ", key.choices()));
+              "not valid: use one of " + String.join(", ", key.choices()));
       case PEM ->
           unless(
               trustOf(value).isPresent(),
@@ -128,7 +128,7 @@ public final class SignInSettings {
       case MAPPING ->
           unless(
               value.lines().allMatch(line -> GroupRules.Mapping.parse(line).isPresent()),
-              "not valid: write lines such as 'Ward 3 Nurses -> nurses', with 3 to 63 of a-z, 0-9, '-' and '.' after the arrow");
+              "not valid: use lines such as 'Ward 3 Nurses -> nurses', with 3 to 63 of a-z, 0-9, '-' and '.' after the arrow");
       case TEXT, SECRET, LIST -> problemOfText(key, value);
     };
   }
@@ -138,15 +138,15 @@ public final class SignInSettings {
       case LDAP_URL ->
           unless(
               value.lines().allMatch(LdapConnector::isServer),
-              "not the address of a server: write one such as ldaps://dc1.example.org");
+              "not the address of a server: use a value such as ldaps://dc1.example.org");
       case LDAP_USER_FILTER ->
           unless(
               LdapDirectory.filter(value).isPresent(),
-              "not a filter: write one such as (employeeType=staff)");
+              "not a filter: use a value such as (employeeType=staff)");
       case OIDC_ISSUER ->
           unless(
               OpenIdCalls.isSecure(value),
-              "not an address with HTTPS: write one such as https://login.example.org/realms/staff");
+              "not an address with HTTPS: use a value such as https://login.example.org/realms/staff");
       default -> Optional.empty();
     };
   }

@@ -91,7 +91,7 @@ final class WebTokens {
       JWTClaimsSet claims = processor.process(token, null);
       var fields = new Fields(claims.toJSONObject());
       if (fields.text("sub").isEmpty() || claims.getExpirationTime() == null) {
-        throw refusal("it has no subject or no end");
+        throw refusal("it has no subject or no expiry");
       }
       return fields;
     } catch (ParseException | BadJOSEException | JOSEException e) {

@@ -195,7 +195,7 @@ public final class OpenVolumes implements VolumeLeases {
           if (disk.absent()) {
             throw new MillraceException(
                 ErrorCode.DISK_FULL,
-                "write: disk %s is absent, and no other has room: mount it, or see 'millrace health'"
+                "write: disk %s is absent, and no other disk has free space: mount it, or see 'millrace health'"
                     .formatted(disk.path()));
           }
         }

@@ -67,7 +67,7 @@ public interface ContentStore {
 
   private static MillraceException noCustomerKeys() {
     return new MillraceException(
-        ErrorCode.UNSUPPORTED, "customer's key: this store takes none: leave it out");
+        ErrorCode.UNSUPPORTED, "customer's key: this store takes none: remove it");
   }
 
   /// What is known to be lost of the stored bytes.

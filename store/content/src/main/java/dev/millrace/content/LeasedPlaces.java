@@ -143,12 +143,12 @@ final class LeasedPlaces implements ChunkPlaces {
     if (fresh.shortfall().isPresent() && (order.requireFull() || bucket.fullWrites())) {
       throw new MillraceException(
           ErrorCode.TOO_FEW_COPIES,
-          "%s: not stored, it would have only %s: try again when 'millrace health' is good, or "
+          "%s: not stored, it would have only %s: try again when 'millrace health' reports no problems, or "
                   .formatted(
                       Text.printable(order.bucket() + "/" + order.key()), fresh.shortfall().get())
               + (bucket.fullWrites()
                   ? "allow fewer copies with 'millrace policy'"
-                  : "leave out --require-full"));
+                  : "omit --require-full"));
     }
     parts.map().remember(fresh.volume());
     if (leasedMillis.isEmpty()) {

@@ -108,7 +108,7 @@ public final class LocalFiles implements Files {
     if (name.system()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "bucket '" + name + "': Millrace needs it: remove what is in it instead");
+          "bucket '" + name + "': a system bucket can't be removed: delete its contents instead");
     }
     catalog.execute(new CatalogCommand.DeleteBucket(name));
   }
@@ -173,7 +173,7 @@ public final class LocalFiles implements Files {
     if (!committed.etag().equals(written.md5().orElseThrow())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "version " + id + ": it exists already, with other bytes: choose a new id");
+          "version " + id + ": it already exists, with other bytes: choose a new id");
     }
     return ObjectInfo.of(committed);
   }

@@ -106,7 +106,7 @@ public final class MultipartRows {
 
   static MillraceException ended() {
     return new MillraceException(
-        ErrorCode.NO_SUCH_RECORD, "upload: it is unknown or has ended: begin a new one");
+        ErrorCode.NO_SUCH_RECORD, "upload: it is unknown or has ended: start a new one");
   }
 
   /// The command that commits a part. It fails with INPUT_CHANGED after the upload's end.

@@ -65,7 +65,7 @@ final class PresenceCheck {
       if (pause.isEmpty() || failures.stream().noneMatch(ChunkReads::mayChange)) {
         throw new MillraceException(
             ErrorCode.CHUNK_GONE,
-            "stored bytes: no node that answers still has chunk " + chunk + ": write them again");
+            "stored bytes: no reachable node still has chunk " + chunk + ": write them again");
       }
       Waits.pause("write", pause.get());
     }

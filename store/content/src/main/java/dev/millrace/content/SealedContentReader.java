@@ -101,7 +101,7 @@ final class SealedContentReader implements ContentReader {
     if (position < 0 || length < 0 || position > sizeBytes - length) {
       throw new MillraceException(
           ErrorCode.INVALID_RANGE,
-          "range of %s bytes from %s: the object has %s bytes: ask for a range inside it"
+          "range of %s bytes from %s: the object has %s bytes: request a range within that size"
               .formatted(length, position, sizeBytes));
     }
   }
@@ -303,11 +303,13 @@ final class SealedContentReader implements ContentReader {
         case CORRUPT_DATA ->
             new MillraceException(
                 e.code(),
-                "stored bytes are damaged, and no good copy is left: put the file again, or restore it from a backup",
+                "stored data is damaged, and no good copy is left: upload the file again, or restore it from a backup",
                 e);
         case UNAVAILABLE ->
             new MillraceException(
-                e.code(), "stored bytes can't be reached: try again when their nodes are back", e);
+                e.code(),
+                "stored data is unavailable: try again when the nodes that hold it are back online",
+                e);
         default -> e;
       };
     }
@@ -458,7 +460,7 @@ final class SealedContentReader implements ContentReader {
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR,
-          "output: it takes no more bytes (" + e.getMessage() + "): check where it goes",
+          "output: writing failed (" + e.getMessage() + "): check the destination",
           e);
     }
   }

@@ -257,12 +257,12 @@ final class StripeRead {
     return silent.isEmpty()
         ? new MillraceException(
             ErrorCode.CORRUPT_DATA,
-            "stored bytes are damaged: %s, and fewer are left: put the file again, or restore it from a backup"
+            "stored data is damaged: %s, but fewer are left: upload the file again, or restore it from a backup"
                 .formatted(need),
             cause)
         : new MillraceException(
             ErrorCode.UNAVAILABLE,
-            "stored bytes can't be reached: %s, and these nodes do not answer: %s: start them, and try again"
+            "stored data is unavailable: %s, and these nodes are not responding: %s: start them and try again"
                 .formatted(need, String.join(", ", silent)),
             cause);
   }

@@ -137,7 +137,7 @@ public final class Deadline implements AutoCloseable {
     private MillraceException silent() {
       return new MillraceException(
           ErrorCode.TIMEOUT,
-          "%s: the store has not answered for %s ms: check the node and the network, then try again"
+          "%s: the store has not responded for %s ms: check the node and the network, then try again"
               .formatted(what, silence.toMillis()));
     }
   }

@@ -43,7 +43,7 @@ final class FuseLibrary {
           "there is no " + DEVICE, "run 'modprobe fuse', or give the container that device");
     }
     if (!Files.isWritable(DEVICE)) {
-      throw missing("this user may not open " + DEVICE, "let root give it the mode 0666");
+      throw missing("this user may not open " + DEVICE, "as root, set its mode to 0666");
     }
     if (!ProcessUser.isRoot()
         && Stream.of("/usr/bin", "/bin", "/usr/local/bin")

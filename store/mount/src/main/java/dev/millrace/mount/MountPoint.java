@@ -105,14 +105,15 @@ public final class MountPoint {
   void prepare() {
     removeDeadMount();
     if (mounted()) {
-      throw unfit("it is mounted already", "end that mount first, with 'fusermount3 -u DIR'");
+      throw unfit("it is already mounted", "unmount it first with 'fusermount3 -u DIR'");
     }
     try (Stream<Path> inside = Files.list(Files.createDirectories(path))) {
       if (inside.findAny().isPresent()) {
-        throw unfit("it has files, which a mount would hide", "name an empty or a new folder");
+        throw unfit(
+            "it contains files that the mount would hide", "specify an empty or new folder");
       }
     } catch (FileAlreadyExistsException e) {
-      throw unfit("it is not a folder", "name an empty or a new folder");
+      throw unfit("it is not a folder", "specify an empty or new folder");
     } catch (IOException e) {
       throw failed(e);
     }
@@ -148,7 +149,7 @@ public final class MountPoint {
 
   private MillraceException failed(IOException e) {
     return new MillraceException(
-        ErrorCode.IO_ERROR, this + ": " + e + ": name a folder that you may write to", e);
+        ErrorCode.IO_ERROR, this + ": " + e + ": specify a folder that you may write to", e);
   }
 
   @Override

@@ -157,7 +157,7 @@ final class OpenFile {
       if (readOutdated && !isBasedOn(stored)) {
         throw new MillraceException(
             ErrorCode.INPUT_CHANGED,
-            "%s: someone stored a newer version than the one that was read here, so it stays: end the programs that have it open, and try again"
+            "%s: someone has stored a newer version since it was read here, and that version was kept: close any programs that have it open, then try again"
                 .formatted(parts.store().name(at)));
       }
       if (content instanceof StoredBytes && stored.sizeBytes() > 0) {
@@ -353,7 +353,7 @@ final class OpenFile {
       }
       moveOnTo(newest);
       throw new MillraceException(
-          ErrorCode.INPUT_CHANGED, "someone else has changed it meanwhile: " + remedy, e);
+          ErrorCode.INPUT_CHANGED, "someone else has changed it in the meantime: " + remedy, e);
     }
   }
 

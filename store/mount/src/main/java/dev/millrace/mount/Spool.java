@@ -65,7 +65,11 @@ final class Spool implements FileTree.Handle {
     String why = String.valueOf(e.getMessage());
     return new MillraceException(
         SystemError.of(e) == SystemError.NO_SPACE ? ErrorCode.DISK_FULL : ErrorCode.IO_ERROR,
-        "temporary file in " + folder + ": " + why + ": make room, or mount with another TMPDIR",
+        "temporary file in "
+            + folder
+            + ": "
+            + why
+            + ": free up space, or mount with another TMPDIR",
         e);
   }
 }

@@ -26,7 +26,7 @@ final class DeadlineTest {
                     Waits.uninterrupted(answered::await);
                     return "late";
                   }))
-          .hasMessageStartingWith("lab/a: the store has not answered for 20 ms");
+          .hasMessageStartingWith("lab/a: the store has not responded for 20 ms");
       assertThatThrownBy(begun.get()::made).isInstanceOf(IOException.class);
     } finally {
       answered.countDown();

@@ -59,8 +59,7 @@ public final class AnyNodeChunks implements ChunkService {
   private SealedChunk fetch(ChunkId id) {
     MillraceException missing =
         new MillraceException(
-            ErrorCode.NO_SUCH_KEY,
-            "chunk " + id + ": no node that answers has it: start all nodes");
+            ErrorCode.NO_SUCH_KEY, "chunk " + id + ": no reachable node has it: start all nodes");
     ChunkAssembly assembly = new ChunkAssembly();
     for (Member member : view.map().with(Role.STORAGE)) {
       try {

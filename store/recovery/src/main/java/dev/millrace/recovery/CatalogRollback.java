@@ -79,7 +79,7 @@ public final class CatalogRollback {
     if (replaced.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
-          "catalog %s: it has replaced no other catalog: there is nothing to put back"
+          "catalog %s: it hasn't replaced another catalog: there is nothing to undo"
               .formatted(location.catalog()));
     }
     if (name.isEmpty()) {
@@ -91,8 +91,7 @@ public final class CatalogRollback {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NO_SUCH_FILE,
-                "catalog '%s': no replaced catalog has this name: write one of "
-                        .formatted(name.get())
+                "catalog '%s': no replaced catalog has this name: use one of ".formatted(name.get())
                     + String.join(
                         ", ",
                         replaced.stream()

@@ -96,13 +96,13 @@ public final class ClusterCopies {
     if (!missing.isEmpty() && !forced) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "catalog: its newest copy may be on nodes that do not answer (%s): nothing was changed; start them with 'millrace up', or add --force if they are gone for good"
+          "catalog: its newest copy may be on nodes that are not responding (%s): nothing was changed; start them with 'millrace up', or add --force if they are permanently lost"
               .formatted(missingNames()));
     }
     if (!absentDisks.isEmpty() && !forced) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "catalog: its newest copy may be on disks that are absent (%s): nothing was changed; mount them and restart their nodes, or add --force if they are gone for good"
+          "catalog: its newest copy may be on disks that are absent (%s): nothing was changed; mount them and restart their nodes, or add --force if they are permanently lost"
               .formatted(String.join(", ", absentDisks)));
     }
   }

@@ -81,7 +81,7 @@ public final class VolumeMerge {
     if (unreadable > 0) {
       throw new MillraceException(
           ErrorCode.CORRUPT_DATA,
-          "disk %s: %s of the volume's chunks can be read neither there nor on %s: check the disk, or unmount it and give it up with 'millrace disks remove'"
+          "disk %s: %s of the volume's chunks can be read neither there nor on %s: check the disk, or unmount it and remove it with 'millrace disks remove'"
               .formatted(from.path(), unreadable, to.path()));
     }
     from.drop(volume, epoch.number());

@@ -42,7 +42,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
       boolean there = io.exists(path.resolve(IDENTITY));
       if (!there && !create) {
         throw new MillraceException(
-            ErrorCode.NO_SUCH_FILE, "disk " + path + ": no disk is there: mount it");
+            ErrorCode.NO_SUCH_FILE, "disk " + path + ": the disk is not mounted: mount it");
       }
       if (!there) {
         io.createFolder(path);

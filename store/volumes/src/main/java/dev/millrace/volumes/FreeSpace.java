@@ -50,7 +50,7 @@ final class FreeSpace {
       if (remainingBytes < 0) {
         throw new MillraceException(
             ErrorCode.DISK_FULL,
-            "disk %s: full: %s free, of which %s are kept as head-room: free space on this disk, or add another"
+            "disk %s: full: %s free, of which %s are reserved as head-room: free space on this disk, or add another"
                 .formatted(
                     folder,
                     ByteUnits.format(space.usableBytes()),

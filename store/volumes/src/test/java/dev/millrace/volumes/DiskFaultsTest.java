@@ -135,7 +135,7 @@ final class DiskFaultsTest {
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL))
         .hasMessageContaining("/disk")
-        .hasMessageContaining("8.00 MiB are kept as head-room")
+        .hasMessageContaining("8.00 MiB are reserved as head-room")
         .hasMessageContaining("free space");
     assertThat(disk.space(FOLDER).usableBytes()).isGreaterThanOrEqualTo(8 * ByteUnits.MIB);
     for (SealedChunk chunk : stored.subList(0, 5)) {

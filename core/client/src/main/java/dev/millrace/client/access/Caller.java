@@ -113,7 +113,7 @@ public record Caller(
     if (limit.isPresent() || policy.isPresent()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          what + ": a limited key or token works only on files: use one without a limit");
+          what + ": a restricted key or token can only access files: use an unrestricted one");
     }
   }
 

@@ -19,7 +19,7 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
   public KeyLimit {
     if (bucket.map(BucketName::system).orElse(!prefix.isEmpty())) {
       throw MillraceException.invalid(
-          "place of a limited key: it is not in an ordinary bucket: name one of yours");
+          "scope of a restricted key: it is not in an ordinary bucket: choose one of your own buckets");
     }
     rights = Collections.unmodifiableSet(new TreeSet<>(rights));
     prefix =

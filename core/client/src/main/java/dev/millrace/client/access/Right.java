@@ -29,7 +29,7 @@ public enum Right {
               .toList();
       if (named.isEmpty()) {
         throw MillraceException.invalid(
-            "rights '%s': unknown: write one or more of read,write,delete,share, or all"
+            "permissions '%s': unknown: use one or more of read,write,delete,share, or all"
                 .formatted(Text.printable(words)));
       }
       rights.addAll(named);

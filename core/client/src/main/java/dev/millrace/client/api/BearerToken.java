@@ -71,7 +71,7 @@ public final class BearerToken {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NO_SUCH_FILE,
-                "token " + file + ": not there: start the node with 'millrace up'"));
+                "token " + file + ": the file is missing: start the node with 'millrace up'"));
   }
 
   /// Reads the token in `file`, or puts a new one there, whole or not at all, with mode 0600.

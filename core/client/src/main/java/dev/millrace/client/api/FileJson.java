@@ -54,7 +54,7 @@ public final class FileJson {
     try {
       return Instant.parse(text);
     } catch (DateTimeException e) {
-      throw wrong("time", text, "give one such as 2026-11-21T04:07:19.25Z");
+      throw wrong("time", text, "use a value such as 2026-11-21T04:07:19.25Z");
     }
   }
 

@@ -78,7 +78,7 @@ public final class ImportJson {
   private static Stream<Long> sizes(String run) {
     if (!run.matches("\\d{1,5}x\\d{1,13}")) {
       throw MillraceException.invalid(
-          "parts '" + Text.printable(run) + "': not valid: write COUNTxBYTES");
+          "parts '" + Text.printable(run) + "': not valid: use COUNTxBYTES");
     }
     String[] numbers = run.split("x", 2);
     return Collections.nCopies(Integer.parseInt(numbers[0]), Long.valueOf(numbers[1])).stream();

@@ -362,7 +362,7 @@ public final class JobJson {
       }
     }
     throw MillraceException.invalid(
-        "%s '%s': unknown: use one version of Millrace for the command and the node"
+        "%s '%s': unknown: use the same Millrace version for the client and the node"
             .formatted(what, Text.printable(name)));
   }
 }

@@ -341,7 +341,7 @@ public final class JsonObject {
 
   private static MillraceException wrong(String name, String why) {
     return MillraceException.invalid(
-        "field '" + Text.printable(name) + "': " + why + ": docs/api.md says what belongs there");
+        "field '" + Text.printable(name) + "': " + why + ": see docs/api.md");
   }
 
   /// This object as UTF-8.

@@ -70,7 +70,7 @@ public final class ObjectHeaders {
     } catch (IllegalArgumentException | IndexOutOfBoundsException | MillraceException e) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "node: its answer doesn't say which version it is: use one version of Millrace for the command and the node",
+          "node: its response doesn't include the object's version: use the same Millrace version for the client and the node",
           e);
     }
   }

@@ -36,7 +36,7 @@ public final class RowJobs {
         || !request.inputs().isEmpty()
         || !request.prefixes().isEmpty()) {
       throw MillraceException.invalid(
-          "--rows: the rows are the inputs of a command: use --exec, and show stored files to it with --with");
+          "--rows: it requires a command and can't be combined with input files: use --exec, and pass any stored files with --with");
     }
     List<String> labels = ParameterRows.labels(rows);
     return new JobRequest(

@@ -168,7 +168,8 @@ public final class FolderZip implements AutoCloseable {
     }
     if (!MEMORY.tryAcquire(chars)) {
       throw new MillraceException(
-          ErrorCode.BUSY, "ZIP archive: other large ones are being sent: try again later");
+          ErrorCode.BUSY,
+          "ZIP archive: too many large archives are being downloaded: try again later");
     }
     reservedChars += chars;
   }

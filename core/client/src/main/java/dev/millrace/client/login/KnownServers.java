@@ -27,7 +27,7 @@ public final class KnownServers {
     } catch (MillraceException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "file " + file + ": the line of " + server + " is damaged: remove it, and log in again",
+          "file " + file + ": the entry for " + server + " is damaged: remove it, and log in again",
           e);
     }
   }

@@ -44,7 +44,7 @@ public record Login(URI server, String user, BearerToken token) {
             .filter(Url::hasPlainPath)
             .orElseThrow(() ->
                 MillraceException.invalid(
-                    "server address: not of the form https://HOST:PORT: write it without a user and a query"));
+                    "server address: not of the form https://HOST:PORT: remove any user name or query string"));
     return URI.create(url.scheme() + "://" + new Endpoint(url.host(), url.port()) + path);
   }
 
@@ -77,7 +77,7 @@ public record Login(URI server, String user, BearerToken token) {
     if (login.isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "home %s: it is logged in at %s, and this command needs a node's own home: run it on that machine, choose another home with --home, or run 'millrace logout'"
+          "home %s: it is logged in at %s, but this command needs direct access to a node's home: run it on the server, choose another home with --home, or run 'millrace logout'"
               .formatted(home, login.get().server()));
     }
   }

@@ -88,7 +88,7 @@ public final class AccessKeyOperations {
           SIGNED_IN,
           OfUser.class,
           AccessKeys.class,
-          "Lists the access keys for S3");
+          "Lists S3 access keys");
   public static final Operation<None, AccessKeys> LIST_ALL =
       Operation.of(
           "list-all-access-keys",
@@ -96,7 +96,7 @@ public final class AccessKeyOperations {
           Permission.ADMINISTRATOR,
           None.class,
           AccessKeys.class,
-          "Lists the access keys of all accounts, without the temporary ones");
+          "Lists the access keys of all accounts, excluding temporary keys");
 
   public static final Operation<CreateKey, IssuedAccessKey> CREATE =
       Operation.of(
@@ -105,7 +105,7 @@ public final class AccessKeyOperations {
           SIGNED_IN,
           CreateKey.class,
           IssuedAccessKey.class,
-          "Makes an access key for S3");
+          "Creates an S3 access key");
   public static final Operation<ChosenKey, IssuedAccessKey> CREATE_CHOSEN =
       Operation.of(
               "create-chosen-access-key",
@@ -113,7 +113,7 @@ public final class AccessKeyOperations {
               Permission.ADMINISTRATOR,
               ChosenKey.class,
               IssuedAccessKey.class,
-              "Makes an access key with a chosen id and secret")
+              "Creates an access key with the given ID and secret")
           .withPassword();
   public static final Operation<RevokeKey, None> REVOKE =
       Operation.of(
@@ -122,7 +122,7 @@ public final class AccessKeyOperations {
           SIGNED_IN,
           RevokeKey.class,
           None.class,
-          "Ends an access key");
+          "Revokes an access key");
 
   static final List<Operation<?, ?>> ALL = List.of(LIST, LIST_ALL, CREATE, CREATE_CHOSEN, REVOKE);
 

@@ -124,7 +124,7 @@ public final class AccessOperations {
           ADMINISTRATOR,
           None.class,
           AccessReport.class,
-          "Lists what is public. In a large store the answer can be some minutes old");
+          "Lists what is publicly accessible. In a large store, the response may be a few minutes out of date");
   public static final Operation<EndAccess, AccessEntry> END =
       Operation.of(
           "end-access",
@@ -132,7 +132,7 @@ public final class AccessOperations {
           ADMINISTRATOR,
           EndAccess.class,
           AccessEntry.class,
-          "Ends the access that a policy, an ACL or a link gives");
+          "Revokes the access granted by a policy, ACL or link");
   public static final Operation<OfUser, Withheld> WITHHELD =
       Operation.of(
           "get-withheld",
@@ -140,7 +140,7 @@ public final class AccessOperations {
           ADMINISTRATOR,
           OfUser.class,
           Withheld.class,
-          "Shows what is withheld from all accounts, and from a named one");
+          "Shows which abilities are denied to all accounts and to the given account");
   public static final Operation<Withhold, Withheld> WITHHOLD =
       Operation.of(
           "withhold",
@@ -148,7 +148,7 @@ public final class AccessOperations {
           ADMINISTRATOR,
           Withhold.class,
           Withheld.class,
-          "Withholds or allows making buckets, owning and public access");
+          "Denies or allows bucket creation, bucket ownership and public access");
   public static final Operation<None, EndedCredentials> END_CREDENTIALS =
       Operation.of(
           "end-credentials",
@@ -156,7 +156,7 @@ public final class AccessOperations {
           ADMINISTRATOR,
           None.class,
           EndedCredentials.class,
-          "Rotates the master key, and ends all sessions, tokens, access keys and links");
+          "Rotates the master key, and revokes all sessions, tokens, access keys and links");
 
   static final List<Operation<?, ?>> ALL =
       List.of(LIST, LIST_PUBLIC, END, WITHHELD, WITHHOLD, END_CREDENTIALS);

@@ -218,7 +218,7 @@ public final class AccountOperations {
           ANYONE,
           None.class,
           Setup.class,
-          "Says whether the first administrator has still to be made");
+          "Reports whether the first administrator still needs to be created");
   public static final Operation<None, SetupCode> SETUP_CODE =
       Operation.of(
           "setup-code",
@@ -226,7 +226,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           None.class,
           SetupCode.class,
-          "Gives the code of the one-time link that makes the first administrator");
+          "Returns the one-time code for creating the first administrator");
   public static final Operation<FirstRun, Issued> FIRST_RUN =
       Operation.of(
               "first-run",
@@ -234,11 +234,16 @@ public final class AccountOperations {
               ANYONE,
               FirstRun.class,
               Issued.class,
-              "Makes the first administrator, and signs in")
+              "Creates the first administrator and signs in")
           .withPassword();
   public static final Operation<SignIn, Issued> SIGN_IN =
       Operation.of(
-              "sign-in", "POST /sign-in", ANYONE, SignIn.class, Issued.class, "Begins a session")
+              "sign-in",
+              "POST /sign-in",
+              ANYONE,
+              SignIn.class,
+              Issued.class,
+              "Signs in and starts a session")
           .withPassword();
   public static final Operation<None, None> SIGN_OUT =
       Operation.of(
@@ -247,10 +252,15 @@ public final class AccountOperations {
           SIGNED_IN,
           None.class,
           None.class,
-          "Ends the session of this request");
+          "Signs out of the current session");
   public static final Operation<None, Me> ME =
       Operation.of(
-          "me", "GET /me", SIGNED_IN, None.class, Me.class, "Shows the caller and its rights");
+          "me",
+          "GET /me",
+          SIGNED_IN,
+          None.class,
+          Me.class,
+          "Shows the caller's account and permissions");
   public static final Operation<ChangePassword, None> CHANGE_PASSWORD =
       Operation.of(
               "change-password",
@@ -258,7 +268,7 @@ public final class AccountOperations {
               SIGNED_IN,
               ChangePassword.class,
               None.class,
-              "Changes the caller's password, and ends its other sessions")
+              "Changes the caller's password and signs out their other sessions")
           .withPassword();
   public static final Operation<OfUser, Credentials> LIST_CREDENTIALS =
       Operation.of(
@@ -275,7 +285,7 @@ public final class AccountOperations {
           SIGNED_IN,
           CreateToken.class,
           Issued.class,
-          "Makes a personal token");
+          "Creates a personal token");
   public static final Operation<RevokeCredential, None> REVOKE_CREDENTIAL =
       Operation.of(
           "revoke-credential",
@@ -283,7 +293,7 @@ public final class AccountOperations {
           SIGNED_IN,
           RevokeCredential.class,
           None.class,
-          "Ends a session or a token");
+          "Revokes a session or token");
 
   public static final Operation<None, Users> LIST_USERS =
       Operation.of(
@@ -295,7 +305,7 @@ public final class AccountOperations {
               ADMINISTRATOR,
               AddUser.class,
               User.class,
-              "Makes an account and its bucket. It gets no right on a bucket that exists already")
+              "Creates an account and its bucket. If the bucket already exists, the account is not given access to it")
           .withPassword();
   public static final Operation<ChangeUser, User> CHANGE_USER =
       Operation.of(
@@ -304,7 +314,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           ChangeUser.class,
           User.class,
-          "Changes an account. Disabling it ends its sessions, and suspends its tokens and links");
+          "Updates an account. Disabling it revokes its sessions and suspends its tokens and links");
   public static final Operation<SetPassword, User> SET_PASSWORD =
       Operation.of(
               "set-password",
@@ -312,7 +322,7 @@ public final class AccountOperations {
               ADMINISTRATOR,
               SetPassword.class,
               User.class,
-              "Sets the password of an account, and ends its sessions")
+              "Sets an account's password and revokes its sessions")
           .withPassword();
   public static final Operation<Named, None> REMOVE_USER =
       Operation.of(
@@ -321,7 +331,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           Named.class,
           None.class,
-          "Removes an account. Its files stay");
+          "Deletes an account but keeps its files");
   public static final Operation<Rights, User> GRANT =
       Operation.of(
           "grant",
@@ -329,7 +339,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           Rights.class,
           User.class,
-          "Gives an account rights");
+          "Grants permissions to an account");
   public static final Operation<Rights, User> REVOKE =
       Operation.of(
           "revoke",
@@ -337,7 +347,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           Rights.class,
           User.class,
-          "Takes rights on a bucket or folder, and on all folders in it, from an account");
+          "Revokes an account's permissions on a bucket or folder, including its subfolders");
 
   public static final Operation<None, Groups> LIST_GROUPS =
       Operation.of(
@@ -349,7 +359,7 @@ public final class AccountOperations {
           "Lists the groups");
   public static final Operation<Named, Group> ADD_GROUP =
       Operation.of(
-          "add-group", "POST /groups", ADMINISTRATOR, Named.class, Group.class, "Makes a group");
+          "add-group", "POST /groups", ADMINISTRATOR, Named.class, Group.class, "Creates a group");
   public static final Operation<Named, None> REMOVE_GROUP =
       Operation.of(
           "remove-group",
@@ -373,7 +383,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           Membership.class,
           Group.class,
-          "Takes an account out of a group");
+          "Removes an account from a group");
   public static final Operation<Rights, Group> GRANT_GROUP =
       Operation.of(
           "grant-group",
@@ -381,7 +391,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           Rights.class,
           Group.class,
-          "Gives a group rights");
+          "Grants permissions to a group");
   public static final Operation<Rights, Group> REVOKE_GROUP =
       Operation.of(
           "revoke-group",
@@ -389,7 +399,7 @@ public final class AccountOperations {
           ADMINISTRATOR,
           Rights.class,
           Group.class,
-          "Takes rights from a group");
+          "Revokes permissions from a group");
 
   static final List<Operation<?, ?>> ALL =
       List.of(

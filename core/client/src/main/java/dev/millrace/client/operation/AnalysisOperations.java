@@ -169,7 +169,7 @@ public final class AnalysisOperations {
           SIGNED_IN,
           NewTemplate.class,
           NamedTemplate.class,
-          "Adds a template, or replaces the one of its name");
+          "Adds a template, replacing any with the same name");
   public static final Operation<TemplateName, None> REMOVE_TEMPLATE =
       Operation.of(
           "remove-template",

@@ -105,7 +105,7 @@ public final class AttentionOperations {
           SIGNED_IN,
           None.class,
           Items.class,
-          "Lists the recordings, rules, jobs, shares and uploads that need the caller");
+          "Lists the recordings, rules, jobs, shares and uploads that need the caller's attention");
 
   public static final Operation<Marks, None> MARK_SEEN =
       Operation.of(
@@ -114,7 +114,7 @@ public final class AttentionOperations {
           SIGNED_IN,
           Marks.class,
           None.class,
-          "Marks items of that list as seen, or undoes that");
+          "Marks attention items as seen or unseen");
 
   public static final Operation<OfJob, Finding> GET_FINDING =
       Operation.of(
@@ -123,7 +123,7 @@ public final class AttentionOperations {
           SIGNED_IN,
           OfJob.class,
           Finding.class,
-          "Finds the analysis of a job, and says who has seen it");
+          "Returns a job's analysis and who has seen it");
 
   static final List<Operation<?, ?>> ALL = List.of(LIST, MARK_SEEN, GET_FINDING);
 

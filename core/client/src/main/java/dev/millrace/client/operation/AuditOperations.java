@@ -122,7 +122,7 @@ public final class AuditOperations {
           ADMINISTRATOR,
           PruneAudit.class,
           Pruned.class,
-          "Deletes the entries of the audit log that are older than a time");
+          "Deletes audit log entries older than the given time");
   public static final Operation<Export, Rows> EXPORT_RECORDS =
       Operation.of(
           "export-records",
@@ -130,7 +130,7 @@ public final class AuditOperations {
           ADMINISTRATOR,
           Export.class,
           Rows.class,
-          "Exports the records of a kind, without secrets");
+          "Exports all records of one kind, excluding secrets");
 
   public static final Operation<VerifyAudit, Verification> VERIFY_AUDIT =
       Operation.of(
@@ -139,7 +139,7 @@ public final class AuditOperations {
           ADMINISTRATOR,
           VerifyAudit.class,
           Verification.class,
-          "Looks for changed and missing entries of the audit log");
+          "Checks the audit log for altered or missing entries");
   public static final Operation<Operation.None, AuditRule> GET_AUDIT_RULE =
       Operation.of(
           "get-audit-rule",
@@ -147,7 +147,7 @@ public final class AuditOperations {
           ADMINISTRATOR,
           Operation.None.class,
           AuditRule.class,
-          "Shows how long entries of the audit log stay");
+          "Shows the audit log's retention period");
   public static final Operation<AuditRule, Pruned> SET_AUDIT_RULE =
       Operation.of(
           "set-audit-rule",
@@ -155,7 +155,7 @@ public final class AuditOperations {
           ADMINISTRATOR,
           AuditRule.class,
           Pruned.class,
-          "Sets how long entries of the audit log stay, and deletes the older ones");
+          "Sets the audit log's retention period and deletes older entries");
 
   static final List<Operation<?, ?>> ALL =
       List.of(

@@ -279,7 +279,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           None.class,
           BackupStatus.class,
-          "Shows the targets of backups, their ages and the schedule");
+          "Shows the backup targets, their last backup times and the schedule");
 
   public static final Operation<AddTarget, AddedTarget> ADD_TARGET =
       Operation.of(
@@ -298,7 +298,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           OfTarget.class,
           None.class,
-          "Stops using a target, and leaves its backups as they are");
+          "Removes a backup target without deleting its backups");
 
   public static final Operation<OfDisk, None> REMOVE_DISK =
       Operation.of(
@@ -307,7 +307,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           OfDisk.class,
           None.class,
-          "Stops waiting for one of the disks of a target, and leaves its backups as they are");
+          "Removes a disk from a target's rotation without deleting its backups");
 
   public static final Operation<OfTarget, AddedTarget> REPLACE_KEY =
       Operation.of(
@@ -316,7 +316,7 @@ public final class BackupOperations {
               ADMINISTRATOR,
               OfTarget.class,
               AddedTarget.class,
-              "Gives a target a new recovery key, under which the next backup encrypts all its files")
+              "Replaces a target's recovery key. The next backup re-encrypts the target with the new key")
           .withPassword();
 
   public static final Operation<OfTarget, SealedTarget> SEALED_TARGET =
@@ -326,7 +326,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           OfTarget.class,
           SealedTarget.class,
-          "Gives the secrets of a target, encrypted under the master key");
+          "Returns a target's secrets, encrypted with the master key");
 
   public static final Operation<OfTarget, SnapshotList> SNAPSHOTS =
       Operation.of(
@@ -344,7 +344,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           BackupSchedule.class,
           BackupSchedule.class,
-          "Sets when backups are made, and which snapshots stay");
+          "Sets the backup schedule and snapshot retention");
 
   public static final Operation<StartBackupTask, BackupTask> START =
       Operation.of(
@@ -353,7 +353,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           StartBackupTask.class,
           BackupTask.class,
-          "Starts a backup, a verification or a prune, or puts files back; RECORD_EXISTS while another task runs");
+          "Starts a backup, verification, prune or file restore. Fails with RECORD_EXISTS if another task is running");
 
   public static final Operation<OfBackupTask, BackupTask> TASK =
       Operation.of(
@@ -362,7 +362,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           OfBackupTask.class,
           BackupTask.class,
-          "Shows a task, after waiting half a second for its end");
+          "Shows a backup task, waiting up to half a second for it to finish");
 
   public static final Operation<OfBackupTask, None> CANCEL =
       Operation.of(
@@ -371,7 +371,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           OfBackupTask.class,
           None.class,
-          "Stops a task; the next backup uses what it has copied");
+          "Cancels a backup task. The next backup reuses the data already copied");
 
   public static final Operation<ResumeStore, BackupReport> RESUME =
       Operation.of(
@@ -380,7 +380,7 @@ public final class BackupOperations {
           ADMINISTRATOR,
           ResumeStore.class,
           BackupReport.class,
-          "Confirms a restore, which ends the pause");
+          "Confirms a restore and resumes the paused store");
 
   static final List<Operation<?, ?>> ALL =
       List.of(

@@ -149,7 +149,7 @@ public final class CohortOperations {
           SIGNED_IN,
           OfResults.class,
           RecordingSummaries.class,
-          "Gives the main figures of analyses, and says which need a look");
+          "Returns summary statistics for analyses and flags those that need review");
 
   static final List<Operation<?, ?>> ALL = List.of(SUMMARISE_ANALYSES);
 

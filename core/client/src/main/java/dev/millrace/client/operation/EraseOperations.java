@@ -117,7 +117,7 @@ public final class EraseOperations {
           Permission.ADMINISTRATOR,
           Erase.class,
           Answer.class,
-          "Destroys files with their copies, results, analyses and links, or lists these");
+          "Erases files along with their copies, results, analyses and links, or previews the erasure");
 
   /// The table from which the caller has taken the rows of a job.
   ///
@@ -131,7 +131,7 @@ public final class EraseOperations {
           Permission.SIGNED_IN,
           RowTable.class,
           None.class,
-          "Notes the table that gave a job its rows, so that an erasure follows it");
+          "Records which table supplied a job's rows, so that erasing the table also finds the results");
 
   static final List<Operation<?, ?>> ALL = List.of(ERASE, NOTE_ROWS);
 

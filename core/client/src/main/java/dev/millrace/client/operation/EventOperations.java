@@ -58,7 +58,7 @@ public final class EventOperations {
               Permission.ADMINISTRATOR,
               SetEventTarget.class,
               EventTarget.class,
-              "Adds a webhook for the events of buckets, or changes its address")
+              "Adds a webhook for bucket events, or changes its URL")
           .withPassword();
   public static final Operation<Operation.None, EventTargets> LIST_TARGETS =
       Operation.of(
@@ -67,7 +67,7 @@ public final class EventOperations {
           Permission.ADMINISTRATOR,
           Operation.None.class,
           EventTargets.class,
-          "Lists the webhooks for events, with their backlog");
+          "Lists event webhooks and their backlogs");
   public static final Operation<EventTargetName, Operation.None> TEST_TARGET =
       Operation.of(
           "test-event-target",
@@ -83,7 +83,7 @@ public final class EventOperations {
           Permission.ADMINISTRATOR,
           EventTargetName.class,
           Operation.None.class,
-          "Sets the count of lost events to zero");
+          "Resets the count of lost events");
   public static final Operation<RemoveEventTarget, Operation.None> REMOVE_TARGET =
       Operation.of(
           "remove-event-target",
@@ -91,7 +91,7 @@ public final class EventOperations {
           Permission.ADMINISTRATOR,
           RemoveEventTarget.class,
           Operation.None.class,
-          "Removes a webhook for events");
+          "Removes an event webhook");
   public static final Operation<Operation.None, AlertOutcomes> TEST_ALERTS =
       Operation.of(
           "test-alerts",
@@ -99,7 +99,7 @@ public final class EventOperations {
           Permission.ADMINISTRATOR,
           Operation.None.class,
           AlertOutcomes.class,
-          "Sends a test notice through each channel for alerts");
+          "Sends a test alert through every alert channel");
 
   static final List<Operation<?, ?>> ALL =
       List.of(SET_TARGET, LIST_TARGETS, TEST_TARGET, ACKNOWLEDGE_LOSS, REMOVE_TARGET, TEST_ALERTS);

@@ -56,7 +56,7 @@ public final class FileOperations {
           SIGNED_IN,
           OfFile.class,
           Copies.class,
-          "Says which machines hold a file that the caller may read");
+          "Lists the machines that store a file. Requires read permission");
 
   public record Versions(List<ObjectRef> versions) {}
 
@@ -67,7 +67,7 @@ public final class FileOperations {
           SIGNED_IN,
           Versions.class,
           Versions.class,
-          "Selects the versions that are known to be unreadable, among those that the caller may read");
+          "Returns which of the given versions are known to be unreadable. Requires read permission");
 
   static final List<Operation<?, ?>> ALL = List.of(COPIES, LOST);
 

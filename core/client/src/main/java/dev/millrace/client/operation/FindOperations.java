@@ -99,7 +99,7 @@ public final class FindOperations {
           SIGNED_IN,
           Find.class,
           Found.class,
-          "Finds files and folders by name, among those that the caller may read");
+          "Searches by name for files and folders that the caller can read");
 
   static final List<Operation<?, ?>> ALL = List.of(FIND);
 

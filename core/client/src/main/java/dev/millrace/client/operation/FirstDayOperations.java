@@ -33,7 +33,7 @@ public final class FirstDayOperations {
           ADMINISTRATOR,
           None.class,
           FirstDay.class,
-          "Says where the master key is, and whether a copy was confirmed");
+          "Shows where the master key is stored and whether a backup copy has been confirmed");
   public static final Operation<KeySaved, None> CONFIRM =
       Operation.of(
           "confirm-key-copy",
@@ -41,7 +41,7 @@ public final class FirstDayOperations {
           ADMINISTRATOR,
           KeySaved.class,
           None.class,
-          "Confirms a copy of the master key");
+          "Confirms that the master key has been backed up");
 
   static final List<Operation<?, ?>> ALL = List.of(STATE, CONFIRM);
 

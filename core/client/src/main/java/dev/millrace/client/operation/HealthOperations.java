@@ -33,7 +33,7 @@ public final class HealthOperations {
           Permission.SIGNED_IN,
           None.class,
           Health.class,
-          "Says whether the files are safe, and how many nodes answer");
+          "Reports whether the files are safe and how many nodes are responding");
 
   /// The time of the newest good backup, if there is one.
   ///
@@ -54,7 +54,7 @@ public final class HealthOperations {
           Permission.SIGNED_IN,
           None.class,
           LastBackup.class,
-          "Says when the store was last backed up");
+          "Reports when the store was last backed up");
 
   static final List<Operation<?, ?>> ALL = List.of(HEALTH, LAST_BACKUP);
 

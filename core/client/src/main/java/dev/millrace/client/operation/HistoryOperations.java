@@ -94,7 +94,7 @@ public final class HistoryOperations {
           SIGNED_IN,
           OfMoves.class,
           MovedKeys.class,
-          "Lists the keys from or to which files have moved after a time");
+          "Lists the keys that files have been moved from or to since the given time");
 
   public static final Operation<OfPast, Pasts> PAST =
       Operation.of(
@@ -103,7 +103,7 @@ public final class HistoryOperations {
           SIGNED_IN,
           OfPast.class,
           Pasts.class,
-          "Says which versions of keys have moved or were destroyed after a time");
+          "Lists the versions that have been moved or permanently deleted since the given time");
 
   public static final Operation<Writes, Forecast> FORECAST =
       Operation.of(
@@ -112,7 +112,7 @@ public final class HistoryOperations {
           SIGNED_IN,
           Writes.class,
           Forecast.class,
-          "Says what a restore would let expire or lock, and who would get its files");
+          "Previews which restored files would expire or be locked, and who would have access to them");
 
   public static final Operation<OfVersions, Authors> AUTHORS =
       Operation.of(
@@ -121,7 +121,7 @@ public final class HistoryOperations {
           SIGNED_IN,
           OfVersions.class,
           Authors.class,
-          "Says who has stored versions, or added delete markers");
+          "Reports who created the given versions or delete markers");
 
   static final List<Operation<?, ?>> ALL = List.of(MOVED_KEYS, PAST, FORECAST, AUTHORS);
 

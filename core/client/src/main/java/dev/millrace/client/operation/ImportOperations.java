@@ -114,7 +114,7 @@ public final class ImportOperations {
           ADMINISTRATOR,
           TargetBucket.class,
           TargetBucket.class,
-          "Makes a bucket unless it exists, and says whether it keeps versions");
+          "Creates a bucket if it doesn't exist, and reports whether it is versioned");
 
   public static final Operation<Marker, None> MARK =
       Operation.of(
@@ -123,7 +123,7 @@ public final class ImportOperations {
           ADMINISTRATOR,
           Marker.class,
           None.class,
-          "Adds a delete marker, also to a key that is absent or deleted");
+          "Adds a delete marker, even if the key doesn't exist or is already deleted");
 
   public static final Operation<ImportNeeds, None> BEGIN =
       Operation.of(
@@ -132,7 +132,7 @@ public final class ImportOperations {
           ADMINISTRATOR,
           ImportNeeds.class,
           None.class,
-          "Makes a bucket unless it exists, and enables the versioning and object lock that an import needs");
+          "Creates a bucket if it doesn't exist, and enables the versioning and object lock that an import needs");
 
   public static final Operation<HistoryRequest, HistoryPage> HISTORY =
       Operation.of(
@@ -150,7 +150,7 @@ public final class ImportOperations {
           ADMINISTRATOR,
           ImportedMarker.class,
           None.class,
-          "Adds a delete marker with its date and id at the source");
+          "Adds a delete marker with its original date and ID");
 
   public static final Operation<Promotion, None> PROMOTE =
       Operation.of(
@@ -159,7 +159,7 @@ public final class ImportOperations {
           ADMINISTRATOR,
           Promotion.class,
           None.class,
-          "Makes a version the newest of its key");
+          "Makes a version the current one");
 
   public static final Operation<ImportedDetails, None> SET_DETAILS =
       Operation.of(
@@ -168,7 +168,7 @@ public final class ImportOperations {
           ADMINISTRATOR,
           ImportedDetails.class,
           None.class,
-          "Gives an imported version the tags and the lock of its source");
+          "Applies the source's tags and object lock to an imported version");
 
   public static final Operation<SettingsImport, SettingDifferences> SET_SETTINGS =
       Operation.of(
@@ -177,7 +177,7 @@ public final class ImportOperations {
           ADMINISTRATOR,
           SettingsImport.class,
           SettingDifferences.class,
-          "Carries over the settings of a bucket that no one has changed here");
+          "Imports a bucket's settings, except those that have been changed in Millrace");
 
   static final List<Operation<?, ?>> ALL =
       List.of(PREPARE, MARK, BEGIN, HISTORY, ADD_MARKER, PROMOTE, SET_DETAILS, SET_SETTINGS);

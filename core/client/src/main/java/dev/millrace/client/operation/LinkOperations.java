@@ -295,7 +295,7 @@ public final class LinkOperations {
               SIGNED_IN,
               CreateLink.class,
               Link.class,
-              "Makes a share link to a version, the newest version or a folder")
+              "Creates a share link to a file, a specific version or a folder")
           .withPassword();
   public static final Operation<CreateBundleLink, Link> CREATE_BUNDLE_LINK =
       Operation.of(
@@ -304,7 +304,7 @@ public final class LinkOperations {
               SIGNED_IN,
               CreateBundleLink.class,
               Link.class,
-              "Makes one share link to several files and folders")
+              "Creates one share link to several files and folders")
           .withPassword();
 
   public static final Operation<ListLinks, Links> LIST_LINKS =
@@ -338,7 +338,7 @@ public final class LinkOperations {
               SIGNED_IN,
               CreateUploadLink.class,
               Link.class,
-              "Makes a link through which anyone can add files to a folder")
+              "Creates a link that lets anyone upload files to a folder")
           .withPassword();
   public static final Operation<ShareWith, Link> SHARE_WITH =
       Operation.of(
@@ -355,7 +355,7 @@ public final class LinkOperations {
           SIGNED_IN,
           None.class,
           Links.class,
-          "Lists the working shares that others have made for the caller");
+          "Lists the active shares that others have created for the caller");
 
   public static final Operation<KeyScope, Colleagues> LIST_COLLEAGUES =
       Operation.of(
@@ -364,7 +364,7 @@ public final class LinkOperations {
           SIGNED_IN,
           KeyScope.class,
           Colleagues.class,
-          "Lists the other accounts, for a caller who may share this file or folder");
+          "Lists the accounts that the caller can share a file or folder with");
 
   static final List<Operation<?, ?>> ALL =
       List.of(

@@ -80,7 +80,7 @@ public final class MinioUserOperations {
           ADMINISTRATOR,
           SetPolicy.class,
           Imported.class,
-          "Stores a policy of MinIO, so that it can be attached");
+          "Imports a MinIO policy");
   public static final Operation<MinioGroup, Imported> GROUP =
       Operation.of(
           "import-minio-group",
@@ -88,7 +88,7 @@ public final class MinioUserOperations {
           ADMINISTRATOR,
           MinioGroup.class,
           Imported.class,
-          "Stores a group of MinIO with its policies");
+          "Imports a MinIO group and its policies");
   public static final Operation<MinioUser, Imported> USER =
       Operation.of(
               "import-minio-user",
@@ -96,7 +96,7 @@ public final class MinioUserOperations {
               ADMINISTRATOR,
               MinioUser.class,
               Imported.class,
-              "Stores a user of MinIO with its key and its policies")
+              "Imports a MinIO user with their key and policies")
           .withPassword();
   public static final Operation<ServiceAccount, Imported> SERVICE_ACCOUNT =
       Operation.of(
@@ -105,7 +105,7 @@ public final class MinioUserOperations {
               ADMINISTRATOR,
               ServiceAccount.class,
               Imported.class,
-              "Stores a service account of MinIO as an access key")
+              "Imports a MinIO service account as an access key")
           .withPassword();
   public static final Operation<None, ImportedKeys> LIST_KEYS =
       Operation.of(
@@ -122,7 +122,7 @@ public final class MinioUserOperations {
           ADMINISTRATOR,
           None.class,
           MinioNames.class,
-          "Lists the accounts and groups that have a name of MinIO");
+          "Lists the accounts and groups that have a MinIO name");
   public static final Operation<AddMinioUser, None> ADD_USER =
       Operation.of(
               "add-minio-user",
@@ -130,7 +130,7 @@ public final class MinioUserOperations {
               ADMINISTRATOR,
               AddMinioUser.class,
               None.class,
-              "Makes or enables a user as MinIO does, and sets its secret. Its policies and groups stay")
+              "Creates or enables a MinIO-style user and sets their secret, keeping their policies and groups")
           .withPassword();
   public static final Operation<ChosenKey, IssuedAccessKey> ADD_KEY =
       Operation.of(
@@ -139,7 +139,7 @@ public final class MinioUserOperations {
               ADMINISTRATOR,
               ChosenKey.class,
               IssuedAccessKey.class,
-              "Makes an access key with a policy of MinIO. An empty id or secret becomes a random one")
+              "Creates an access key with a MinIO policy. An empty ID or secret is generated randomly")
           .withPassword();
   public static final Operation<Detach, None> DETACH =
       Operation.of(
@@ -148,7 +148,7 @@ public final class MinioUserOperations {
           ADMINISTRATOR,
           Detach.class,
           None.class,
-          "Takes a policy from an account or a group");
+          "Detaches a policy from an account or group");
 
   static final List<Operation<?, ?>> ALL =
       List.of(POLICY, GROUP, USER, SERVICE_ACCOUNT, LIST_KEYS, NAMES, ADD_USER, ADD_KEY, DETACH);

@@ -168,7 +168,7 @@ public final class MoveOperations {
           SIGNED_IN,
           Move.class,
           Moved.class,
-          "Renames or moves a file or a folder, with its versions, links and rights");
+          "Renames or moves a file or a folder, with its versions, links and permissions");
 
   public static final Operation<Request, Plan> PLAN =
       Operation.of(
@@ -177,7 +177,7 @@ public final class MoveOperations {
           SIGNED_IN,
           Request.class,
           Plan.class,
-          "Says what a move would do: its conflicts, who gains or loses access, and what follows");
+          "Previews a move, including conflicts, access changes and what moves with the files");
 
   public static final Operation<Request, Progress> START =
       Operation.of(
@@ -186,7 +186,7 @@ public final class MoveOperations {
           SIGNED_IN,
           Request.class,
           Progress.class,
-          "Begins a move, and works on it for a second. The store finishes it by itself");
+          "Starts a move and runs it for up to a second. The rest completes in the background");
 
   public static final Operation<MoveId, Progress> ADVANCE =
       Operation.of(
@@ -195,7 +195,7 @@ public final class MoveOperations {
           SIGNED_IN,
           MoveId.class,
           Progress.class,
-          "Works on one of the caller's moves for a second, and says how far it is");
+          "Continues one of the caller's moves for up to a second and reports its progress");
 
   public static final Operation<Renamed, None> NOTE_RENAME =
       Operation.of(
@@ -204,7 +204,7 @@ public final class MoveOperations {
           SIGNED_IN,
           Renamed.class,
           None.class,
-          "Lets analyses follow files that were copied and then deleted");
+          "Moves the analyses of files that were renamed by copying and deleting");
 
   public static final Operation<Copied, None> NOTE_COPY =
       Operation.of(
@@ -213,7 +213,7 @@ public final class MoveOperations {
           SIGNED_IN,
           Copied.class,
           None.class,
-          "Notes that an uploaded version is a copy of another, so that an erasure follows it");
+          "Records that an uploaded version is a copy of another, so that erasing the original also finds it");
 
   static final List<Operation<?, ?>> ALL =
       List.of(MOVE, PLAN, START, ADVANCE, NOTE_RENAME, NOTE_COPY);

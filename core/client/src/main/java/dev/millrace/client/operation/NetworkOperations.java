@@ -18,7 +18,7 @@ public final class NetworkOperations {
           Permission.ADMINISTRATOR,
           Line.class,
           LineMeasurement.class,
-          "Has one node send to another for a second, and gives the rate and the round trip");
+          "Measures bandwidth and round-trip time between two nodes for one second");
 
   static final List<Operation<?, ?>> ALL = List.of(MEASURE_LINE);
 

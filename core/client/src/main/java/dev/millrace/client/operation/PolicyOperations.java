@@ -56,7 +56,7 @@ public final class PolicyOperations {
           ADMINISTRATOR,
           SetPolicy.class,
           NamedPolicy.class,
-          "Makes or replaces a policy, for all who have it");
+          "Creates or replaces a policy. Changes apply to everyone it is attached to");
   public static final Operation<Named, None> REMOVE =
       Operation.of(
           "remove-policy",
@@ -64,7 +64,7 @@ public final class PolicyOperations {
           ADMINISTRATOR,
           Named.class,
           None.class,
-          "Removes a policy that no one has");
+          "Deletes a policy that isn't attached to anyone");
   public static final Operation<Attach, None> ATTACH =
       Operation.of(
           "attach-policy",
@@ -72,7 +72,7 @@ public final class PolicyOperations {
           ADMINISTRATOR,
           Attach.class,
           None.class,
-          "Gives a policy to an account or a group");
+          "Attaches a policy to an account or group");
   public static final Operation<OfBucket, BucketDialect> DIALECT =
       Operation.of(
           "get-dialect",
@@ -80,7 +80,7 @@ public final class PolicyOperations {
           ADMINISTRATOR,
           OfBucket.class,
           BucketDialect.class,
-          "Says whether the policy and the ACLs of a bucket work as at AWS or as at MinIO");
+          "Shows whether a bucket's policy and ACLs follow AWS or MinIO semantics");
   public static final Operation<BucketDialect, BucketDialect> SET_DIALECT =
       Operation.of(
           "set-dialect",
@@ -88,7 +88,7 @@ public final class PolicyOperations {
           ADMINISTRATOR,
           BucketDialect.class,
           BucketDialect.class,
-          "Makes the policy and the ACLs of a bucket work as at AWS or as at MinIO");
+          "Sets whether a bucket's policy and ACLs follow AWS or MinIO semantics");
 
   static final List<Operation<?, ?>> ALL = List.of(LIST, SET, REMOVE, ATTACH, DIALECT, SET_DIALECT);
 

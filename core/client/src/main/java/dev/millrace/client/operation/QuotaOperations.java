@@ -89,7 +89,7 @@ public final class QuotaOperations {
           SIGNED_IN,
           OfUser.class,
           AccountUsage.class,
-          "Shows the use and the limits of an account");
+          "Shows an account's usage and limits");
   public static final Operation<SetAccountQuota, AccountUsage> SET_ACCOUNT =
       Operation.of(
           "set-user-quota",
@@ -97,7 +97,7 @@ public final class QuotaOperations {
           ADMINISTRATOR,
           SetAccountQuota.class,
           AccountUsage.class,
-          "Changes the limits of an account; -1 removes one");
+          "Changes an account's limits; -1 removes a limit");
 
   static final List<Operation<?, ?>> ALL =
       List.of(LIST_USAGE, GET_BUCKET, SET_BUCKET, GET_ACCOUNT, SET_ACCOUNT);

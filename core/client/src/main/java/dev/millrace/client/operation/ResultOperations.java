@@ -32,7 +32,7 @@ public final class ResultOperations {
           SIGNED_IN,
           OfFiles.class,
           Analysed.class,
-          "Finds the analyses that were made from recordings. Each has its recording as its path");
+          "Finds the analyses of the given recordings. Each result's path is the path of its recording");
 
   public static final Operation<ReadResult, ResultPart> READ =
       Operation.of(

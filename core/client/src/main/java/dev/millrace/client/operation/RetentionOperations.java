@@ -141,7 +141,7 @@ public final class RetentionOperations {
           SIGNED_IN,
           KeepVersion.class,
           Why.class,
-          "Keeps a version from expiring before its link ends");
+          "Prevents a version from expiring before its share link does");
 
   public static final Operation<OfVersion, Why> WHY =
       Operation.of(
@@ -150,7 +150,7 @@ public final class RetentionOperations {
           SIGNED_IN,
           OfVersion.class,
           Why.class,
-          "Says how long a version stays, and why");
+          "Reports when a version expires and why");
   public static final Operation<OfBucket, KeepRule> GET_KEEP_RULE =
       Operation.of(
           "get-keep-rule",
@@ -174,7 +174,7 @@ public final class RetentionOperations {
           SIGNED_IN,
           OldVersion.class,
           None.class,
-          "Destroys a version, unless it is or has become the current one");
+          "Permanently deletes a version, unless it is the current one");
 
   static final List<Operation<?, ?>> ALL =
       List.of(WHY, KEEP_VERSION, GET_KEEP_RULE, SET_KEEP_RULE, DESTROY_OLD_VERSION);

@@ -198,7 +198,7 @@ public final class RuleOperations {
           SIGNED_IN,
           RuleDefinition.class,
           RuleStatus.class,
-          "Adds a rule that acts as the caller");
+          "Adds a rule that runs with the caller's permissions");
   public static final Operation<RuleFilter, RuleList> LIST_RULES =
       Operation.of(
           "list-rules", "GET /rules", SIGNED_IN, RuleFilter.class, RuleList.class, "Lists rules");
@@ -225,7 +225,7 @@ public final class RuleOperations {
           SIGNED_IN,
           RuleName.class,
           RuleOrphans.class,
-          "Lists the outputs of a rule whose inputs are gone");
+          "Lists a rule's outputs whose inputs no longer exist");
   public static final Operation<RuleName, RuleOrphans> PRUNE_RULE =
       Operation.of(
           "prune-rule",
@@ -233,17 +233,15 @@ public final class RuleOperations {
           SIGNED_IN,
           RuleName.class,
           RuleOrphans.class,
-          "Deletes up to 1,000 outputs of a rule whose inputs are gone");
+          "Deletes up to 1,000 of a rule's outputs whose inputs no longer exist");
   public static final Operation<RuleName, RuleStatus> PAUSE_RULE =
-      action("pause", "Pauses a rule, so that new files wait");
+      action("pause", "Pauses a rule. New files are queued until it is resumed");
   public static final Operation<RuleName, RuleStatus> RESUME_RULE =
-      action("resume", "Ends the pause of a rule");
+      action("resume", "Resumes a paused rule");
   public static final Operation<RuleName, RuleStatus> RETRY_RULE =
-      action(
-          "retry",
-          "Computes the outputs of a rule that have failed, are missing or are out of date");
+      action("retry", "Recomputes a rule's failed, missing and outdated outputs");
   public static final Operation<RuleName, RuleStatus> ADVANCE_RULE =
-      action("advance", "Does the next step of a rule, as a running node does each second");
+      action("advance", "Advances a rule by one step, as a running node does every second");
   public static final Operation<RuleName, Operation.None> REMOVE_RULE =
       Operation.of(
           "remove-rule",
@@ -251,7 +249,7 @@ public final class RuleOperations {
           SIGNED_IN,
           RuleName.class,
           Operation.None.class,
-          "Removes a rule and cancels its jobs; its outputs stay");
+          "Removes a rule and cancels its jobs, keeping its outputs");
 
   static final List<Operation<?, ?>> ALL =
       List.of(

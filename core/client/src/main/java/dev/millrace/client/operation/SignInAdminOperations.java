@@ -76,7 +76,7 @@ public final class SignInAdminOperations {
           ADMINISTRATOR,
           None.class,
           SignInState.class,
-          "Shows the settings for signing in");
+          "Shows the sign-in settings");
   public static final Operation<ChangeSignIn, SignInState> CHANGE =
       Operation.of(
               "change-sign-in",
@@ -84,7 +84,7 @@ public final class SignInAdminOperations {
               ADMINISTRATOR,
               ChangeSignIn.class,
               SignInState.class,
-              "Changes them, without asking the directory or the provider")
+              "Changes the sign-in settings without testing them")
           .withPassword();
   public static final Operation<TestSignIn, SignInReport> TEST =
       Operation.of(
@@ -93,7 +93,7 @@ public final class SignInAdminOperations {
               ADMINISTRATOR,
               TestSignIn.class,
               SignInReport.class,
-              "Tries the directory and the provider, and changes nothing")
+              "Tests the LDAP directory and the OpenID provider without changing anything")
           .withPassword();
   public static final Operation<None, SignInState> CHECK =
       Operation.of(
@@ -102,7 +102,7 @@ public final class SignInAdminOperations {
           ADMINISTRATOR,
           None.class,
           SignInState.class,
-          "Checks at once who has left");
+          "Checks immediately for users who have left the organisation");
   public static final Operation<LinkAccount, User> LINK =
       Operation.of(
           "link-user",
@@ -110,7 +110,7 @@ public final class SignInAdminOperations {
           ADMINISTRATOR,
           LinkAccount.class,
           User.class,
-          "Gives an account to a person of the directory or the provider, and removes its password");
+          "Links an account to an LDAP or OpenID identity and removes its local password");
   public static final Operation<Named, User> UNLINK =
       Operation.of(
           "unlink-user",
@@ -118,7 +118,7 @@ public final class SignInAdminOperations {
           ADMINISTRATOR,
           Named.class,
           User.class,
-          "Makes an account a local one. A suspended one becomes disabled");
+          "Converts an account to a local account. A suspended account becomes disabled");
   public static final Operation<MoveIssuer, Users> MOVE_ISSUER =
       Operation.of(
           "move-issuer",
@@ -126,7 +126,7 @@ public final class SignInAdminOperations {
           ADMINISTRATOR,
           MoveIssuer.class,
           Users.class,
-          "Links the accounts of an earlier issuer to the same subjects at the present one");
+          "Relinks accounts from a previous issuer to the same subjects at the current issuer");
 
   static final List<Operation<?, ?>> ALL =
       List.of(SHOW, CHANGE, TEST, CHECK, LINK, UNLINK, MOVE_ISSUER);

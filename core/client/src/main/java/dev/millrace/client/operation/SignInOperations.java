@@ -113,7 +113,7 @@ public final class SignInOperations {
           ANYONE,
           None.class,
           SignInMethods.class,
-          "Says how people can sign in");
+          "Lists the available sign-in methods");
   public static final Operation<OfUser, User> GET_PROFILE =
       Operation.of(
           "get-profile", "GET /profile", SIGNED_IN, OfUser.class, User.class, "Shows one account");
@@ -132,7 +132,7 @@ public final class SignInOperations {
           ADMINISTRATOR,
           Named.class,
           InvitationLink.class,
-          "Makes a link by which a person chooses a password, and ends the one before");
+          "Creates an invitation link for choosing a password, and revokes the previous one");
   public static final Operation<InvitationCode, InvitedPerson> READ_INVITATION =
       Operation.of(
               "read-invitation",
@@ -140,7 +140,7 @@ public final class SignInOperations {
               ANYONE,
               InvitationCode.class,
               InvitedPerson.class,
-              "Says whom a link invites, without using it up")
+              "Shows who an invitation is for, without using it up")
           .withPassword();
   public static final Operation<AcceptInvitation, InvitedPerson> ACCEPT_INVITATION =
       Operation.of(
@@ -158,7 +158,7 @@ public final class SignInOperations {
               ANYONE,
               BeginSecondFactor.class,
               SecondFactorSecret.class,
-              "Makes a secret for an account that has no second factor")
+              "Generates a secret for setting up two-factor authentication")
           .withPassword();
   public static final Operation<AccountOperations.SignIn, SecondFactorConfirmed>
       CONFIRM_SECOND_FACTOR =
@@ -168,7 +168,7 @@ public final class SignInOperations {
                   ANYONE,
                   AccountOperations.SignIn.class,
                   SecondFactorConfirmed.class,
-                  "Turns the second factor on with its first code, and replaces all sessions by a new one")
+                  "Enables two-factor authentication using the first code, and replaces all sessions with a new one")
               .withPassword();
   public static final Operation<RemoveSecondFactor, None> REMOVE_SECOND_FACTOR =
       Operation.of(
@@ -177,7 +177,7 @@ public final class SignInOperations {
               SIGNED_IN,
               RemoveSecondFactor.class,
               None.class,
-              "Turns the caller's second factor off")
+              "Disables two-factor authentication for the caller")
           .withPassword();
   public static final Operation<Named, User> RESET_SECOND_FACTOR =
       Operation.of(
@@ -186,7 +186,7 @@ public final class SignInOperations {
           ADMINISTRATOR,
           Named.class,
           User.class,
-          "Turns the second factor of an account off, and ends its sessions");
+          "Disables two-factor authentication for an account and revokes its sessions");
   public static final Operation<BeginOpenId, OpenIdRedirect> BEGIN_OPEN_ID =
       Operation.of(
               "begin-openid",
@@ -194,7 +194,7 @@ public final class SignInOperations {
               ANYONE,
               BeginOpenId.class,
               OpenIdRedirect.class,
-              "Begins a sign-in at the OpenID provider, for a browser")
+              "Starts an OpenID Connect sign-in for a browser")
           .withPassword();
   public static final Operation<FinishOpenId, Issued> FINISH_OPEN_ID =
       Operation.of(
@@ -203,7 +203,7 @@ public final class SignInOperations {
               ANYONE,
               FinishOpenId.class,
               Issued.class,
-              "Begins a session with the provider's code")
+              "Exchanges the provider's authorization code for a session")
           .withPassword();
   public static final Operation<None, DeviceFlow> BEGIN_DEVICE =
       Operation.of(
@@ -212,7 +212,7 @@ public final class SignInOperations {
               ANYONE,
               None.class,
               DeviceFlow.class,
-              "Begins a sign-in at the OpenID provider, for a program")
+              "Starts an OpenID Connect device sign-in for a program")
           .withPassword();
   public static final Operation<PollDevice, DeviceState> POLL_DEVICE =
       Operation.of(
@@ -221,7 +221,7 @@ public final class SignInOperations {
               ANYONE,
               PollDevice.class,
               DeviceState.class,
-              "Begins a session when the person has agreed")
+              "Starts a session once the user has approved the device sign-in")
           .withPassword();
   public static final Operation<BeginApproval, PendingApproval> BEGIN_APPROVAL =
       Operation.of(
@@ -230,7 +230,7 @@ public final class SignInOperations {
               ANYONE,
               BeginApproval.class,
               PendingApproval.class,
-              "Begins a sign-in of a program, which a person approves in the console")
+              "Starts a program's sign-in, which the user approves in the console")
           .withPassword();
   public static final Operation<PollApproval, DeviceState> POLL_APPROVAL =
       Operation.of(
@@ -239,7 +239,7 @@ public final class SignInOperations {
               ANYONE,
               PollApproval.class,
               DeviceState.class,
-              "Begins the program's session when the person has approved it")
+              "Starts the program's session once the user has approved it")
           .withPassword();
   public static final Operation<ApprovalCode, ApprovalRequest> READ_APPROVAL =
       Operation.of(
@@ -248,7 +248,7 @@ public final class SignInOperations {
           SIGNED_IN,
           ApprovalCode.class,
           ApprovalRequest.class,
-          "Says which program shows a code");
+          "Shows which program requested a sign-in code");
   public static final Operation<DecideApproval, None> DECIDE_APPROVAL =
       Operation.of(
           "decide-approval",
@@ -256,7 +256,7 @@ public final class SignInOperations {
           SIGNED_IN,
           DecideApproval.class,
           None.class,
-          "Gives that program a session of the caller's account, or refuses it. It takes a session, not a token");
+          "Approves or denies a program's sign-in to the caller's account. Requires a session, not a token");
 
   static final List<Operation<?, ?>> ALL =
       List.of(

@@ -126,7 +126,7 @@ public final class SnapshotFileOperations {
           ADMINISTRATOR,
           OfSnapshotFolder.class,
           SnapshotFolder.class,
-          "Lists or searches a folder as a snapshot has it");
+          "Lists or searches a folder in a backup snapshot");
 
   static final List<Operation<?, ?>> ALL = List.of(LIST);
 

@@ -62,7 +62,7 @@ public final class TrashOperations {
           SIGNED_IN,
           Paths.class,
           LinkCount.class,
-          "Resumes the suspended links whose files are again what they were");
+          "Reactivates suspended links whose files have been restored");
 
   public static final Operation<Deletion, None> NOTE_DELETION =
       Operation.of(
@@ -71,7 +71,7 @@ public final class TrashOperations {
           SIGNED_IN,
           Deletion.class,
           None.class,
-          "Notes when folders were deleted");
+          "Records when folders were deleted");
 
   public static final Operation<KeyScope, Period> LAST_DELETION =
       Operation.of(
@@ -80,7 +80,7 @@ public final class TrashOperations {
           SIGNED_IN,
           KeyScope.class,
           Period.class,
-          "Says when the last deletion in a folder began and ended");
+          "Reports when the last deletion in a folder started and finished");
 
   public static final Operation<Paths, PurgePlan> PLAN_PURGE =
       Operation.of(
@@ -89,7 +89,7 @@ public final class TrashOperations {
           SIGNED_IN,
           Paths.class,
           PurgePlan.class,
-          "Names the deleted files that a purge would destroy, and those that would stay");
+          "Previews which deleted files a purge would remove and which it would keep");
 
   public static final Operation<Purge, Purged> PURGE =
       Operation.of(
@@ -98,7 +98,7 @@ public final class TrashOperations {
           SIGNED_IN,
           Purge.class,
           Purged.class,
-          "Destroys deleted files with all their versions");
+          "Permanently removes deleted files and all their versions");
 
   static final List<Operation<?, ?>> ALL =
       List.of(SUSPEND_LINKS, RESUME_LINKS, NOTE_DELETION, LAST_DELETION, PLAN_PURGE, PURGE);

@@ -38,7 +38,7 @@ public final class UseOperations {
           SIGNED_IN,
           KeyScope.class,
           Uses.class,
-          "Lists the working links to a file or into a folder that the caller may read or delete");
+          "Lists the active links to a file or into a folder that the caller may read or delete");
 
   public static final Operation<Paths, Paths> FIND_SHARED =
       Operation.of(
@@ -47,7 +47,7 @@ public final class UseOperations {
           SIGNED_IN,
           Paths.class,
           Paths.class,
-          "Selects the files and folders that have a working link, among those that the caller may read");
+          "Returns which of the given files and folders have an active link. Requires read permission");
 
   public static final Operation<OfFiles, Analysed> FIND_ANALYSES =
       Operation.of(

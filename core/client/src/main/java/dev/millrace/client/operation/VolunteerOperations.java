@@ -70,7 +70,7 @@ public final class VolunteerOperations {
           ADMINISTRATOR,
           Name.class,
           Invitation.class,
-          "Makes the token of a new volunteer");
+          "Creates a token for a new volunteer");
 
   public static final Operation<None, Volunteers> LIST_VOLUNTEERS =
       Operation.of(

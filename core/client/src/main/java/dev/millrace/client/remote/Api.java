@@ -148,7 +148,7 @@ final class Api implements Dispatch {
   static JsonObject readJson(HttpReply answer) throws IOException {
     byte[] body = answer.body().readNBytes(ANSWER_BYTES);
     if (answer.body().read() >= 0) {
-      throw new IOException("its answer is longer than " + ANSWER_BYTES + " bytes");
+      throw new IOException("its response is longer than " + ANSWER_BYTES + " bytes");
     }
     return body.length == 0 ? new JsonObject() : JsonObject.parse(body);
   }
@@ -357,7 +357,7 @@ final class Api implements Dispatch {
       // This is no failure of Millrace: something else listens there, or stands between.
       return new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "node %s: it answered with status %s, and not as Millrace does: check the address"
+          "node %s: it returned status %s and doesn't appear to be a Millrace server: check the address"
               .formatted(address, answer.status()),
           e);
     }
@@ -386,7 +386,7 @@ final class Api implements Dispatch {
     }
     String why =
         answeredInClear(e)
-            ? "it does not speak HTTPS: check the address, or upgrade the node (see docs/https.md)"
+            ? "it does not support HTTPS: check the address, or upgrade the node (see docs/https.md)"
             : "cannot be reached: %s: start it with 'millrace up', or check the address"
                 .formatted(e instanceof UnknownHostException ? "no such host" : reason(e));
     return new MillraceException(
@@ -415,14 +415,14 @@ final class Api implements Dispatch {
     }
     return new MillraceException(
         ErrorCode.UNAVAILABLE,
-        "node %s: the connection broke: %s: see whether it runs and what was done, then try again"
+        "node %s: the connection was lost: %s: check that the node is running and whether the operation completed, then try again"
             .formatted(address, reason(e)),
         e);
   }
 
   private static String reason(@Nullable IOException e) {
     if (e instanceof ClosedChannelException) {
-      return "it does not answer";
+      return "it is not responding";
     }
     return e == null || e.getMessage() == null ? String.valueOf(e) : e.getMessage();
   }

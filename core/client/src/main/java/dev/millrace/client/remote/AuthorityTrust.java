@@ -88,7 +88,7 @@ public final class AuthorityTrust implements TlsChoice {
         throw e;
       }
       told.accept(
-          "gateway %s: it does not speak HTTPS, so the token and the files travel unencrypted: upgrade it"
+          "gateway %s: it does not support HTTPS, so the token and the files are sent unencrypted: upgrade it"
               .formatted(gateway));
       return PLAIN;
     }
@@ -108,14 +108,14 @@ public final class AuthorityTrust implements TlsChoice {
       connection.send(call, "Host: " + gateway + "\r\n", new byte[0], 0);
       HttpReply answer = connection.receive(call.method());
       if (answer.failed()) {
-        throw new IOException("it answered with status " + answer.status());
+        throw new IOException("it returned status " + answer.status());
       }
       X509Certificate authority = Objects.requireNonNull(last.get());
       byte[] expected = token.proofOf(Fingerprint.of(authority)).getBytes(US_ASCII);
       if (!MessageDigest.isEqual(answer.body().readNBytes(PROOF_BYTES), expected)) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,
-            "gateway %s: it does not know this home's token: copy the files 'gateways' and 'token' from a gateway's home again, or use 'millrace login'"
+            "gateway %s: it doesn't recognise this home's token: copy the files 'gateways' and 'token' from a gateway's home again, or use 'millrace login'"
                 .formatted(gateway));
       }
       return authority;
@@ -146,7 +146,7 @@ public final class AuthorityTrust implements TlsChoice {
                 .ifPresent(problem -> {
                   throw new MillraceException(
                       ErrorCode.UNAUTHENTICATED,
-                      "gateway %s: its certificate is not a valid one of this home's cluster (%s): check the clocks and that the cluster has a leader%s"
+                      "gateway %s: its certificate is not valid for this home's cluster (%s): check the clocks and that the cluster has a leader%s"
                           .formatted(
                               gateway,
                               problem,

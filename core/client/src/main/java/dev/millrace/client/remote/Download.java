@@ -58,7 +58,8 @@ final class Download {
       }
       withoutProgress = received > before ? 0 : withoutProgress + 1;
       if (withoutProgress >= ATTEMPTS_WITHOUT_PROGRESS) {
-        throw api.broken(new IOException("its answers break off after " + received + " bytes"));
+        throw api.broken(
+            new IOException("the download keeps failing after " + received + " bytes"));
       }
     }
   }
@@ -95,7 +96,9 @@ final class Download {
   static MillraceException unwritable(IOException e) {
     return new MillraceException(
         ErrorCode.IO_ERROR,
-        "output: cannot be written: " + e.getMessage() + ": make room or choose another place",
+        "output: cannot be written: "
+            + e.getMessage()
+            + ": free up space or choose another location",
         e);
   }
 }

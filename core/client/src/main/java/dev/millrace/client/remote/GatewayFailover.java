@@ -86,7 +86,7 @@ final class GatewayFailover implements Dispatch {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.PRECONDITION_FAILED,
-                "home: this command is about one node, and none runs here: run it on that node's machine, with that node's home"));
+                "home: this command applies to a single node, and none is running here: run it on that node's machine, using that node's home"));
   }
 
   @Override

@@ -67,7 +67,8 @@ final class Put {
 
   ObjectInfo run(Api api) {
     if (!rewind()) {
-      throw unreadable(new IOException("a gateway failed, and it can be read only once"));
+      throw unreadable(
+          new IOException("a gateway failed, and the input can't be read again to retry"));
     }
     Target target =
         RemoteFiles.object("objects", ObjectRef.current(request.bucket(), request.key()));

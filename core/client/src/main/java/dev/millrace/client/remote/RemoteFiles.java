@@ -162,7 +162,8 @@ final class RemoteFiles implements Files {
   @Override
   public void destroy(ObjectRef ref) {
     if (ref.version().isEmpty()) {
-      throw MillraceException.invalid("destroy " + ref + ": no version: name the one to destroy");
+      throw MillraceException.invalid(
+          "destroy " + ref + ": no version: specify the one to destroy");
     }
     api.json(Call.of("DELETE", object("objects", ref)));
   }

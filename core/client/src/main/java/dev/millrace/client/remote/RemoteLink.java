@@ -111,7 +111,7 @@ public final class RemoteLink implements AutoCloseable {
     if (!plan.etag().equals(first.etag())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          Text.printable(first.name()) + ": it has changed: get it again");
+          Text.printable(first.name()) + ": it has changed: download it again");
     }
     return plan;
   }
@@ -129,7 +129,7 @@ public final class RemoteLink implements AutoCloseable {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           Text.printable(plan.name())
-              + ": the server sent other bytes than those asked for: check the proxies on the way");
+              + ": the server returned the wrong byte range: check any proxies between you and the server");
     }
   }
 

@@ -22,10 +22,10 @@ final class TransferLines {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int b = source.read(); b != '\n'; b = source.read()) {
       if (b < 0) {
-        throw new EOFException("its answer ended in the middle of a line");
+        throw new EOFException("its response ended in the middle of a line");
       }
       if (line.size() == LINE_BYTES) {
-        throw new IOException("a line of its answer is longer than " + LINE_BYTES + " bytes");
+        throw new IOException("a line of its response is longer than " + LINE_BYTES + " bytes");
       }
       line.write(b);
     }
@@ -35,7 +35,7 @@ final class TransferLines {
   /// Takes the end of the answer.
   void end() throws IOException {
     if (source.read() >= 0) {
-      throw new IOException("its answer goes on after its last line");
+      throw new IOException("its response goes on after its last line");
     }
   }
 }

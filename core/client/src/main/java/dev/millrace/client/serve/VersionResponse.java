@@ -133,7 +133,7 @@ public final class VersionResponse {
 
   private void refuseRange(ObjectInfo version) {
     String message =
-        "range: the object has " + version.sizeBytes() + " bytes: ask for a range inside it";
+        "range: the object has " + version.sizeBytes() + " bytes: request a range within that size";
     exchange.respond(
         new Response(
             RANGE_NOT_SATISFIABLE,

@@ -109,7 +109,7 @@ public final class ConnectionPool implements AutoCloseable {
     synchronized (this) {
       checkOpen();
       if (Clock.system().nanoTime() - restUntilNanos < 0) {
-        throw new ConnectException("it has just been silent for too long");
+        throw new ConnectException("it recently timed out");
       }
     }
     Duration longest = Clock.system().stretch(CONNECT_TIMEOUT);

@@ -168,7 +168,7 @@ public final class HttpConnection implements AutoCloseable {
       return new HttpReply(
           (int) unsigned(line.substring(0, 3), 10), Map.of(), ReplyBody.ofLength(this, length));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      throw new IOException("its answer to a call is malformed", e);
+      throw new IOException("its response to a call is malformed", e);
     }
   }
 
@@ -187,7 +187,7 @@ public final class HttpConnection implements AutoCloseable {
     } catch (NumberFormatException e) {
       throw new IOException("its Content-Length is malformed", e);
     }
-    throw new IOException("its answer has no length");
+    throw new IOException("its response has no length");
   }
 
   /// Parses a number as HTTP writes it. [Long#parseLong] alone would accept a sign.

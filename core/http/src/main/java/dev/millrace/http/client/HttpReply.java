@@ -98,7 +98,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
         int count = connection.read(target, offset, length);
         if (count < 0) {
           throw new TruncatedReply(
-              "the node closed the connection in the middle of its answer", null);
+              "the node closed the connection in the middle of its response", null);
         }
         return count;
       } catch (TruncatedReply e) {
@@ -127,7 +127,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
 
     /// A channel that is closed because of a time-out gives no message.
     TruncatedReply(IOException cause) {
-      this(Objects.requireNonNullElse(cause.getMessage(), "its answer stopped"), cause);
+      this(Objects.requireNonNullElse(cause.getMessage(), "its response stopped"), cause);
     }
   }
 }

@@ -44,8 +44,7 @@ public final class ProxyChoice {
       return Optional.empty();
     }
     return variable("https_proxy", variables)
-        .map(
-            text -> parse(text, "https_proxy", "write HOST:PORT, or name this server in no_proxy"));
+        .map(text -> parse(text, "https_proxy", "use HOST:PORT, or add this server to no_proxy"));
   }
 
   /// Reads `HOST[:PORT]` or `http://HOST[:PORT]`. The failure does not repeat the text, because it
@@ -60,7 +59,7 @@ public final class ProxyChoice {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.CONFIGURATION,
-                source + ": not an HTTP proxy without a password: " + remedy));
+                source + ": only HTTP proxies without a password are supported: " + remedy));
   }
 
   private static boolean covers(String entry, String host) {

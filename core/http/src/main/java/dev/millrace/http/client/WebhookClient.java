@@ -45,7 +45,7 @@ public final class WebhookClient {
     }
     reply.body().close();
     if (!reply.success()) {
-      throw new IOException("it answered with status " + reply.status());
+      throw new IOException("it returned status " + reply.status());
     }
   }
 }

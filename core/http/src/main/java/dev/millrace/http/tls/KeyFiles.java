@@ -61,7 +61,8 @@ public record KeyFiles(Path certificate, Path key) {
     } catch (IOException | IllegalArgumentException | IllegalStateException e) {
       throw Pem.wrong(key, "it is damaged, or not PEM: copy the file again", e);
     }
-    throw Pem.wrong(key, "it has no private key: name the key's PEM file in api.key", null);
+    throw Pem.wrong(
+        key, "it has no private key: set api.key to the PEM file that contains the key", null);
   }
 
   private static boolean match(PrivateKey own, PublicKey certified)

@@ -42,7 +42,7 @@ final class HttpConnectionTest {
       assertThat(answer.body().read()).isEqualTo('x');
       assertThat(pool.transfers()).isTrue();
       pool.breakAll();
-      assertThatThrownBy(() -> answer.body().read()).hasMessage("its answer stopped");
+      assertThatThrownBy(() -> answer.body().read()).hasMessage("its response stopped");
     }
   }
 }

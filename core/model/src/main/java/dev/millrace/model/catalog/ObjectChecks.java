@@ -18,14 +18,14 @@ public final class ObjectChecks {
   public static void requireObjectLock(Bucket bucket) {
     if (!bucket.settings().objectLock()) {
       throw MillraceException.invalid(
-          "bucket '" + bucket.name() + "': it has no object lock: enable that first");
+          "bucket '" + bucket.name() + "': object lock is not enabled: enable it first");
     }
   }
 
   /// The refusal of a history that a bucket without versions can't hold.
   public static MillraceException historyRefused(KeyScope file, BucketName target) {
     return MillraceException.invalid(
-        "%s: it has earlier or deleted versions, and bucket '%s' keeps none: enable versioning there, or copy it"
+        "%s: it has earlier or deleted versions, but bucket '%s' is unversioned: enable versioning there, or copy it"
             .formatted(Text.printable(file.toString()), target));
   }
 
@@ -44,7 +44,7 @@ public final class ObjectChecks {
       throw new MillraceException(
           ErrorCode.OBJECT_LOCKED,
           Text.printable(ObjectRef.of(version).toString())
-              + ": it is locked, and locked versions don't move: copy the file instead");
+              + ": it is locked, and locked versions can't be moved: copy the file instead");
     }
   }
 }

@@ -78,8 +78,8 @@ public record RecordChange(
           ErrorCode.PRECONDITION_FAILED,
           "record of kind "
               + kind
-              + (expectedRevision.getAsLong() == 0 ? ": it exists already" : ": it has changed")
-              + ": nothing was changed; look at it again");
+              + (expectedRevision.getAsLong() == 0 ? ": it already exists" : ": it has changed")
+              + ": nothing was changed; check its current state and try again");
     }
   }
 
@@ -126,6 +126,6 @@ public record RecordChange(
   private static MillraceException tooLarge(String what, String size, int limit) {
     return new MillraceException(
         ErrorCode.TOO_LARGE,
-        what + ": " + size + " are more than the " + limit + " allowed: divide it");
+        what + ": " + size + " are more than the " + limit + " allowed: split it up");
   }
 }

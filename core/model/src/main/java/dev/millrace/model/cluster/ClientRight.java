@@ -30,7 +30,7 @@ public enum ClientRight {
         .findFirst()
         .orElseThrow(() ->
             MillraceException.invalid(
-                "right '%s': no such right: choose from read, write, work"
+                "permission '%s': no such permission: choose from read, write, work"
                     .formatted(Text.printable(name))));
   }
 

@@ -59,7 +59,7 @@ public record ClusterStatus(
         members().stream().filter(member -> member.machine().equals(name)).toList();
     if (onMachine.size() > 1) {
       throw MillraceException.invalid(
-          "machine '%s': it has several nodes: name one of ".formatted(Text.printable(name))
+          "machine '%s': it has several nodes: specify one of ".formatted(Text.printable(name))
               + onMachine.stream()
                   .map(member -> member.id().brief())
                   .collect(Collectors.joining(", ")));
@@ -79,6 +79,6 @@ public record ClusterStatus(
         "node '%s': %s: copy its id from 'millrace nodes'"
             .formatted(
                 Text.printable(name),
-                found.size() > 1 ? "several ids begin like this" : "no such node"));
+                found.size() > 1 ? "this prefix matches several node IDs" : "no such node"));
   }
 }

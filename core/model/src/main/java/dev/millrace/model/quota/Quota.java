@@ -70,7 +70,7 @@ public record Quota(
       throw refusal(
           scope,
           use,
-          "%s of %s are used, so %s more don't fit"
+          "%s of %s are used, so there is no space for another %s"
               .formatted(
                   ByteUnits.format(use.bytes()),
                   ByteUnits.format(bytes.orElseThrow()),
@@ -80,7 +80,7 @@ public record Quota(
       throw refusal(
           scope,
           use,
-          "%s of %s files are stored, so %s more can't be"
+          "%s of %s files are stored, so %s more can't be added"
               .formatted(use.files(), files.orElseThrow(), change.files()));
     }
   }

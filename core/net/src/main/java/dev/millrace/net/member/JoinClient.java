@@ -93,7 +93,7 @@ final class JoinClient implements AutoCloseable {
     throw expired
         ? new MillraceException(
             ErrorCode.UNAUTHENTICATED,
-            "join token: it expired at %s: make another with 'millrace token'"
+            "join token: it expired at %s: create another with 'millrace token'"
                 .formatted(Instant.ofEpochMilli(token.expiresMillis())),
             last)
         : new MillraceException(
@@ -102,7 +102,7 @@ final class JoinClient implements AutoCloseable {
                 + token.masters().stream()
                     .map(master -> master.address().toString())
                     .collect(Collectors.joining(", "))
-                + ": no leading master answers: check that the masters run, and that no firewall blocks these ports",
+                + ": the leader is not responding: check that the masters are running and that no firewall blocks these ports",
             last);
   }
 

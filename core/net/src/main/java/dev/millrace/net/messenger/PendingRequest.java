@@ -60,7 +60,8 @@ final class PendingRequest {
   private MillraceException unanswered(String reason) {
     return sent
         ? new MillraceException(
-            ErrorCode.TIMEOUT, reason + ": no answer came, but it may have been done")
+            ErrorCode.TIMEOUT,
+            reason + ": there was no response, but the request may have been carried out")
         : new MillraceException(ErrorCode.UNAVAILABLE, reason + ": nothing was sent: try again");
   }
 

@@ -98,7 +98,7 @@ final class HttpCall {
       HttpReply answer = connection.upgraded() ? connection.call(path, request) : post(connection);
       byte[] body = answer.body().readNBytes(CallCodec.ANSWER_BYTES);
       if (answer.body().read() >= 0) {
-        throw new IOException("its answer is too long");
+        throw new IOException("its response is too long");
       }
       keep = answer.keepsConnection();
       if (!answer.failed()) {
@@ -127,10 +127,10 @@ final class HttpCall {
       return new MillraceException(
           ErrorCode.INTERRUPTED, what + ": interrupted while waiting for it: try again", cause);
     }
-    String why = left().isPositive() ? cause.getMessage() : "the time is over";
+    String why = left().isPositive() ? cause.getMessage() : "timed out";
     return new MillraceException(
         sent ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
-        what + ": it does not answer (" + why + "): see 'millrace nodes'",
+        what + ": it is not responding (" + why + "): see 'millrace nodes'",
         cause);
   }
 }

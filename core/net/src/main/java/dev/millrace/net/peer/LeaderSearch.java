@@ -151,9 +151,9 @@ public final class LeaderSearch {
     if (2 * missing.size() < masters.size()) {
       return missing.isEmpty()
           ? said
-          : said + " (this node does not reach " + String.join(", ", missing) + ")";
+          : said + " (this node can't reach " + String.join(", ", missing) + ")";
     }
-    return "cluster: no majority of its masters answers (missing: %s): start them or check the network; if they are gone for good, see 'millrace masters recover'"
+    return "cluster: no quorum, because too few masters are responding (missing: %s): start them or check the network; if they are permanently lost, see 'millrace masters recover'"
         .formatted(String.join(", ", missing));
   }
 

@@ -263,7 +263,7 @@ final class ChunkRequest {
     boolean proven = told.isProven(grant, answer.headers().getOrDefault(ChunkHttp.PROOF, ""));
     if (!answer.failed()) {
       if (!proven) {
-        throw new IOException("its answer is not proven");
+        throw new IOException("its response is not proven");
       }
       return told;
     }
@@ -286,7 +286,7 @@ final class ChunkRequest {
     }
     return late
         ? new MillraceException(
-            ErrorCode.TIMEOUT, what + ": it did not answer in time: see 'millrace nodes'", cause)
+            ErrorCode.TIMEOUT, what + ": it did not respond in time: see 'millrace nodes'", cause)
         : new MillraceException(
             ErrorCode.UNAVAILABLE,
             what + ": it does not serve chunks (" + cause.getMessage() + "): see 'millrace nodes'",

@@ -190,7 +190,7 @@ final class ChunkStreams {
     }
     throw new MillraceException(
         ErrorCode.ACCESS_DENIED,
-        "node " + source.brief() + ": not another member of the volume: name one that is");
+        "node " + source.brief() + ": not another member of the volume: specify one that is");
   }
 
   /// Writes all sealed frames of a chunk: from memory while it arrives, and from the disk once it

@@ -138,7 +138,7 @@ public final class OwnChunks implements ChunkService {
           ? cause
           : new IllegalStateException("bug: a call to a disk died", e);
     } catch (TimeoutException _) {
-      throw failure(ErrorCode.TIMEOUT, "its disk did not answer in time: check the disk");
+      throw failure(ErrorCode.TIMEOUT, "its disk did not respond in time: check the disk");
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw failure(ErrorCode.INTERRUPTED, "interrupted while waiting for its disk: try again");

@@ -60,7 +60,7 @@ final class StreamQueue {
           || running.stream().filter(ChunkFeed::isComplete).count() >= MAX_COMPLETE) {
         wait();
         if (timeouts > before) {
-          throw failure(ErrorCode.TIMEOUT, "it did not answer in time: see 'millrace nodes'");
+          throw failure(ErrorCode.TIMEOUT, "it did not respond in time: see 'millrace nodes'");
         }
       }
       running.add(feed);

@@ -257,7 +257,7 @@ final class ZmqMessengerTest {
       askUntilConnected(asking);
       cable.cut();
       assertThatThrownBy(() -> asking.ask(master.identity(), message("late"), LONG))
-          .hasMessageContainingAll("silent for too long", "it may have been done");
+          .hasMessageContainingAll("silent for too long", "may have been carried out");
       cable.mend();
       askUntilConnected(asking);
       cable.release();

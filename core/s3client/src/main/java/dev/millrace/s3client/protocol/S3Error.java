@@ -12,18 +12,18 @@ public enum S3Error {
       400,
       "AuthorizationQueryParametersError",
       "The parameters of the presigned URL are malformed"),
-  BAD_DIGEST(400, "BadDigest", "The body does not have the digest that was sent with it"),
+  BAD_DIGEST(400, "BadDigest", "The body does not match the digest sent with it"),
   BAD_REQUEST(400, "BadRequest", "The request is not valid"),
-  BUCKET_ALREADY_EXISTS(409, "BucketAlreadyExists", "The name belongs to another bucket"),
-  BUCKET_ALREADY_OWNED_BY_YOU(409, "BucketAlreadyOwnedByYou", "You own this bucket already"),
+  BUCKET_ALREADY_EXISTS(409, "BucketAlreadyExists", "A bucket with this name already exists"),
+  BUCKET_ALREADY_OWNED_BY_YOU(409, "BucketAlreadyOwnedByYou", "You already own this bucket"),
   BUCKET_NOT_EMPTY(409, "BucketNotEmpty", "The bucket is not empty"),
   CONDITIONAL_REQUEST_CONFLICT(
       409, "ConditionalRequestConflict", "Another request changed the object"),
   ENTITY_TOO_LARGE(400, "EntityTooLarge", "The upload is larger than allowed"),
   ENTITY_TOO_SMALL(400, "EntityTooSmall", "The upload is smaller than allowed"),
-  INCOMPLETE_BODY(400, "IncompleteBody", "The body does not have the announced length"),
+  INCOMPLETE_BODY(400, "IncompleteBody", "The body does not match the declared content length"),
   INSUFFICIENT_STORAGE(507, "InsufficientStorage", "The disks are full"),
-  INTERNAL_ERROR(500, "InternalError", "The request failed inside the server"),
+  INTERNAL_ERROR(500, "InternalError", "An internal server error occurred"),
   INVALID_ACCESS_KEY_ID(
       403,
       "InvalidAccessKeyId",
@@ -31,11 +31,11 @@ public enum S3Error {
   INVALID_ARGUMENT(400, "InvalidArgument", "An argument is not valid"),
   INVALID_BUCKET_NAME(400, "InvalidBucketName", "The name of the bucket is not valid"),
   INVALID_BUCKET_STATE(409, "InvalidBucketState", "The state of the bucket does not allow this"),
-  INVALID_DIGEST(400, "InvalidDigest", "Content-MD5 is not an MD5 digest in base 64"),
-  INVALID_PART(400, "InvalidPart", "A part is missing, or has another ETag"),
+  INVALID_DIGEST(400, "InvalidDigest", "Content-MD5 is not an MD5 digest in base64"),
+  INVALID_PART(400, "InvalidPart", "A part is missing, or its ETag does not match"),
   INVALID_PART_ORDER(400, "InvalidPartOrder", "The parts are not in ascending order"),
   INVALID_POLICY_DOCUMENT(400, "InvalidPolicyDocument", "The policy of the form is not valid"),
-  INVALID_RANGE(416, "InvalidRange", "The range is outside of the object"),
+  INVALID_RANGE(416, "InvalidRange", "The range is outside the object"),
   INVALID_REQUEST(400, "InvalidRequest", "The request is not valid"),
   INVALID_RETENTION_PERIOD(
       400, "InvalidRetentionPeriod", "The retention must last 1 day to 100 years"),
@@ -50,14 +50,14 @@ public enum S3Error {
   MALFORMED_POLICY_DOCUMENT(400, "MalformedPolicyDocument", "The policy is not valid"),
   VALIDATION_ERROR(400, "ValidationError", "A parameter is not valid"),
   INVALID_TOKEN(
-      400, "InvalidToken", "The session token is missing, or is not that of this access key"),
+      400, "InvalidToken", "The session token is missing, or does not belong to this access key"),
   INVALID_URI(400, "InvalidURI", "Couldn't parse the specified URI."),
   KEY_TOO_LONG(400, "KeyTooLongError", "The key is longer than 1024 bytes"),
   MALFORMED_ACL(400, "MalformedACLError", "The access control list is not valid"),
   MALFORMED_POLICY(400, "MalformedPolicy", "The policy is not valid"),
   MALFORMED_POST_REQUEST(400, "MalformedPOSTRequest", "The body is not multipart/form-data"),
   MALFORMED_TRAILER(400, "MalformedTrailerError", "The trailer of the body is not valid"),
-  MALFORMED_XML(400, "MalformedXML", "The XML is not well-formed, or does not fit the schema"),
+  MALFORMED_XML(400, "MalformedXML", "The XML is not well-formed, or does not match the schema"),
   MAX_MESSAGE_LENGTH_EXCEEDED(400, "MaxMessageLengthExceeded", "The request is too large"),
   METADATA_TOO_LARGE(400, "MetadataTooLarge", "The metadata is larger than allowed"),
   METHOD_NOT_ALLOWED(405, "MethodNotAllowed", "The method is not allowed for this resource"),
@@ -85,26 +85,27 @@ public enum S3Error {
   NO_SUCH_UPLOAD(404, "NoSuchUpload", "The multipart upload does not exist"),
   NO_SUCH_VERSION(404, "NoSuchVersion", "The specified version does not exist"),
   NO_SUCH_WEBSITE(404, "NoSuchWebsiteConfiguration", "The bucket is not a website"),
-  PRECONDITION_FAILED(412, "PreconditionFailed", "A condition of the request does not hold"),
+  PRECONDITION_FAILED(
+      412, "PreconditionFailed", "At least one of the preconditions you specified did not hold"),
   REQUEST_HEADER_SECTION_TOO_LARGE(
       400, "RequestHeaderSectionTooLarge", "The headers are too large"),
-  QUOTA_EXCEEDED(403, "QuotaExceeded", "A quota has no room for the object"),
+  QUOTA_EXCEEDED(403, "QuotaExceeded", "Storing the object would exceed a quota"),
   REQUEST_TIME_TOO_SKEWED(
       403,
       "RequestTimeTooSkewed",
-      "The time of the request is more than 15 minutes from the server's: set the clock"),
-  SERVICE_UNAVAILABLE(503, "ServiceUnavailable", "The server can't answer at the moment"),
+      "The request time differs from the server's time by more than 15 minutes: check your clock"),
+  SERVICE_UNAVAILABLE(503, "ServiceUnavailable", "The service is temporarily unavailable"),
   SHA256_MISMATCH(
       400,
       "XAmzContentSHA256Mismatch",
-      "The body does not have the digest in x-amz-content-sha256"),
+      "The body does not match the digest in x-amz-content-sha256"),
   SIGNATURE_DOES_NOT_MATCH(
       403, "SignatureDoesNotMatch", "The signature does not match: check the secret key"),
   SLOW_DOWN(503, "SlowDown", "The server is busy: send fewer requests"),
   UNRESOLVABLE_GRANT_BY_EMAIL(
       400,
       "UnresolvableGrantByEmailAddress",
-      "Grants take no email address: name the account by its ID");
+      "Grants by email address are not supported: use the account ID");
 
   private final int status;
   private final String code;

@@ -154,7 +154,7 @@ public final class CallCodec {
     if (size > limit - CRC_BYTES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "catalog: %s of %s bytes is larger than the limit of %s bytes: divide it"
+          "catalog: %s of %s bytes is larger than the limit of %s bytes: split it up"
               .formatted(what, size, limit));
     }
     byte[] bytes = new byte[CRC_BYTES + size];

@@ -48,19 +48,21 @@ final class MasterKeyFile {
       if (Files.size(file) > MAX_BYTES) {
         throw new MillraceException(
             ErrorCode.CONFIGURATION,
-            "master key file " + file + ": too large for a key file: put back the right file");
+            "master key file " + file + ": too large for a key file: restore the correct key file");
       }
       return MasterKeyText.parse(Files.readString(file, UTF_8), "master key file " + file);
     } catch (NoSuchFileException e) {
       throw new MillraceException(
           ErrorCode.KEY_MISSING,
-          "master key file %s: it is missing, and no stored file can be read without it: put your copy back"
+          "master key file %s: it is missing, and no stored file can be read without it: restore it from your backup copy"
               .formatted(file),
           e);
     } catch (CharacterCodingException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "master key file " + file + ": it is damaged, its bytes are not text: put your copy back",
+          "master key file "
+              + file
+              + ": it is damaged, its bytes are not text: restore it from your backup copy",
           e);
     } catch (IOException e) {
       throw failed("cannot be read", file, e);
@@ -69,7 +71,7 @@ final class MasterKeyFile {
 
   private static String remedy(Path file) {
     return PrivateFile.ignoresModes(file.toAbsolutePath().resolveSibling("."))
-        ? "its file system keeps no permissions, as exFAT and FAT don't: move the home to one that does, such as ext4 or XFS"
+        ? "its file system doesn't support permissions (exFAT and FAT don't): move the home to one that does, such as ext4 or XFS"
         : "run chmod 600 " + file;
   }
 

@@ -50,7 +50,7 @@ final class MasterKeyText {
     }
     if (keys.isEmpty()) {
       throw new MillraceException(
-          ErrorCode.KEY_MISSING, where + ": no master key in it: put your copy back");
+          ErrorCode.KEY_MISSING, where + ": no master key in it: restore it from your backup copy");
     }
     return keys;
   }
@@ -81,6 +81,6 @@ final class MasterKeyText {
   private static MillraceException malformed(String where, int lineNumber, String why) {
     return new MillraceException(
         ErrorCode.CONFIGURATION,
-        where + " line " + lineNumber + ": " + why + ": put your copy back");
+        where + " line " + lineNumber + ": " + why + ": restore it from your backup copy");
   }
 }

@@ -70,7 +70,7 @@ public final class MasterKeys {
     if (Files.exists(file)) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "master key file " + file + ": it exists already: open the home that it belongs to");
+          "master key file " + file + ": it already exists: open the home that it belongs to");
     }
     NavigableMap<Integer, MasterKey> keys = new TreeMap<>();
     keys.put(1, fresh(1, random));
@@ -358,7 +358,7 @@ public final class MasterKeys {
     if (master == null) {
       throw new MillraceException(
           ErrorCode.KEY_MISSING,
-          "master key %s: not among the master keys: put back the key file that has it"
+          "master key %s: not among the master keys: restore the key file that contains it"
               .formatted(number));
     }
     return master;
@@ -369,7 +369,7 @@ public final class MasterKeys {
     if (!master.check().equals(check)) {
       throw new MillraceException(
           ErrorCode.KEY_WRONG,
-          "master key %s: it is not the key that encrypted this data: put back this home's own key file"
+          "master key %s: it is not the key that encrypted this data: restore this home's own key file"
               .formatted(number));
     }
     return master;

@@ -44,7 +44,7 @@ final class MasterKeysTest {
       assertThat(files).containsExactly(file);
     }
     assertFails(
-        ErrorCode.CONFIGURATION, "it exists already", () -> MasterKeys.create(file, random));
+        ErrorCode.CONFIGURATION, "it already exists", () -> MasterKeys.create(file, random));
   }
 
   @Test

@@ -51,7 +51,7 @@ public final class AccessCommand implements Command {
     if (arguments.flag("--withhold") || arguments.flag("--allow")) {
       if (place.isPresent() || end.isPresent()) {
         throw new UsageException(
-            "--withhold and --allow apply to all buckets: give only --user with them");
+            "--withhold and --allow apply to all buckets: don't combine them with anything except --user");
       }
       var request =
           new Withhold(
@@ -61,7 +61,7 @@ public final class AccessCommand implements Command {
     } else if (end.isPresent()) {
       if (place.isEmpty() || user.isPresent()) {
         throw new UsageException(
-            "--end needs a place and no --user: write 'millrace access BUCKET --end ID'");
+            "--end requires a location and can't be used with --user: use 'millrace access BUCKET --end ID'");
       }
       AccessEntry ended = session.call(AccessOperations.END, new EndAccess(place.get(), end.get()));
       session.answer(ended, "ended: " + line(ended));

@@ -35,7 +35,8 @@ final class AccessKeyActions {
             Optional.empty());
     Optional<String> chosen = arguments.value("--access-key");
     if (chosen.isPresent() != arguments.flag("--secret-stdin")) {
-      throw new UsageException("--access-key and --secret-stdin belong together: give both");
+      throw new UsageException(
+          "--access-key and --secret-stdin must be used together: specify both");
     }
     IssuedAccessKey key =
         chosen
@@ -75,7 +76,7 @@ final class AccessKeyActions {
         session.line("");
         print(found.ended(), "ENDED BY A RESTORE", user.isEmpty(), session);
         session.remark(
-            "'millrace users key NAME' makes a new key, and with --access-key ID --secret-stdin one that its programs already have; 'millrace users revoke-key NAME ID' takes an ended one off this list");
+            "create a replacement with 'millrace users key NAME', adding --access-key ID --secret-stdin to keep the credentials that your programs already use. To remove a revoked key from this list, run 'millrace users revoke-key NAME ID'");
       }
       return;
     }

@@ -67,7 +67,7 @@ public final class AuditCommand implements Command {
     if (arguments.action().equals("verify")) {
       verify(arguments.value("--head"), session);
     } else if (before.isPresent()) {
-      String refusal = "--delete-before deletes the entries of all: leave out %s";
+      String refusal = "--delete-before applies to all entries: remove %s";
       arguments.refuse(OF_LISTING, refusal);
       arguments.refuse(List.of("--keep"), refusal);
       var pruned = session.call(AuditOperations.PRUNE_AUDIT, new PruneAudit(before.get()));
@@ -90,8 +90,9 @@ public final class AuditCommand implements Command {
         "the chain is " + (found.intact() ? "intact" : "broken") + "; entries: " + found.entries());
     found.problems().forEach(it -> lines.add("  " + it));
     lines.add("head: " + found.head());
-    lines.add("note the head outside of Millrace, and give it as --head the next time");
-    lines.add("this can't prove:");
+    lines.add(
+        "save the head somewhere outside Millrace, and pass it as --head the next time you verify the log");
+    lines.add("this check can't prove:");
     found.unproven().forEach(it -> lines.add("  " + it));
     session.answer(found, String.join("\n", lines));
     if (!found.intact()) {

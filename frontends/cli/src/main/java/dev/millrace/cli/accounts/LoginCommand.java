@@ -33,14 +33,14 @@ public final class LoginCommand implements Command {
         .words("URL", 1, 1, "Address of the server, such as https://files.example.org")
         .value(
             "NAME",
-            "Name or e-mail address of your account (default: approve the login in a browser)",
+            "Your user name or e-mail address. Omit it to approve the login in a browser",
             "--user")
-        .value("CODE", "Code of your second factor, or a recovery code", "--code")
+        .value("CODE", "A code from your authenticator app, or a recovery code", "--code")
         .flag("Read the password from standard input", "--password-stdin")
         .flag(
             "Log in with a personal token, read from standard input, instead of starting a session",
             "--token-stdin")
-        .value("SHA256", "Accept the certificate with this fingerprint", "--fingerprint")
+        .value("SHA256", "Trust the server certificate that has this fingerprint", "--fingerprint")
         .example("millrace login https://10.0.0.1:9001 --user ada");
   }
 

@@ -48,7 +48,7 @@ final class LoginFlows {
       }
       Console console = session.console();
       if (console == null) {
-        throw new MillraceException(e.code(), e.getMessage() + ", with --code", e);
+        throw new MillraceException(e.code(), e.getMessage() + ", using --code", e);
       }
       Optional<String> code =
           Optional.ofNullable(console.readLine("Code from your app, or a recovery code: "));
@@ -115,7 +115,7 @@ final class LoginFlows {
   }
 
   static UsageException noAccount() {
-    return new UsageException("no account is named: add --user NAME");
+    return new UsageException("no account was specified: add --user NAME");
   }
 
   private static boolean hasProvider(Millrace server) {

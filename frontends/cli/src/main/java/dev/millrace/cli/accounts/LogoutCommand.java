@@ -48,7 +48,7 @@ public final class LogoutCommand implements Command {
       return Optional.of(
           new MillraceException(
               e.code(),
-              "session of %s at %s: this PC has forgotten it, but could not end it (%s): end it on your account's page in the console"
+              "session of %s at %s: you are logged out on this machine, but the session could not be revoked on the server (%s): revoke it on your account page in the console"
                   .formatted(login.user(), login.server(), e.getMessage()),
               e));
     }

@@ -71,11 +71,11 @@ public final class MinioUsersImport {
     gone.forEach((id, account) ->
         fail(
             ErrorCode.RECORD_EXISTS,
-            "key '%1$s': it was imported earlier, and is not in this archive: end it with 'millrace users revoke-key %2$s %1$s'"
+            "key '%1$s': it was imported earlier, but is not in this archive: revoke it with 'millrace users revoke-key %2$s %1$s'"
                 .formatted(id, account)));
     print();
     session.remark(
-        "a policy for all buckets also covers those that MinIO never had: 'millrace access' shows who can reach what");
+        "policies that apply to all buckets now also cover buckets that weren't imported from MinIO: run 'millrace access' to review who has access");
   }
 
   private <Q extends Record> void step(

@@ -40,7 +40,7 @@ public final class PoliciesCommand implements Command {
     syntax.actions(
         "ls", "show POLICY", "set POLICY FILE", "rm POLICY", "dialect BUCKET [aws|minio]");
     syntax
-        .actionWords("'users attach' and 'groups attach' give a policy to someone")
+        .actionWords("Use 'users attach' or 'groups attach' to assign a policy")
         .example("millrace policies set uploads uploads.json")
         .example("millrace policies show readonly")
         .example("millrace policies dialect photos aws");
@@ -74,7 +74,9 @@ public final class PoliciesCommand implements Command {
     if (found.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
-          "policy '" + Printable.of(name) + "': no such policy: 'millrace policies' lists them");
+          "policy '"
+              + Printable.of(name)
+              + "': no such policy: run 'millrace policies' to list them");
     }
     for (NamedPolicy policy : found) {
       session.answer(
@@ -114,9 +116,9 @@ public final class PoliciesCommand implements Command {
         answer,
         bucket
             + switch (answer.dialect()) {
-              case AWS -> ": aws: its policy binds every caller, and ACL headers are honoured";
+              case AWS -> ": aws: its policy applies to every caller, and ACL headers are honoured";
               case MINIO ->
-                  ": minio: its policy binds only anonymous callers, and ACL headers are ignored";
+                  ": minio: its policy applies only to anonymous callers, and ACL headers are ignored";
             });
   }
 

@@ -31,7 +31,7 @@ public final class RecordsCommand implements Command {
     var _ = arguments.action();
     boolean csv = arguments.flag("--csv");
     if (csv && session.json()) {
-      throw new UsageException("--csv and --json can't be combined: leave one out");
+      throw new UsageException("--csv and --json can't be combined: use only one of them");
     }
     String kind = arguments.word(1);
     Rows first = page(kind, Optional.empty(), session);

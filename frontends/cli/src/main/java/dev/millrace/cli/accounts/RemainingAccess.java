@@ -28,7 +28,7 @@ record RemainingAccess(
   static RemainingAccess afterRevoking(Rights revoked, List<String> accounts, Session session) {
     return new RemainingAccess(
         session,
-        "this access remains there:",
+        "the following access still applies:",
         new ListAccess(
             Optional.of(revoked.bucket() + "/" + revoked.prefix()), Optional.empty(), false),
         entry ->
@@ -41,7 +41,7 @@ record RemainingAccess(
   static RemainingAccess afterRemoval(Session session) {
     return new RemainingAccess(
         session,
-        "these policies and ACLs stay, whoever set them:",
+        "these policies and ACLs remain in effect, regardless of who set them:",
         new ListAccess(Optional.empty(), Optional.empty(), true),
         entry -> entry.remainsAfter(List.of()));
   }
@@ -63,7 +63,9 @@ record RemainingAccess(
       entries.stream().limit(SHOWN_ENTRIES).forEach(entry -> describe(entry, lines));
       if (entries.size() > SHOWN_ENTRIES) {
         lines.add(
-            "  and " + (entries.size() - SHOWN_ENTRIES) + " more: 'millrace access' lists them");
+            "  and "
+                + (entries.size() - SHOWN_ENTRIES)
+                + " more: run 'millrace access' to list them");
       }
     } catch (MillraceException e) {
       session.remark("other access may remain, see 'millrace access': " + e.getMessage());
@@ -72,7 +74,7 @@ record RemainingAccess(
     for (String policy : policies) {
       session.report(
           ErrorCode.PRECONDITION_FAILED,
-          "rights: the policy '%s' still gives some of them: change it with 'millrace policies set', or take it away with 'users detach' or 'groups detach'"
+          "permissions: the policy '%s' still grants some of them: edit it with 'millrace policies set', or detach it with 'users detach' or 'groups detach'"
               .formatted(Printable.of(policy)));
     }
   }
@@ -86,6 +88,6 @@ record RemainingAccess(
     entry
         .id()
         .ifPresent(id ->
-            lines.add("    to end it: millrace access " + Printable.of(place) + " --end " + id));
+            lines.add("    to revoke it: millrace access " + Printable.of(place) + " --end " + id));
   }
 }

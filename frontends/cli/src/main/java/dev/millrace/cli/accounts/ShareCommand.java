@@ -83,7 +83,7 @@ public final class ShareCommand implements Command {
             arguments.version(),
             arguments.lifetimeMillis("--expires", "never"),
             arguments
-                .matching("--limit", "[1-9]\\d{0,17}", "not a number of downloads: write 1 or more")
+                .matching("--limit", "[1-9]\\d{0,17}", "invalid download limit: use 1 or more")
                 .map(Long::valueOf),
             Passwords.ifGiven(arguments, session));
     Link link;
@@ -104,10 +104,11 @@ public final class ShareCommand implements Command {
     }
     if (Hosts.isLoopbackUrl(link.url().orElseThrow())) {
       session.remark(
-          "this link works only on this machine: set api.host in millrace.toml to let others in");
+          "this link works only on this machine: to allow access from other machines, set api.host in millrace.toml");
     }
     if (!session.millrace().remote()) {
-      session.remark("no node is running: the link works while 'millrace up' runs at this address");
+      session.remark(
+          "no node is running: the link will only work while 'millrace up' is running at this address");
     } else if (session.interactive()) {
       session.remark(
           "link %s works until %s"

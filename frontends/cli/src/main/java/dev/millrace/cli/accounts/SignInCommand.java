@@ -76,7 +76,7 @@ public final class SignInCommand implements Command {
         session.answer(
             state,
             state.problems().isEmpty()
-                ? "checked who has left; 'millrace sign-in ls' shows it"
+                ? "checked for users who have left; run 'millrace sign-in ls' to see the result"
                 : "the check is not complete");
         state.problems().forEach(problem -> session.report(ErrorCode.CONFIGURATION, problem));
       }
@@ -155,7 +155,7 @@ public final class SignInCommand implements Command {
     for (String word : arguments.words().subList(1, arguments.words().size())) {
       String[] pair = word.split("=", 2);
       if (pair.length < 2) {
-        throw new UsageException("an argument has no '=': write KEY=VALUE");
+        throw new UsageException("an argument has no '=': use KEY=VALUE");
       }
       values.merge(
           pair[0],

@@ -135,12 +135,12 @@ public final class UsersCommand implements Command {
       case "password" -> {
         var request = new SetPassword(name, Passwords.read(arguments, session));
         User user = session.call(AccountOperations.SET_PASSWORD, request);
-        session.answer(user, "set the password of " + name + ", and ended its sessions");
+        session.answer(user, "set the password for " + name + " and signed out their sessions");
       }
       case "rm" -> {
         var _ = session.call(AccountOperations.REMOVE_USER, new Named(name));
         RemainingAccess.afterRemoval(session)
-            .answer(Map.of("removed", name), "removed account " + name + "; its files stay");
+            .answer(Map.of("removed", name), "removed account " + name + "; its files were kept");
         nameStoppedRules(name, session);
       }
       case "grant", "revoke" -> {
@@ -192,12 +192,12 @@ public final class UsersCommand implements Command {
         user, "made " + user.role().word() + " " + name + "; its rights: " + rights(user));
     if (user.grants().isEmpty() && user.role() == Role.USER) {
       session.remark(
-          "bucket '%s' exists already, so the account has no right on it: see 'millrace users grant'"
+          "bucket '%s' already exists, so the new account was not given access to it: see 'millrace users grant'"
               .formatted(name));
     }
     if (!user.hasPassword()) {
       session.remark(
-          "it can sign in after 'millrace users password %s', or by the link of 'millrace users invite %s'"
+          "to let this user sign in, set a password with 'millrace users password %s' or create an invitation link with 'millrace users invite %s'"
               .formatted(name, name));
     }
   }
@@ -242,7 +242,7 @@ public final class UsersCommand implements Command {
         session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules()) {
       if (rule.owner().equals(owner)) {
         session.remark(
-            "the rule %s of %s has stopped, and its files wait: give it to another account with 'millrace rules edit %s --owner NAME'"
+            "the rule %s owned by %s has stopped processing files: transfer it to another account with 'millrace rules edit %s --owner NAME'"
                 .formatted(rule.name(), owner, rule.name()));
       }
     }

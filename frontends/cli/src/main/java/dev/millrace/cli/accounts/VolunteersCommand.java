@@ -58,7 +58,7 @@ public final class VolunteersCommand implements Command {
         request.allowed()
             ? "jobs with --volunteers may send the files of '%s' to volunteers, who can read them"
                 .formatted(request.bucket())
-            : "the files of '" + request.bucket() + "' don't go to volunteers");
+            : "files in '" + request.bucket() + "' will not be sent to volunteers");
   }
 
   private static void add(String name, Session session) {
@@ -66,12 +66,12 @@ public final class VolunteersCommand implements Command {
     session.answer(invitation, invitation.command());
     if (!session.millrace().remote()) {
       session.remark(
-          "no node is running: the PC connects while 'millrace up' runs, and may need the --fingerprint that it prints");
+          "no node is running: start one with 'millrace up' before the volunteer connects, and pass the volunteer any --fingerprint that it prints");
     } else if (invitation.url().startsWith("http:")) {
       session.remark(
-          "this address works only on this machine: docs/https.md says how to open the node to others");
+          "this address works only on this machine: see docs/https.md to enable network access");
     } else if (session.interactive()) {
-      session.remark("run this command on the PC; its token is shown only once");
+      session.remark("run this command on the volunteer PC; the token is shown only once");
     }
   }
 

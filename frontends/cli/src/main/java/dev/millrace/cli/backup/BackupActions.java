@@ -68,7 +68,7 @@ final class BackupActions {
         && !session.access().leadsToCluster(session.home())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "home %s: it has no store, and so no backup: begin with 'millrace backup init TARGET', or read a backup with TARGET and %s"
+          "home %s: it doesn't contain a store: set up backups with 'millrace backup init TARGET', or read an existing backup by specifying TARGET and %s"
               .formatted(session.home(), TargetArguments.KEY_OPTION));
     }
   }
@@ -79,7 +79,7 @@ final class BackupActions {
 
   private String target() {
     if (arguments.words().size() < 2) {
-      throw new UsageException("a recovery key belongs to one target: name it");
+      throw new UsageException("each target has its own recovery key: specify the target");
     }
     return TargetArguments.address(arguments.word(1), session);
   }
@@ -145,7 +145,7 @@ final class BackupActions {
     session.answer(
         changed,
         BackupText.recoveryKey(changed.recoveryKey().orElseThrow())
-            + "\nNext: 'millrace backup run', which encrypts all files of the target under it. Keep the earlier key until each of its disks has had that run");
+            + "\nNext, run 'millrace backup run' to re-encrypt the target with the new key. Keep the old key until you have done this for each of the target's disks");
   }
 
   void forget() {
@@ -164,21 +164,21 @@ final class BackupActions {
       var _ = store().call(BackupOperations.REMOVE_DISK, new OfDisk(target(), disk.get()));
       session.answer(
           Map.of("removed", target(), "disk", disk.get()),
-          "this store does not wait for disk '%s' any more; its snapshots stay there"
+          "removed disk '%s' from the rotation; its snapshots were not deleted"
               .formatted(Printable.of(disk.get())));
       return;
     }
     var _ = store().call(BackupOperations.REMOVE_TARGET, new OfTarget(target()));
     session.answer(
         Map.of("removed", target()),
-        "this store does not use %s any more; its snapshots stay there"
+        "this store no longer backs up to %s; its snapshots were not deleted"
             .formatted(Printable.of(target())));
   }
 
   /// The snapshot that the options choose; absent for the newest.
   private Optional<String> snapshot(Supplier<SnapshotList> all) {
     if (arguments.flag("--at") && arguments.flag("--snapshot")) {
-      throw new UsageException("--at and --snapshot both choose a snapshot: give one of them");
+      throw new UsageException("--at and --snapshot can't be combined: use only one of them");
     }
     if (!hasKey() && !arguments.flag("--at") && !arguments.flag("--snapshot")) {
       all.get().failures().forEach(session::remark);
@@ -225,7 +225,7 @@ final class BackupActions {
     } finally {
       if (reader.percentToVerify().isPresent() && !session.stop().requested()) {
         session.remark(
-            "the target is damaged: run 'millrace backup verify', which says what to do");
+            "the target is damaged: run 'millrace backup verify' for repair instructions");
         if (!hasKey()) {
           var _ =
               follow(
@@ -244,14 +244,14 @@ final class BackupActions {
     }
     if (arguments.value("--as-of").isPresent()) {
       throw new UsageException(
-          "the store reads its target only as it is: with --as-of, get the files into a local folder, and put that");
+          "--as-of can't restore directly into the store: restore the files to a local folder, then upload it with 'millrace put'");
     }
     String target = target();
     if (hasKey() && status().targets().stream().noneMatch(it -> it.target().equals(target))) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
           Printable.of(target)
-              + ": it is not a target of this store: get the files into a local folder, and put that");
+              + ": it is not a target of this store: restore the files to a local folder, then upload it with 'millrace put'");
     }
     var request =
         StoreDestination.request(
@@ -267,8 +267,7 @@ final class BackupActions {
       return;
     }
     if (arguments.flag("--at") || arguments.flag("--snapshot")) {
-      throw new UsageException(
-          "say whose files are listed: write 'millrace backup ls TARGET BUCKET/'");
+      throw new UsageException("no bucket was specified: use 'millrace backup ls TARGET BUCKET/'");
     }
     List<SnapshotSummary> all = new ArrayList<>();
     for (String target : targets()) {
@@ -294,7 +293,8 @@ final class BackupActions {
                 BackupOperations.SCHEDULE, new BackupSchedule(interval, arguments.value("--keep")));
     session.answer(set, BackupText.schedule(set));
     if (interval != BackupInterval.OFF && !store().remote()) {
-      session.remark("no node is running: the schedule works while 'millrace up' runs");
+      session.remark(
+          "no node is running: scheduled backups only run while 'millrace up' is running");
     }
   }
 
@@ -303,7 +303,7 @@ final class BackupActions {
         .matching(
             "--read",
             "(100|\\d{1,2}) ?%?",
-            "it is not a percentage: write a whole number from 0% to 100%")
+            "it is not a percentage: use a whole number from 0% to 100%")
         .map(text -> Integer.valueOf(text.replaceAll("\\D", "")));
   }
 
@@ -399,8 +399,8 @@ final class BackupActions {
     BackupText.print(
         report,
         arguments.flag("--dry-run")
-            ? "the store stays paused. When the pause ends:"
-            : "the pause has ended",
+            ? "the store is still paused. When you resume it:"
+            : "the store has been resumed",
         session);
   }
 }

@@ -99,7 +99,7 @@ public final class BackupCommand implements Command {
   public void run(Arguments arguments, Session session) {
     if (arguments.value("--as-of").isPresent() && !arguments.flag(TargetArguments.KEY_OPTION)) {
       throw new UsageException(
-          "--as-of reads the target without the store: add " + TargetArguments.KEY_OPTION);
+          "--as-of requires the recovery key: add " + TargetArguments.KEY_OPTION);
     }
     var actions = new BackupActions(arguments, session);
     switch (arguments.action()) {

@@ -40,11 +40,11 @@ final class BackupDownload {
     this.output =
         arguments
             .value("--output")
-            .orElseThrow(() -> new UsageException("say where the files go: add -o PATH"));
+            .orElseThrow(() -> new UsageException("no destination was specified: add -o PATH"));
     var _ = session.outputPath(output);
     if (output.equals("-") && (name.folder() || session.json())) {
       throw new UsageException(
-          "standard output takes the bytes of one file, and nothing else: name a path with -o");
+          "standard output can only receive the contents of a single file: specify a path with -o");
     }
   }
 
@@ -107,7 +107,7 @@ final class BackupDownload {
     } catch (UncheckedIOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR,
-          Printable.of(output) + ": " + e.getMessage() + ": check the place that it is written to",
+          Printable.of(output) + ": " + e.getMessage() + ": check the destination",
           e);
     }
   }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackupText {
 
   private static final String PAUSED =
-      "The store is paused: nothing expires, runs or alerts by itself. Check it, 'millrace backup status' and 'millrace backup resume --dry-run', then run 'millrace backup resume'";
+      "The store is paused: expiry, automatic jobs and alerts are on hold. Check your files, review 'millrace backup status' and 'millrace backup resume --dry-run', then run 'millrace backup resume'";
 
   private BackupText() {}
 
@@ -57,7 +57,7 @@ public final class BackupText {
   static String recoveryKey(String key) {
     return "recovery key: "
         + key
-        + "\nKeep this key away from this machine and from the target. It is not shown again, and no restore works without it.";
+        + "\nStore this key somewhere other than this machine or the backup target. It won't be shown again, and you can't restore the store without it.";
   }
 
   /// Returns the fields about backups for `health --json`.
@@ -108,7 +108,7 @@ public final class BackupText {
       }
       for (String disk : target.unerasedDisks()) {
         lines.add(
-            "  %s can still give erased files back, until its next 'millrace backup run' and the end of any object lock"
+            "  erased files can still be restored from %s until its next 'millrace backup run' and until any object lock expires"
                 .formatted(target.disks().isEmpty() ? "it" : "disk " + disk));
       }
       if (target.onStoreDisk()) {
@@ -136,8 +136,8 @@ public final class BackupText {
           paused.suspended().forEach(label -> lines.add("  switched off: " + label));
           lines.add(
               paused.filled()
-                  ? "'millrace backup resume' ends the pause; with --restore-access, what is switched off works again"
-                  : "'millrace backup fill' copies the files");
+                  ? "run 'millrace backup resume' to resume the store, adding --restore-access to re-enable anything listed as switched off"
+                  : "run 'millrace backup fill' to copy the files");
         });
     session.answer(status, lines.stream().map(Printable::of).collect(Collectors.joining("\n")));
   }
@@ -218,7 +218,7 @@ public final class BackupText {
     List<String> notes = new ArrayList<>(report.notes());
     notes.add(
         cluster
-            ? "The files are not copied yet. Run 'millrace up --cluster' here, join the other machines, then run 'millrace backup fill'"
+            ? "The files haven't been copied yet. Run 'millrace up --cluster' here, join the other machines, then run 'millrace backup fill'"
             : PAUSED);
     print(
         new BackupReport(report.snapshot(), report.figures(), notes, report.failures()),

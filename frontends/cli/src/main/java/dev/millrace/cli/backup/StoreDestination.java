@@ -30,7 +30,7 @@ final class StoreDestination {
     }
     if (output.startsWith("mr:")) {
       throw new UsageException(
-          "-o '%s': write mr://BUCKET/PREFIX/ for the store, or begin a local path with ./"
+          "-o '%s': use mr://BUCKET/PREFIX/ for the store, or begin a local path with ./"
               .formatted(Printable.of(output)));
     }
     arguments.refuse(OPTIONS, "%s works only with -o mr://BUCKET/PREFIX/");

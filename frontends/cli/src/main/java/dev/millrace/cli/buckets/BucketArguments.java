@@ -18,7 +18,7 @@ final class BucketArguments {
     ObjectName name = ObjectName.parse(word);
     if (!name.path().isEmpty()) {
       throw new UsageException(
-          "'%s': a bucket is expected, not a key: write %s"
+          "'%s': a bucket is expected, not a key: use %s"
               .formatted(Text.printable(word), name.bucket()));
     }
     return name.bucket();

@@ -42,8 +42,7 @@ public final class EventsCommand implements Command {
       }
       case "acknowledge" -> {
         session.call(EventOperations.ACKNOWLEDGE_LOSS, new EventTargetName(arguments.word(1)));
-        session.answer(
-            Map.of("acknowledged", arguments.word(1)), "the count of lost events is zero again");
+        session.answer(Map.of("acknowledged", arguments.word(1)), "reset the count of lost events");
       }
       case "rm" -> {
         session.call(
@@ -82,7 +81,7 @@ public final class EventsCommand implements Command {
                 target.buckets().stream().map(BucketName::value).collect(Collectors.joining(",")),
                 target.failure().orElse("")));
     if (!session.millrace().remote() && targets.stream().anyMatch(target -> target.waiting() > 0)) {
-      session.remark("no node is running, so events wait for 'millrace up'");
+      session.remark("no node is running, so events won't be sent until you run 'millrace up'");
     }
   }
 }

@@ -58,7 +58,7 @@ public final class ImportCommand implements Command {
     S3Address address = UsageException.parsing(() -> S3Address.parse(arguments.word(1)));
     Optional<BucketName> to = arguments.value("--to").map(BucketName::new);
     if (to.isPresent() && address.bucket().isEmpty()) {
-      throw new UsageException("--to needs one bucket as the source: write URL/BUCKET");
+      throw new UsageException("--to needs one bucket as the source: use URL/BUCKET");
     }
     ImportRun.Mode mode = mode(arguments);
     var access = ServerAccess.of(address, session::variable);
@@ -105,7 +105,9 @@ public final class ImportCommand implements Command {
       return new BucketName(bucket);
     } catch (MillraceException e) {
       throw new MillraceException(
-          e.code(), "not a valid name in Millrace: import this bucket alone, with --to", e);
+          e.code(),
+          "not a valid name in Millrace: import this bucket separately, and rename it with --to",
+          e);
     }
   }
 
@@ -114,7 +116,7 @@ public final class ImportCommand implements Command {
       return arguments.flag("--dry-run") ? ImportRun.Mode.DRY_RUN : ImportRun.Mode.IMPORT;
     }
     if (arguments.flag("--dry-run") || arguments.flag("--mirror")) {
-      throw new UsageException("--check only compares: leave out --dry-run and --mirror");
+      throw new UsageException("--check only compares: omit --dry-run and --mirror");
     }
     return ImportRun.Mode.CHECK;
   }

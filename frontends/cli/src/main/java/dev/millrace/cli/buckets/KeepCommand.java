@@ -86,7 +86,7 @@ public final class KeepCommand implements Command {
     if (effect.dueVersions() > 0) {
       String time = session.time(effect.notBeforeMillis());
       session.line(
-          "%s%s (%s)%s be destroyed for good from %s on"
+          "%s%s (%s)%s be permanently deleted starting %s"
               .formatted(
                   least,
                   Printable.count(effect.dueVersions(), "stored version"),

@@ -39,7 +39,7 @@ public final class MakeBucketCommand implements Command {
             session.remark(
                 "bucket '"
                     + bucket.name()
-                    + "': it keeps one copy of each file, because there is one node: keep another copy of files that you can't lose");
+                    + "': it keeps one copy of each file because there is only one node: back up any files that you can't afford to lose");
           } else if (!session.json()) {
             int machines = PolicyArguments.machines(session);
             if (bucket.policy() instanceof StoragePolicy.Erasure

@@ -31,7 +31,7 @@ public final class PolicyArguments {
       if (copies > domains) {
         throw new MillraceException(
             ErrorCode.PRECONDITION_FAILED,
-            "policy %s: each copy needs a machine of its own, and data is kept on %s: join more, choose auto, or add --force"
+            "policy %s: each copy needs a separate machine, but the store has only %s: add machines, choose auto, or add --force"
                 .formatted(policy, Printable.count(domains, "machine")));
       }
     }

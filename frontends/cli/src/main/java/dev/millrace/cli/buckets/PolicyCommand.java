@@ -59,7 +59,7 @@ public final class PolicyCommand implements Command {
     }
     if (!bucket.policy().equals(before.policy())) {
       session.remark(
-          "bucket '%s': its stored files follow in the background: see 'millrace health'"
+          "bucket '%s': existing files will be converted in the background: see 'millrace health'"
               .formatted(name));
     }
   }

@@ -55,7 +55,7 @@ public final class QuotaCommand implements Command {
             "unfinished uploads  " + ByteUnits.format(usage.uploadBytes())));
     if (usage.usedShare() > 1) {
       session.remark(
-          "bucket '%s' is above its quota: nothing is deleted, and nothing more can be stored"
+          "bucket '%s' is over its quota: existing files are kept, but new uploads will be refused"
               .formatted(bucket));
     }
   }

@@ -38,7 +38,8 @@ public final class AlertsCommand implements Command {
                       .formatted(outcome.node(), why)));
     }
     if (!session.millrace().remote()) {
-      session.remark("no node is running, so real alerts wait for 'millrace up'");
+      session.remark(
+          "no node is running, so real alerts won't be sent until you run 'millrace up'");
     }
   }
 }

@@ -46,7 +46,7 @@ public final class CatalogRepairCommand implements Command {
     boolean force = arguments.flag("--force");
     if (action.equals("restore") && force && !cluster) {
       throw new UsageException(
-          "--force works only with rebuild and with restore --cluster: leave it out");
+          "--force works only with rebuild and with restore --cluster: remove the option");
     }
     NodeAccess access = session.access();
     show(

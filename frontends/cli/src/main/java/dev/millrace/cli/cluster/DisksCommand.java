@@ -82,7 +82,9 @@ public final class DisksCommand implements Command {
     }
     for (String path : removed) {
       session.line(
-          "gave up disk " + Printable.of(path) + ": 'millrace health' shows what is missing");
+          "removed disk "
+              + Printable.of(path)
+              + ": run 'millrace health' to check for missing data");
     }
   }
 

@@ -38,7 +38,7 @@ public final class DrainCommand implements Command {
     var _ = ClusterWait.until(session, status -> left(status, node));
     session.answer(
         Map.of("drained", node.toString()),
-        "node %s is drained: 'millrace remove %s' takes it out of the cluster"
+        "node %s is drained: run 'millrace remove %s' to remove it from the cluster"
             .formatted(node.brief(), node.brief()));
   }
 

@@ -27,7 +27,8 @@ public final class KeyCommand implements Command {
     var _ = arguments.action();
     boolean inCluster = session.cluster().status().isPresent();
     if (inCluster) {
-      session.remark("waiting until each master and gateway has the new key, or counts as lost");
+      session.remark(
+          "waiting for every master and gateway to receive the new key or be marked as lost");
     }
     Map<String, Object> fields = new LinkedHashMap<>();
     KeyRotation rotation;
@@ -36,11 +37,12 @@ public final class KeyCommand implements Command {
       rotation = new KeyRotation(done.masterKeyNumber(), done.rewrapped());
       fields.put("ended", done.ended());
       session.remark(
-          "the home has a new token, and all sessions, tokens, access keys, links, invitations and volunteers have ended. Passwords, policies, ACLs and backup targets stay: give the accounts new passwords, and read 'millrace access'");
+          "the home has a new token, and all sessions, tokens, access keys, links, invitations and volunteers have been revoked. Passwords, policies, ACLs and backup targets are unchanged: reset the account passwords and review 'millrace access'");
     } else {
       rotation = session.millrace().admin().rotateKey();
       if (session.interactive() || inCluster) {
-        session.remark("access keys and links stay valid: after a theft, add --end-credentials");
+        session.remark(
+            "access keys and links stay valid: if a machine was stolen, add --end-credentials to revoke them");
       }
     }
     fields.put("masterKeyNumber", rotation.masterKeyNumber());

@@ -55,7 +55,7 @@ public final class MastersCommand implements Command {
         if (status.named(node.toString()).liveness() == Liveness.LOST) {
           throw new MillraceException(
               ErrorCode.UNAVAILABLE,
-              "node %s: it was lost before it had a vote: start it, or run 'millrace masters remove %s'"
+              "node %s: it stopped responding before it became a voting master: start it, or run 'millrace masters remove %s'"
                   .formatted(node.brief(), node.brief()));
         }
         return Optional.of("node " + node.brief() + " to copy the catalog and get its vote");
@@ -81,12 +81,12 @@ public final class MastersCommand implements Command {
   private static void recover(Arguments arguments, Session session) {
     if (!arguments.flag("--only-me")) {
       throw new UsageException(
-          "recover makes this stopped node the only master, and changes that only the others had are lost: if they are gone for good, add --only-me");
+          "recover makes this stopped node the only master, and discards any changes that only the other masters had: if they are permanently lost, confirm with --only-me");
     }
     long lineage = session.access().recoverMasters(session.home(), session.waiting());
     session.answer(
         Map.of("lineage", lineage),
-        "this node is now the only master: start it with 'millrace up', and follow 'millrace health'");
+        "this node is now the only master: start it with 'millrace up', then check 'millrace health'");
   }
 
   private static void show(ClusterStatus status, Session session) {
@@ -98,7 +98,7 @@ public final class MastersCommand implements Command {
     long wanted = status.members().stream().filter(member -> member.has(Role.MASTER)).count();
     if (status.masters().size() == 2 && wanted <= 2) {
       session.remark(
-          "masters: two are worse than one, because the cluster stops when either fails: add a third with 'millrace masters add NODE', or go down to one with 'millrace masters remove NODE' while both run");
+          "masters: two are less reliable than one, because the cluster stops if either fails: add a third with 'millrace masters add NODE', or remove one with 'millrace masters remove NODE' while both are running");
     }
   }
 }

@@ -37,7 +37,7 @@ public final class RemoveNodeCommand implements Command {
     String name = arguments.word(0);
     if (name.contains("/")) {
       throw new UsageException(
-          "'" + Text.printable(name) + "': not a node: objects are removed with 'millrace rm'");
+          "'" + Text.printable(name) + "': not a node: to delete files, use 'millrace rm'");
     }
     Member member = session.clusterStatus().named(name);
     Removal unforced = arguments.flag("--lost") ? Removal.LOST : Removal.DRAINED;
@@ -50,7 +50,7 @@ public final class RemoveNodeCommand implements Command {
         Map.of("removed", member.id().toString()), "removed node " + member.id().brief());
     if (removal != Removal.DRAINED && member.has(Role.GATEWAY)) {
       session.remark(
-          "node %s: it has the master key: if it was stolen, run 'millrace key rotate --end-credentials'"
+          "node %s: it still holds the master key: if it was stolen, run 'millrace key rotate --end-credentials'"
               .formatted(member.id().brief()));
     }
   }
@@ -61,7 +61,7 @@ public final class RemoveNodeCommand implements Command {
         session,
         status ->
             status.named(member.id().toString()).liveness() == Liveness.SUSPECT
-                ? Optional.of("node " + member.id().brief() + " to count as lost")
+                ? Optional.of("node " + member.id().brief() + " to be marked as lost")
                 : Optional.empty());
   }
 }

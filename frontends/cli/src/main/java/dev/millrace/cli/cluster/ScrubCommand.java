@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScrubCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
-    session.hint("waiting until all stored data was read");
+    session.hint("waiting for all stored data to be verified");
     List<NodeScrub> nodes = session.millrace().admin().scrubAll();
     ScrubSummary total = ScrubSummary.total(nodes.stream().map(NodeScrub::summary).toList());
     boolean failed = nodes.stream().anyMatch(node -> node.failure().isPresent());
@@ -34,7 +34,7 @@ public final class ScrubCommand implements Command {
     long lost = ledger.map(report -> report.redundancy().lost()).orElse(0L);
     boolean counting = ledger.filter(report -> report.redundancy().counting()).isPresent();
     if (counting) {
-      session.remark("the count of the lost versions is not final: see 'millrace health'");
+      session.remark("lost versions are still being counted: see 'millrace health'");
     }
     List<Problem> problems =
         lost > 0 || counting

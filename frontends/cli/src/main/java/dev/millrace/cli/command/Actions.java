@@ -22,9 +22,9 @@ record Actions(String command, List<String> usages) {
         if (option.startsWith("--") && arguments.flag(option) && !usage.contains(option)) {
           throw new UsageException(
               action.isEmpty() || words.isEmpty()
-                  ? "%s works only with %s: name the action, or leave the option out"
+                  ? "%s works only with %s: specify the action, or omit the option"
                       .formatted(option, actionsWith(option))
-                  : "%s does not work with '%s': leave it out".formatted(option, action));
+                  : "%s does not work with '%s': remove the option".formatted(option, action));
         }
       }
     }
@@ -75,7 +75,7 @@ record Actions(String command, List<String> usages) {
     String[] parts = usage.split(" ", -1);
     if (words.size() < parts.length && !parts[words.size()].startsWith("[")) {
       throw new UsageException(
-          "an argument is missing: write 'millrace %s %s'".formatted(command, usage));
+          "an argument is missing: use 'millrace %s %s'".formatted(command, usage));
     }
     if (words.size() > parts.length && !usage.contains("…")) {
       throw Values.wrong(

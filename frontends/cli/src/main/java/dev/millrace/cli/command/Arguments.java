@@ -120,17 +120,17 @@ public final class Arguments {
 
   /// Reads a whole number, whose range the caller checks.
   public Optional<Integer> integer(String option) {
-    return parse(option, Integer::valueOf, "write a whole number");
+    return parse(option, Integer::valueOf, "use a whole number");
   }
 
   /// Reads a number below 10,000 with up to three decimals.
   public Optional<Double> decimal(String option) {
-    return matching(option, "\\d{1,4}(\\.\\d{1,3})?", "write a number such as 2 or 0.5")
+    return matching(option, "\\d{1,4}(\\.\\d{1,3})?", "use a number such as 2 or 0.5")
         .map(Double::valueOf);
   }
 
   public Optional<Long> sizeBytes(String option) {
-    return parse(option, ByteUnits::parse, "write a size such as 512MiB or 2GiB");
+    return parse(option, ByteUnits::parse, "use a size such as 512MiB or 2GiB");
   }
 
   /// Reads a duration. A number without a unit means seconds.
@@ -140,7 +140,7 @@ public final class Arguments {
     Optional<String> text = value(option);
     Optional<Duration> duration = text.flatMap(Durations::parse);
     if (text.isPresent() && duration.isEmpty()) {
-      throw Values.wrong(option, text.get(), "write a time such as " + examples);
+      throw Values.wrong(option, text.get(), "use a time such as " + examples);
     }
     return duration;
   }
@@ -151,7 +151,7 @@ public final class Arguments {
   public Optional<Long> lifetimeMillis(String option, String endless) {
     String examples = "30d, 12h or 10min, or '" + endless + "'";
     Optional<String> text =
-        matching(option, endless + "|0*[1-9]\\d*\\D+", "write a time such as " + examples);
+        matching(option, endless + "|0*[1-9]\\d*\\D+", "use a time such as " + examples);
     return text.equals(Optional.of(endless))
         ? Optional.of(0L)
         : duration(option, examples).map(Duration::toMillis);
@@ -174,7 +174,7 @@ public final class Arguments {
 
   /// Reads the value of `--version`.
   public Optional<VersionId> version() {
-    String remedy = "not a version: copy one from 'millrace versions BUCKET/KEY'";
+    String remedy = "invalid version ID: copy one from 'millrace versions BUCKET/KEY'";
     return value("--version").map(text -> Values.parse("version", text, VersionId::parse, remedy));
   }
 }

@@ -23,7 +23,7 @@ public record ObjectName(BucketName bucket, String path) {
     String bucket = slash < 0 ? name : name.substring(0, slash);
     if (bucket.isEmpty()) {
       throw new UsageException(
-          "'" + Text.printable(text) + "' names no bucket: write BUCKET/KEY or mr://BUCKET/KEY");
+          "'" + Text.printable(text) + "' has no bucket name: use BUCKET/KEY or mr://BUCKET/KEY");
     }
     return new ObjectName(new BucketName(bucket), slash < 0 ? "" : name.substring(slash + 1));
   }
@@ -46,8 +46,7 @@ public record ObjectName(BucketName bucket, String path) {
   /// The key in the name. Fails with INVALID_KEY.
   public ObjectKey key() {
     if (path.isEmpty()) {
-      throw new UsageException(
-          "'" + bucket + "' is a bucket, and a key is needed: write " + bucket + "/KEY");
+      throw new UsageException("'" + bucket + "' is a bucket, not a file: use " + bucket + "/KEY");
     }
     return new ObjectKey(path);
   }

@@ -36,7 +36,8 @@ public final class Passwords {
   private static String ask(Session session) {
     Console console = session.console();
     if (console == null) {
-      throw new UsageException("no terminal to ask for the password: add --password-stdin");
+      throw new UsageException(
+          "can't prompt for a password without a terminal: add --password-stdin");
     }
     char[] typed = console.readPassword("Password: ");
     return typed == null ? "" : new String(typed);

@@ -19,13 +19,13 @@ public final class QuotaArguments {
     return arguments.parse(
         option,
         text -> text.equals("none") ? QuotaOperations.NO_LIMIT : ByteUnits.parse(text),
-        "write a size such as 500GiB, or none");
+        "use a size such as 500GiB, or none");
   }
 
   /// The value of an option that is a number or `none`.
   public static Optional<Long> count(Arguments arguments, String option) {
     return arguments
-        .matching(option, "none|\\d{1,18}", "write a whole number, or none")
+        .matching(option, "none|\\d{1,18}", "use a whole number, or none")
         .map(text -> text.equals("none") ? QuotaOperations.NO_LIMIT : Long.parseLong(text));
   }
 

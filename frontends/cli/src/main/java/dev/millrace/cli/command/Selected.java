@@ -78,7 +78,7 @@ public record Selected(BucketName bucket, KeySelection selection, boolean allVer
     if (selection.single() && folder().list(files).hasNext()) {
       return new MillraceException(
           ErrorCode.NO_SUCH_KEY,
-          this + ": no such object: add --recursive for everything under it");
+          this + ": no such object: add --recursive if you meant the folder");
     }
     try {
       var _ = files.stat(ObjectRef.current(bucket, new ObjectKey(selection.name())));

@@ -50,7 +50,7 @@ public record SelectionOptions(Reach reach, KeyFilter filter) {
   public void refuseFilter() {
     if (filtered()) {
       throw new UsageException(
-          "--include and --exclude select among many objects: add --recursive or use wildcards");
+          "--include and --exclude only apply to multiple files: add --recursive or use wildcards");
     }
   }
 

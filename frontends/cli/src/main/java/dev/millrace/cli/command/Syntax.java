@@ -213,7 +213,7 @@ public final class Syntax {
       throw unknown(e.getOption());
     } catch (MissingArgumentException e) {
       throw new UsageException(
-          "option '" + typed(e.getOption()) + "' needs a value: write one after it");
+          "option '" + typed(e.getOption()) + "' needs a value: add one after it");
     } catch (ParseException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }
@@ -260,7 +260,7 @@ public final class Syntax {
     int value = word.indexOf('=');
     if (value > 0 && options.hasOption(word.substring(0, value))) {
       return new UsageException(
-          "option '%s' takes no value: leave out '=' and what follows"
+          "option '%s' takes no value: omit '=' and what follows"
               .formatted(Text.printable(word.substring(0, value))));
     }
     List<String> names = options.getOptions().stream().map(Syntax::typed).toList();
@@ -279,7 +279,8 @@ public final class Syntax {
     Set<Option> seen = new HashSet<>();
     for (Option option : given) {
       if (!seen.add(option) && !repeatable.contains(option)) {
-        throw new UsageException("option '" + typed(option) + "' is given twice: leave one out");
+        throw new UsageException(
+            "option '" + typed(option) + "' is given twice: use only one of them");
       }
     }
   }
@@ -303,10 +304,10 @@ public final class Syntax {
 
   private void check(List<String> words) {
     if (words.size() < fewestWords) {
-      throw new UsageException("too few arguments: write " + wordsLabel);
+      throw new UsageException("too few arguments: expected " + wordsLabel);
     }
     if (words.size() > mostWords) {
-      throw Values.wrong("unexpected argument", words.get(mostWords), "leave it out");
+      throw Values.wrong("unexpected argument", words.get(mostWords), "remove it");
     }
   }
 

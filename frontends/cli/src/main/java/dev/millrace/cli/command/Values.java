@@ -34,7 +34,7 @@ public final class Values {
   /// Parses a number from 1 to `most`.
   public static int count(String name, String text, int most) {
     if (!text.matches("[1-9]\\d{0,8}") || Integer.parseInt(text) > most) {
-      throw wrong(name, text, "write a number from 1 to " + most);
+      throw wrong(name, text, "use a number from 1 to " + most);
     }
     return Integer.parseInt(text);
   }
@@ -62,7 +62,7 @@ public final class Values {
   static UsageException notAmong(String name, String text, List<String> allowed) {
     Optional<String> guess =
         SpellingSuggestion.of(text, allowed).map("did you mean '%s'?"::formatted);
-    return wrong(name, text, guess.orElse("write " + alternatives(allowed)));
+    return wrong(name, text, guess.orElse("use " + alternatives(allowed)));
   }
 
   /// Joins words as `a, b or c`.

@@ -51,7 +51,7 @@ final class EnvironmentCheck {
         }
       } catch (IOException | IllegalArgumentException e) {
         throw check.refused(
-            "it is not a complete tar archive, plain or with gzip, zstd or bzip2: add the folder of the environment, or pack it with conda-pack");
+            "it is not a complete tar archive (uncompressed, gzip, zstd or bzip2): specify the environment's folder, or pack it with conda-pack");
       }
     }
     check.finish();
@@ -67,8 +67,8 @@ final class EnvironmentCheck {
       throw refused(
           "its entry '"
               + Text.printable(name)
-              + (outside ? "' leads out of the environment" : "' is a device")
-              + ": add the folder of the environment, or pack it with conda-pack");
+              + (outside ? "' points outside the environment" : "' is a device")
+              + ": specify the environment's folder, or pack it with conda-pack");
     }
     if (entry.isSymbolicLink() && entry.getLinkName().matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
       links.add(name);
@@ -96,14 +96,14 @@ final class EnvironmentCheck {
       Optional<String> platform = find(PLATFORM, content);
       if (platform.filter(it -> !it.equals("noarch") && !it.startsWith("linux-")).isPresent()) {
         throw refused(
-            "it is for %s, and workers run Linux: write an environment.yml with 'conda env export --from-history', and add that on a Linux machine"
+            "it was built for %s, but workers run Linux: create an environment.yml with 'conda env export --from-history', and add that on a Linux machine"
                 .formatted(platform.get()));
       }
     } else if (name.equals("pyvenv.cfg")) {
       String home = find(BASE_PYTHON, content).orElse("");
       if (!isOnWorkers(home)) {
         throw refused(
-            "it needs the Python in '%s', which a worker does not show: make it on Linux with '/usr/bin/python3 -m venv', or add an environment.yml"
+            "it needs the Python in '%s', which is not available in the sandbox: create it on Linux with '/usr/bin/python3 -m venv', or add an environment.yml"
                 .formatted(Text.printable(home)));
       }
     }
@@ -125,7 +125,7 @@ final class EnvironmentCheck {
   void finish() {
     if (!hasPrograms) {
       throw refused(
-          "it has no programs in a folder bin at its top: name the folder of a conda environment or of a venv, made on Linux");
+          "it has no programs in a top-level bin folder: specify a conda environment or venv that was created on Linux");
     }
   }
 

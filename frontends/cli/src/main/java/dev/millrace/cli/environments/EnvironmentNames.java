@@ -24,13 +24,15 @@ public final class EnvironmentNames {
     if (word.contains("/")) {
       ObjectName name = ObjectName.parse(word);
       if (name.folder()) {
-        throw Values.wrong("environment", word, "it is a folder: write NAME or BUCKET/KEY");
+        throw Values.wrong("environment", word, "it is a folder: use NAME or BUCKET/KEY");
       }
       return name.ref(Optional.empty());
     }
     if (!word.matches("\\w[\\w.+-]{0,127}")) {
       throw Values.wrong(
-          "environment", word, "not a name: use letters, digits and . _ + -, or write BUCKET/KEY");
+          "environment",
+          word,
+          "invalid name: use letters, digits and . _ + -, or write BUCKET/KEY");
     }
     ObjectName folder = ownFolder(session);
     return ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + word));

@@ -59,7 +59,7 @@ final class EnvironmentPacker {
   void pack(OutputStream sink) throws IOException {
     if (EnvironmentCheck.isOnWorkers(root.toString())) {
       throw check.refused(
-          "it is in a system folder, where a sandbox can't show it: make it in another folder, or pack it with conda-pack");
+          "it is in a system folder, where it can't be mounted in the sandbox: create it in another folder, or pack it with conda-pack");
     }
     if (!Files.isDirectory(root.resolve("bin")) && !Files.isDirectory(root.resolve("conda-meta"))) {
       check.finish(); // before a folder of data is read
@@ -82,7 +82,7 @@ final class EnvironmentPacker {
     check.finish();
     if (!leaving.isEmpty()) {
       session.remark(
-          "links that lead out of the environment won't work on the workers: "
+          "links that point outside the environment won't work on the workers: "
               + EachNames.listed(leaving));
     }
   }

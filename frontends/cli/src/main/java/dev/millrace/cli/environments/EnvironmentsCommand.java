@@ -97,7 +97,7 @@ public final class EnvironmentsCommand implements Command {
           ? e
           : new MillraceException(
               e.code(),
-              "environment '%s': your account has no bucket of its own: write BUCKET/KEY in place of the name"
+              "environment '%s': your account has no bucket of its own: use BUCKET/KEY in place of the name"
                   .formatted(word),
               e);
     }

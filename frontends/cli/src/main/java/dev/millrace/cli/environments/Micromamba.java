@@ -49,7 +49,7 @@ final class Micromamba {
     }
     if (process.exitValue() != 0) {
       throw MillraceException.invalid(
-          PathNames.shown(file) + ": micromamba could not build it: correct what it says above");
+          PathNames.shown(file) + ": micromamba could not build it: fix the errors shown above");
     }
   }
 
@@ -74,6 +74,6 @@ final class Micromamba {
             new MillraceException(
                 ErrorCode.PRECONDITION_FAILED,
                 PathNames.shown(file)
-                    + ": micromamba builds it, and is not installed: install it, or build the environment with conda and add its folder"));
+                    + ": building it requires micromamba, which is not installed: install it, or build the environment with conda and add its folder"));
   }
 }

@@ -118,7 +118,7 @@ final class AccountChanges {
     if (!changes.userActed) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
-          "account '%s': the audit log has nothing of it since that time: check the name and the time with 'millrace audit'"
+          "account '%s': the audit log has no entries for it since that time: check the name and the time with 'millrace audit'"
               .formatted(Text.printable(user)));
     }
     return changes;
@@ -311,7 +311,7 @@ final class AccountChanges {
       return undone
           ? new Undo(0, Optional.empty(), Optional.empty())
           : Undo.refused(
-              "%s changed it after %s, so it stays: choose a version with 'millrace versions'"
+              "%s changed it after %s, so it was not restored: choose a version with 'millrace versions'"
                   .formatted(authors.getFirst().orElse("someone else"), user));
     }
     return new Undo(
@@ -319,7 +319,7 @@ final class AccountChanges {
         Optional.empty(),
         newest < authors.size() && authors.get(newest).isEmpty()
             ? Optional.of(
-                "the audit log does not say who made version %s, so that is not undone"
+                "the audit log doesn't record who created version %s, so that change was not undone"
                     .formatted(history.get(newest).version()))
             : Optional.empty());
   }

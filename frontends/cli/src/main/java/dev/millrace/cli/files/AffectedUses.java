@@ -64,7 +64,7 @@ final class AffectedUses {
           .forEach(session::remark);
       if (earlier.otherLinks() > after.otherLinks()) {
         session.remark(
-            "%s: others have made %s to it, which may give what is stored there next: ask an administrator to check 'millrace share ls --all'"
+            "%s: other users have created %s to it, which may share whatever is stored there next: ask an administrator to check 'millrace share ls --all'"
                 .formatted(
                     scope, Printable.count(earlier.otherLinks() - after.otherLinks(), "link")));
       }
@@ -87,7 +87,7 @@ final class AffectedUses {
             && scope.covers(KeyScope.of(scope.bucket(), newest.key()))) {
           session.remark(
               Text.printable(scope.toString())
-                  + ": earlier versions stay under the old name, as rights do: 'millrace mv --whole' moves a file with them");
+                  + ": earlier versions and permissions stay under the old name: use 'millrace mv --whole' to move them too");
           return;
         }
       }
@@ -98,11 +98,11 @@ final class AffectedUses {
     String recipient = link.recipient().map(name -> " for " + name).orElse("");
     String effect =
         link.version().isPresent()
-            ? "it gives nothing while that name is deleted"
+            ? "it won't work while that name is deleted"
             : link.uploads().isPresent()
-                ? "it stays with that name, and still takes files"
-                : "it stays with that name, and gives what is stored there next";
-    return "link %s to %s/%s%s: %s: 'millrace share revoke %s' ends it"
+                ? "it still points to that name and accepts uploads"
+                : "it still points to that name, and will share whatever is stored there next";
+    return "link %s to %s/%s%s: %s: revoke it with 'millrace share revoke %s'"
         .formatted(link.id(), link.bucket(), link.path(), recipient, effect, link.id());
   }
 

@@ -36,14 +36,15 @@ public final class CatCommand implements Command {
   public void run(Arguments arguments, Session session) {
     if (session.json()) {
       throw new UsageException(
-          "standard output gets the bytes of the objects, not JSON: use get -o, or stat");
+          "cat prints file contents and doesn't support --json: use get -o, or stat");
     }
     session.each(ObjectName.parseAll(arguments.words()), name -> all(name, arguments, session));
   }
 
   private static void all(ObjectName name, Arguments arguments, Session session) {
     if (name.folder()) {
-      throw MillraceException.invalid(name + ": it is a folder: name objects, or '" + name + "*'");
+      throw MillraceException.invalid(
+          name + ": it is a folder: specify files, or use '" + name + "*'");
     }
     Files files = session.files();
     SelectionOptions options =

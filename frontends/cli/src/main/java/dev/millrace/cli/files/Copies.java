@@ -79,7 +79,7 @@ final class Copies implements AutoCloseable {
           session.report(
               invalid(
                   source + ": '" + Text.printable(key) + "' would also be a source",
-                  "choose a target outside of it"));
+                  "choose a target outside it"));
           continue;
         }
         try {
@@ -112,7 +112,9 @@ final class Copies implements AutoCloseable {
     if (onto || into) {
       throw invalid(
           Text.printable(source + " to " + target)
-              + (onto ? ": both are the same" : ": the target is inside the source"),
+              + (onto
+                  ? ": the source and target are the same"
+                  : ": the target is inside the source"),
           "choose another target");
     }
   }
@@ -140,7 +142,7 @@ final class Copies implements AutoCloseable {
       throw new MillraceException(
           e.code(),
           e.getMessage()
-              + ". 'mv' leaves a version at the old name: 'mv --whole' takes it along, and needs no room",
+              + ". 'mv' keeps a version at the old name: use 'mv --whole', which moves all versions and needs no extra space",
           e);
     }
   }

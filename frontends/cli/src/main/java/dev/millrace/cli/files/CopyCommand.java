@@ -92,10 +92,10 @@ public final class CopyCommand implements Command {
       List<ObjectName> sources, ObjectName target, boolean recursive, boolean ofVersion) {
     if (sources.size() > 1 && !target.folder()) {
       throw new UsageException(
-          "several sources need a target that ends with a slash: write " + target + "/");
+          "several sources need a target that ends with a slash: use " + target + "/");
     }
     if (ofVersion && (recursive || sources.size() > 1)) {
-      throw new UsageException("--version needs a single object: name one, without --recursive");
+      throw new UsageException("--version needs a single object: specify one, without --recursive");
     }
     Set<String> names = new HashSet<>();
     for (ObjectName source : sources) {
@@ -105,7 +105,10 @@ public final class CopyCommand implements Command {
       boolean exact = !source.folder() && !KeyPattern.isIn(source.path());
       if (exact && !names.add(source.lastName())) {
         throw new UsageException(
-            "two sources would be stored as '" + target + source.lastName() + "': name one");
+            "two sources would be stored as '"
+                + target
+                + source.lastName()
+                + "': copy or move them separately");
       }
     }
   }

@@ -98,7 +98,7 @@ public final class DiskUseCommand implements Command {
     for (BucketUsage usage : usages) {
       if (usage.uploadBytes() > 0 && names.contains(new ObjectName(usage.bucket(), ""))) {
         session.remark(
-            "bucket '%s': unfinished uploads take another %s, which counts for quotas: finish or cancel them (docs/quotas.md)"
+            "bucket '%s': unfinished uploads take another %s, which counts towards quotas: finish or cancel them (docs/quotas.md)"
                 .formatted(usage.bucket(), ByteUnits.format(usage.uploadBytes())));
       }
     }
@@ -126,7 +126,7 @@ public final class DiskUseCommand implements Command {
     }
     if (any && !session.json()) {
       session.remark(
-          "what jobs have left expires by itself: 'millrace inputs' lists .inputs and .programs, and 'millrace rm -r --versions --dry-run .results/' the results");
+          "data kept for jobs expires automatically: list .inputs and .programs with 'millrace inputs', and the results with 'millrace rm -r --versions --dry-run .results/'");
     }
   }
 

@@ -59,7 +59,7 @@ public final class EraseCommand implements Command {
     boolean asks = !dryRun && !arguments.flag("--yes");
     if (asks && (session.json() || !session.interactive())) {
       throw new UsageException(
-          "erasing can't be undone, and there is no terminal to confirm it: look at --dry-run, and add --yes");
+          "erasing can't be undone, and there is no terminal to confirm it: preview it with --dry-run, then add --yes");
     }
     Erasure erasure =
         call(
@@ -82,7 +82,7 @@ public final class EraseCommand implements Command {
       session.report(
           ErrorCode.OBJECT_LOCKED,
           target
-              + ": locked versions can still be read: run the command again when their locks have ended");
+              + ": locked versions can still be read: run the command again when their locks have expired");
     }
   }
 
@@ -90,7 +90,7 @@ public final class EraseCommand implements Command {
     ObjectName name = ObjectName.parse(word);
     if (name.path().isEmpty() && !word.endsWith("/")) {
       throw new UsageException(
-          "'%s' is a whole bucket: write %s/ if you mean everything in it"
+          "'%s' is a whole bucket: use %s/ if you mean everything in it"
               .formatted(name.bucket(), name.bucket()));
     }
     return new KeyScope(name.bucket(), name.path());

@@ -104,7 +104,7 @@ public final class FindCommand implements Command {
     }
     if (arguments.flag("--deleted")) {
       throw new UsageException(
-          "option '--deleted' can't be used with --backup: leave one of them out");
+          "option '--deleted' can't be used with --backup: use only one of them");
     }
     String target = TargetArguments.address(arguments.value("--backup").orElseThrow(), session);
     String snapshot = arguments.value("--snapshot").orElseGet(() -> newest(target, session));
@@ -130,7 +130,7 @@ public final class FindCommand implements Command {
     return list.snapshots().reversed().stream()
         .findFirst()
         .orElseThrow(() ->
-            invalid("backup: the target has no snapshot: make one with 'millrace backup run'"))
+            invalid("backup: the target has no snapshot: create one with 'millrace backup run'"))
         .id();
   }
 }

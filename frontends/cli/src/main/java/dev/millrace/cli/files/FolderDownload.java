@@ -73,7 +73,7 @@ public final class FolderDownload {
         throw new MillraceException(
             ErrorCode.INVALID_KEY,
             new ObjectName(bucket, listed.key().value())
-                + ": it is an object and a folder, and a file can't be both: get it by itself");
+                + ": a file and a folder share this name, which isn't possible on a local disk: download the file separately");
       }
       Path target = folder.place(below);
       ObjectRef ref = listed.in(bucket);

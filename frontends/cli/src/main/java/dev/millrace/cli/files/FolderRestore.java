@@ -380,7 +380,7 @@ final class FolderRestore {
     }
     if (newer > 0) {
       session.remark(
-          "left %s with no version from that time: for one that existed then, %s; --delete removes such objects and keeps their versions"
+          "kept %s with no version from that time: if any of them did exist then, %s; add --delete to remove them while keeping their version history"
               .formatted(Printable.count(newer, "object"), FROM_BACKUP));
     }
   }

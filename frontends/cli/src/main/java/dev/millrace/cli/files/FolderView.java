@@ -39,7 +39,7 @@ final class FolderView extends LookaheadIterator<Item> {
     KeySelection selection = selected.selection();
     if (selection.wildcards()) {
       if (!delimiter.equals("/")) {
-        throw new UsageException("wildcards always use '/': leave --delimiter out");
+        throw new UsageException("wildcards always use '/': omit --delimiter");
       }
       return new FolderView(
           selected,

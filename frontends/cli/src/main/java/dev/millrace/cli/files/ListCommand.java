@@ -51,7 +51,8 @@ public final class ListCommand implements Command {
     }
     SelectionOptions options = SelectionOptions.of(arguments);
     if (options.recursive() && arguments.flag("--delimiter")) {
-      throw new UsageException("--recursive uses no delimiter: leave one of the two out");
+      throw new UsageException(
+          "--recursive and --delimiter can't be combined: use only one of them");
     }
     boolean versions = arguments.flag("--versions");
     ObjectName name = ObjectName.parse(arguments.word(0));

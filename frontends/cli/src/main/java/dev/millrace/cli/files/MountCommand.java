@@ -70,7 +70,7 @@ public final class MountCommand implements Command {
       throw new MillraceException(
           ErrorCode.NO_SUCH_KEY,
           Text.printable(name.toString())
-              + ": no object is under it: name a folder that 'millrace ls' shows, or add --write");
+              + ": there are no files in this folder: choose a folder listed by 'millrace ls', or add --write");
     }
     Mount.Use use = writes ? Mount.Use.WRITING : Mount.Use.READING;
     try (Mount mount = Mount.start(tree, point, use, e -> session.remark("" + e.getMessage()));
@@ -81,7 +81,7 @@ public final class MountCommand implements Command {
       for (String lost : tree.unsaved()) {
         session.report(
             ErrorCode.CANCELLED,
-            lost + ": it was still open, and its changes are not stored: write it again");
+            lost + ": it was still open, so its changes were not saved: write it again");
       }
     }
   }
@@ -90,7 +90,7 @@ public final class MountCommand implements Command {
     Duration timeout = arguments.duration(TIMEOUT, "10s or 2min").orElse(Duration.ofSeconds(30));
     if (timeout.isZero() || timeout.toDays() > 0) {
       throw Values.wrong(
-          TIMEOUT, arguments.value(TIMEOUT).orElseThrow(), "write a time such as 10s or 2min");
+          TIMEOUT, arguments.value(TIMEOUT).orElseThrow(), "use a time such as 10s or 2min");
     }
     return timeout;
   }
@@ -100,7 +100,7 @@ public final class MountCommand implements Command {
     if (new MountPoint(scratch).path().startsWith(point.path())
         || (writes && !(Files.isDirectory(scratch) && Files.isWritable(scratch)))) {
       throw MillraceException.invalid(
-          "TMPDIR %s: the mount can't keep its temporary files there: set it to a writable folder outside of the mount"
+          "TMPDIR %s: the mount can't keep its temporary files there: set it to a writable folder outside the mount"
               .formatted(PathNames.shown(scratch)));
     }
     return scratch;
@@ -109,7 +109,7 @@ public final class MountCommand implements Command {
   private static void announce(ObjectName name, MountPoint point, boolean writes, Session session) {
     if (!session.millrace().remote()) {
       session.remark(
-          "no node is running, so other commands on this home wait until the mount ends: to use both, run 'millrace up' first");
+          "no node is running, so other commands on this home wait until the mount ends: to avoid this, run 'millrace up' before mounting");
     }
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("bucket", name.bucket().value());

@@ -35,7 +35,7 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     if (!LinkOptions.folder(path, links)) {
       if (target.folder() && SpecialFiles.isDescriptor(path)) {
         throw new UsageException(
-            "'" + typed + "' has no name: write a whole key, as in " + target + "NAME");
+            "'" + typed + "' has no name: specify a full key, such as " + target + "NAME");
       }
       String key = target.folder() ? target.path() + PathNames.lastName(path) : target.path();
       return new PutSource(typed, path, false, false, key);

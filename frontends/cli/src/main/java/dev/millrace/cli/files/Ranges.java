@@ -15,7 +15,7 @@ final class Ranges {
   static ByteRange parse(String text) {
     Matcher matcher = RANGE.matcher(text);
     if (!matcher.matches() || text.length() == 1) {
-      throw Values.wrong("range", text, "not a range: write 0-99, 100- or -100");
+      throw Values.wrong("range", text, "invalid range: use 0-99, 100- or -100");
     }
     String first = matcher.group(1);
     String last = matcher.group(2);
@@ -29,7 +29,7 @@ final class Ranges {
     long to = Long.parseLong(last);
     if (from > to) {
       throw new UsageException(
-          "range '" + text + "' ends before it begins: write the smaller number first");
+          "range '" + text + "' ends before it begins: put the smaller number first");
     }
     return new ByteRange.Between(from, to);
   }

@@ -57,7 +57,7 @@ public final class RemoveCommand implements Command {
     if (version.isPresent()
         && (options.recursive() || options.filtered() || arguments.words().size() > 1)) {
       throw new UsageException(
-          "--version needs a single object: name one, and leave out --recursive");
+          "--version needs a single object: specify one, and omit --recursive");
     }
     if (versions && !options.recursive()) {
       throw new UsageException("--versions destroys everything under a prefix: add --recursive");
@@ -66,7 +66,7 @@ public final class RemoveCommand implements Command {
     if (old && (versions || !options.recursive())) {
       throw new UsageException(
           versions
-              ? "--versions destroys the current versions too: leave it out, or --old-versions"
+              ? "--versions destroys the current versions too: use either --versions or --old-versions"
               : "--old-versions works on everything under a prefix: add --recursive");
     }
     try (RemoveReport report =
@@ -114,7 +114,8 @@ public final class RemoveCommand implements Command {
         if (name.folder()
             && !report.dryRun()
             && Selected.literal(name, options).list(files()).hasNext()) {
-          session.remark(name + ": what is in the folder stays: add --recursive to remove it");
+          session.remark(
+              name + ": the folder's contents were not removed: add --recursive to remove them");
         }
       } catch (MillraceException e) {
         if (e.code() != ErrorCode.NO_SUCH_KEY) {

@@ -47,7 +47,7 @@ public final class RestoreCommand implements Command {
     if (version.isPresent()) {
       arguments.refuse(
           List.of("--recursive", "--at", "--by", "--delete", "--dry-run"),
-          "--version names one version: leave out %s");
+          "--version selects a single version: omit %s");
       options.refuseFilter();
       one(name, version.get(), session);
       return;
@@ -59,11 +59,11 @@ public final class RestoreCommand implements Command {
       throw new UsageException("no version given: add --version ID");
     }
     if (arguments.flag("--delete") && at.isEmpty()) {
-      throw new UsageException("--delete removes what is newer than a time: add --at TIME");
+      throw new UsageException("--delete requires a time to restore to: add --at TIME");
     }
     Optional<String> by = arguments.value("--by");
     if (by.isPresent() && at.isEmpty()) {
-      throw new UsageException("--by undoes the changes since a time: add --at TIME");
+      throw new UsageException("--by requires a time to restore to: add --at TIME");
     }
     Selected selected = Selected.of(session.files(), name, options, true);
     var restore =

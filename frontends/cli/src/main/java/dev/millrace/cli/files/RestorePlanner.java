@@ -50,7 +50,7 @@ record RestorePlanner(
     if (past.misdated()) {
       return fail(
           key,
-          "a version has a date in the future, so it may be from before that time: choose one with 'millrace versions'");
+          "a version is dated in the future, so its real age is unknown: choose one with 'millrace versions'");
     }
     List<Listed> old = history.stream().filter(it -> it.createdMillis() <= millis).toList();
     Optional<Listed> own = old.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
@@ -90,7 +90,7 @@ record RestorePlanner(
       steps.add(
           new Say(
               version.key(),
-              "its file was at %s at that time, and stays here: restore a folder that has both names"
+              "the file was at %s at that time, and was not moved back: restore a folder that contains both locations"
                   .formatted(from),
               delete || superseded));
     }
@@ -157,11 +157,11 @@ record RestorePlanner(
       Optional<Listed> wanted = history.stream().skip(undo.newest()).findFirst();
       if (wanted.isEmpty() && !delete && !history.getFirst().deleteMarker()) {
         steps.add(
-            new Say(key, "it has no version from before the changes of " + changes.user(), false));
+            new Say(key, "it has no version from before " + changes.user() + " changed it", false));
       }
       steps.addAll(
           wanted.filter(it -> !it.deleteMarker() && files.isLost(selected.ref(it))).isPresent()
-              ? fail(key, "the bytes of its earlier version are lost: " + FROM_BACKUP)
+              ? fail(key, "the data of its earlier version is lost: " + FROM_BACKUP)
               : settle(history, wanted, past));
     }
     return steps;
@@ -183,13 +183,13 @@ record RestorePlanner(
     if (past.renamedFrom().isPresent()) {
       return fail(
           key,
-          "it was renamed from %s, whose version is gone, so it stays: copy it there, or %s"
+          "it was renamed from %s, whose version is gone, so it was left in place: copy it there, or %s"
               .formatted(past.renamedFrom().get(), FROM_BACKUP));
     }
     if (delete && past.gaps().containsKey(HistoryGap.UNRECORDED)) {
       return fail(
           key,
-          "it may be new, but an earlier release kept no trace of destroyed versions, so it stays: if it is new, remove it with 'millrace rm', and otherwise "
+          "it was kept because it may not be new (earlier releases didn't record destroyed versions): if it is new, remove it with 'millrace rm', otherwise "
               + FROM_BACKUP);
     }
     return unlessDestructive(key, history, wanted, delete ? new Remove(current) : new Leave());

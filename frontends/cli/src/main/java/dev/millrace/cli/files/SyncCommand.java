@@ -25,10 +25,10 @@ public final class SyncCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Remove from the target what the source doesn't have", "--delete")
-        .flag("Only show what would be done", "-n", "--dry-run")
+        .flag("Delete files from the target that don't exist in the source", "--delete")
+        .flag("Show what would happen without changing anything", "-n", "--dry-run")
         .flag(
-            "Compare local bytes with the recorded digest even if size and time are equal; only scrub reads the stored bytes",
+            "Compare each local file with the stored checksum, even if its size and modification time match. To verify the stored data itself, use 'millrace scrub'",
             "-c",
             "--checksum")
         .flag(
@@ -44,7 +44,7 @@ public final class SyncCommand implements Command {
             "SOURCE TARGET",
             2,
             2,
-            "A local folder and BUCKET[/FOLDER], or the other way round. The contents of SOURCE go into TARGET. Write mr:// before the bucket to make clear which one it is")
+            "A local folder and BUCKET[/FOLDER], in either order. The contents of SOURCE are copied into TARGET. Prefix the bucket with mr:// to avoid ambiguity")
         .example("millrace sync data mr://lab/data")
         .example("millrace sync --delete --exclude '*.tmp' data mr://lab/data")
         .example("millrace sync mr://lab/data restored")
@@ -84,7 +84,7 @@ public final class SyncCommand implements Command {
       throw new UsageException(
           "--watch only uploads: give an existing local folder first, then mr://BUCKET/FOLDER");
     } else {
-      arguments.refuse(List.of("--links"), "%s works only for files that are stored: leave it out");
+      arguments.refuse(List.of("--links"), "%s only applies to uploads: remove the option");
       new Sync(session, settings, delete)
           .down(ObjectName.parse(source).asFolder(), session.outputPath(target));
     }
@@ -112,7 +112,7 @@ public final class SyncCommand implements Command {
     boolean sourceThere = Files.exists(session.path(source));
     if (sourceThere && Files.exists(session.path(target))) {
       throw new UsageException(
-          "both '%s' and '%s' are local files: write mr:// before the one in the store"
+          "both '%s' and '%s' are local files: prefix the one in the store with mr://"
               .formatted(Text.printable(source), Text.printable(target)));
     }
     return sourceThere;

@@ -76,8 +76,7 @@ final class WholeMove {
 
   void run(List<ObjectName> sources, ObjectName target, SelectionOptions options) {
     if (options.filtered()) {
-      throw new UsageException(
-          "--whole moves a folder as a whole: leave out --include and --exclude");
+      throw new UsageException("--whole moves the entire folder: omit --include and --exclude");
     }
     Optional<OnConflict> onConflict = arguments.constant(CONFLICTS, OnConflict.values());
     List<Renamed> renames =
@@ -92,7 +91,7 @@ final class WholeMove {
     Plan plan = session.call(MoveOperations.PLAN, request);
     if (arguments.flag(DRY_RUN)) {
       Stream<String> conflicts =
-          plan.conflicts().stream().map(it -> Text.printable(it.toString()) + " exists already.");
+          plan.conflicts().stream().map(it -> Text.printable(it.toString()) + " already exists.");
       String sum =
           "would move %s, %s, with %s"
               .formatted(
@@ -157,7 +156,7 @@ final class WholeMove {
 
   private void requireAnswers(Plan plan, Request request) {
     if (plan.merges() && !request.merge()) {
-      throw refusal("the folder exists already: choose another name, or add --merge");
+      throw refusal("the folder already exists: choose another name, or add --merge");
     }
     if (plan.conflictCount() > 0 && request.onConflict().isEmpty()) {
       throw refusal(
@@ -167,7 +166,7 @@ final class WholeMove {
               + ": choose another name, or add '--conflicts skip' to leave such files where they are");
     }
     if (plan.needsConsent() && !arguments.flag(YES)) {
-      throw refusal("it has the effects above: add --yes if you want them");
+      throw refusal("the move has the side effects listed above: add --yes to accept them");
     }
   }
 

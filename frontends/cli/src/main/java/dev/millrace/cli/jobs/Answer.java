@@ -22,7 +22,8 @@ record Answer(ObjectInfo version, JobId job) {
     if (version.producer().isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_JOB,
-          Text.printable(name.toString()) + ": it is not the result of a job: name one that is");
+          Text.printable(name.toString())
+              + ": it is not the result of a job: specify a file that a job produced");
     }
     return new Answer(version, version.producer().get());
   }
@@ -42,7 +43,7 @@ record Answer(ObjectInfo version, JobId job) {
   MillraceException forgotten(MillraceException cause) {
     return new MillraceException(
         ErrorCode.NO_SUCH_JOB,
-        "%s: the record of job %s, which made it, was deleted or is another user's: run that job again"
+        "%s: the record of job %s, which produced it, was deleted or belongs to another user: run that job again"
             .formatted(Text.printable(version.bucket() + "/" + version.key()), job),
         cause);
   }

@@ -55,7 +55,7 @@ final class CutOptions {
           && !joinsAnswers
           && !(other.equals(SPLIT) && arguments.value(SPLIT).orElseThrow().equals("whole"))) {
         throw new UsageException(
-            other + ": with " + option + " an input is not cut: leave one out");
+            other + ": inputs are not split when you use " + option + ": use only one of them");
       }
     }
     return new Cut(Cut.Unit.WHOLE, 0, "");
@@ -64,7 +64,8 @@ final class CutOptions {
   static Cut cut(Arguments arguments) {
     if (arguments.value(HEADER_PREFIX).filter(String::isEmpty).isPresent()) {
       throw new UsageException(
-          HEADER_PREFIX + ": it is empty: write how header lines begin, such as '#'");
+          HEADER_PREFIX
+              + ": it is empty: specify the text that header lines start with, such as '#'");
     }
     for (String option :
         List.of(RunArguments.EACH, ExecutableOptions.ROWS, ExecutableOptions.AS_FILE)) {
@@ -80,11 +81,11 @@ final class CutOptions {
     }
     if (unit != Cut.Unit.RECORDS && !rules.isEmpty()) {
       throw new UsageException(
-          rules.getFirst() + " works only with --split records: leave one out");
+          rules.getFirst() + " works only with --split records: use only one of them");
     }
     if (rules.size() > 1) {
       throw new UsageException(
-          String.join(" and ", rules) + " each say what a record is: keep one");
+          String.join(" and ", rules) + " each define what a record is: use only one of them");
     }
     Cut cut =
         new Cut(
@@ -94,7 +95,7 @@ final class CutOptions {
             arguments.value(START).orElse(""),
             arguments.integer(LINES).orElse(0));
     if (rules.contains(LINES) && cut.recordLines() < 1) {
-      throw new UsageException(LINES + " '" + cut.recordLines() + "': write 1 or more");
+      throw new UsageException(LINES + " '" + cut.recordLines() + "': use 1 or more");
     }
     if (arguments.flag(KEEP_HEADER)
         && !arguments.flag(HEADER_PREFIX)

@@ -104,10 +104,14 @@ final class EachBatches {
     for (Input input : inputs) {
       String output = EachNames.output(whole.program(), input.label());
       if (read.contains(whole.outputKey().orElseThrow().value() + output)) {
-        throw refusal(output, "it would be an input too: choose an output outside of the inputs");
+        throw refusal(
+            output,
+            "the output would also be read as an input: choose an output outside the inputs");
       }
       if (!written.add(output)) {
-        throw refusal(output, "two inputs would write it: name the folder above both");
+        throw refusal(
+            output,
+            "two inputs would write to this output: use their common parent folder as the input");
       }
     }
   }

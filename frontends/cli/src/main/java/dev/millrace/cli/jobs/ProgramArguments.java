@@ -169,7 +169,7 @@ final class ProgramArguments {
     List<String> given = values.computeIfAbsent(option, _ -> new ArrayList<>());
     if (!given.isEmpty() && RunArguments.ONCE.contains(option)) {
       throw new UsageException(
-          "option '%s' is given twice: leave one out"
+          "option '%s' is given twice: use only one of them"
               .formatted(option.equals(RunArguments.OUTPUT) ? "-o" : option));
     }
     String attached = word.startsWith(option + "=") ? word.substring(option.length() + 1) : "";
@@ -178,7 +178,7 @@ final class ProgramArguments {
 
   private String value(String option) {
     if (next >= words.size()) {
-      throw new UsageException("option '" + option + "' needs a value: write one after it");
+      throw new UsageException("option '" + option + "' needs a value: add one after it");
     }
     return words.get(next++);
   }

@@ -108,7 +108,7 @@ record RowsFile(
       if (cells.size() != names.size()) {
         throw invalid(
             word,
-            "line %s has %s for %s: give each row one cell for each name, and put cells with separators in double quotes"
+            "line %s has %s for %s: give every row one cell per column, and put double quotes around cells that contain the separator"
                 .formatted(
                     row.number(),
                     Printable.count(cells.size(), "cell"),
@@ -163,7 +163,7 @@ record RowsFile(
 
   private static void checkSize(String word, long sizeBytes) {
     if (sizeBytes > MAX_BYTES) {
-      throw invalid(word, "it has more than " + ByteUnits.format(MAX_BYTES) + ": split the table");
+      throw invalid(word, "it is larger than " + ByteUnits.format(MAX_BYTES) + ": split the table");
     }
   }
 

@@ -92,7 +92,7 @@ public final class RulesCommand implements Command {
         var _ = call(RuleOperations.REMOVE_RULE, arguments.word(1), session);
         session.answer(
             Map.of("removed", arguments.word(1)),
-            "removed rule " + arguments.word(1) + "; its outputs stay");
+            "removed rule " + arguments.word(1) + "; its outputs were kept");
       }
       default -> {
         RuleList all = session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty()));
@@ -169,7 +169,7 @@ public final class RulesCommand implements Command {
       var _ = settle(Optional.empty(), session, false);
       rule = list(Optional.of(rule.name()), session).getFirst();
       session.remark(
-          "%s done, %s failed. No node is running, so later files wait for 'millrace up' or 'millrace rules wait'"
+          "%s done, %s failed. No node is running, so new files won't be processed until you run 'millrace up' or 'millrace rules wait'"
               .formatted(rule.done(), rule.failed()));
     }
     session.answer(rule, verb + " rule " + rule.name());
@@ -213,7 +213,7 @@ public final class RulesCommand implements Command {
       if (rule.failed() + rule.waiting() + rule.running() > 0 || rule.problem().isPresent()) {
         session.report(
             ErrorCode.JOB_FAILED,
-            "rule %s: not all is done: see 'millrace rules show %s'"
+            "rule %s: some files have not been processed: see 'millrace rules show %s'"
                 .formatted(rule.name(), rule.name()));
       }
     }
@@ -251,7 +251,7 @@ public final class RulesCommand implements Command {
     if (!session.millrace().remote()
         && rules.stream().anyMatch(rule -> rule.state() == RuleState.WORKING)) {
       session.remark(
-          "no node is running, so files wait for 'millrace up' or 'millrace rules wait'");
+          "no node is running, so files won't be processed until you run 'millrace up' or 'millrace rules wait'");
     }
   }
 
@@ -282,7 +282,7 @@ public final class RulesCommand implements Command {
     }
     if (!paths.isEmpty()) {
       session.remark(
-          "%sAn orphan may be all that is left of a deleted file. 'millrace rules prune %s' deletes all orphans"
+          "%sAn orphan is an output whose input was deleted, and may be all that remains of that file. To delete all orphans, run 'millrace rules prune %s'"
               .formatted(orphans.orElseThrow().more() ? "there are more orphans. " : "", name));
     }
   }

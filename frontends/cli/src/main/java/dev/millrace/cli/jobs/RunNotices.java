@@ -16,16 +16,16 @@ final class RunNotices {
   static void atStart(Program asked, JobInfo job, Session session) {
     job.reusedFrom()
         .ifPresent(from ->
-            session.remark("reused the result of job " + from + ": --fresh computes it again"));
+            session.remark("reused the result of job " + from + ": use --fresh to recompute it"));
     job.provenance()
         .flatMap(Provenance::tookFrom)
         .ifPresent(from ->
             session.remark(
-                "reused the results of job %s for unchanged inputs: --fresh computes them again"
+                "reused the results of job %s for unchanged inputs: use --fresh to recompute them"
                     .formatted(from)));
     if (isAuto(asked) && !isAuto(job.spec().program())) {
       session.remark(
-          "the input is cut between lines, whatever it is, until 'millrace upgrade finish' has run: for other data add --split whole");
+          "all inputs are split at line breaks until you run 'millrace upgrade finish': add --split whole if your data isn't line-based");
     }
   }
 
@@ -38,7 +38,7 @@ final class RunNotices {
             || (!request.prefixes().isEmpty()
                 && session.jobs().explain(job.id(), 1).inputCount() > 1))) {
       session.remark(
-          "compress joins its inputs to one stream without their names: 'run archive' keeps the files apart, and --each compresses each by itself");
+          "compress joins its inputs into one stream and discards their names: use 'run archive' to keep the files separate, or --each to compress them individually");
     }
   }
 

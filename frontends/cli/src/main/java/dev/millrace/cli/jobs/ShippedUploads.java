@@ -81,7 +81,7 @@ final class ShippedUploads {
         || files.stream().mapToLong(one -> one.file().sizeBytes()).sum() > Shipped.FOLDER_BYTES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "--ship %s: a folder may have %s files and %s: install it on the workers, and add it to compute.sandbox-folders"
+          "--ship %s: a folder can contain at most %s files and %s: install it on the workers, and add it to compute.sandbox-folders"
               .formatted(
                   Text.printable(word),
                   Shipped.FOLDER_FILES,

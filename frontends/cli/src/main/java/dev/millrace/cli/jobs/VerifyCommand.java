@@ -55,7 +55,7 @@ public final class VerifyCommand implements Command {
     boolean replace = arguments.flag("--replace");
     if (replace && arguments.version().isPresent()) {
       throw MillraceException.invalid(
-          "--replace: it replaces current versions: leave --version out");
+          "--replace: only the current version can be replaced: omit --version");
     }
     Answer answer = Answer.find(arguments, session);
     Explanation from = answer.explain(session, 0);
@@ -100,7 +100,7 @@ public final class VerifyCommand implements Command {
                 ? ": equal, the new run has the same SHA-256 " + before
                 : ": different, its SHA-256 is %s, and that of the new run is %s"
                     .formatted(before, now.orElse("missing")))
-            + (changed ? "; the program has another version now" : "")
+            + (changed ? "; the program's version has changed" : "")
             + (replace ? "; replaced " + Printable.count(replaced, "file") : ""));
   }
 

@@ -24,7 +24,8 @@ public final class VolunteerOptions {
 
   public static VolunteerUse of(Arguments arguments) {
     if (!arguments.flag(VOLUNTEERS)) {
-      arguments.refuse(List.of(VERIFY), "%s checks the pieces of volunteers: add --volunteers");
+      arguments.refuse(
+          List.of(VERIFY), "%s only applies to tasks run by volunteers: add --volunteers");
       return VolunteerUse.NONE;
     }
     boolean sample = arguments.either(VERIFY, "sample", "all").orElse(true);

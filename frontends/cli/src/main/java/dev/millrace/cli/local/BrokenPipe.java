@@ -16,7 +16,7 @@ public final class BrokenPipe extends IOException {
   static MillraceException of(String name, IOException cause) {
     return new MillraceException(
         ErrorCode.IO_ERROR,
-        name + ": its reader has closed it: run the command again",
+        name + ": the program reading it closed the pipe: run the command again",
         new BrokenPipe(cause));
   }
 

@@ -23,7 +23,7 @@ public final class DownCommand implements Command {
         .ifPresent(unit -> {
           throw new MillraceException(
               ErrorCode.PRECONDITION_FAILED,
-              "home %s: systemd would start its node again: run 'sudo systemctl stop %s'"
+              "home %s: the node is managed by systemd, which would restart it: run 'sudo systemctl stop %s'"
                   .formatted(session.home(), unit));
         });
     supervision.stop(processes);

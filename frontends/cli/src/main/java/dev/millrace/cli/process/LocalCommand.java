@@ -54,7 +54,7 @@ public final class LocalCommand implements Command {
             .orElse(nodes < USUAL_MASTERS ? 1 : USUAL_MASTERS);
     if (masters % 2 == 0) {
       throw new UsageException(
-          "--masters %s: they survive no more failures than %s: write 1, 3 or 5"
+          "--masters %s: this tolerates no more failures than %s: use 1, 3 or 5"
               .formatted(masters, masters - 1));
     }
     var request =
@@ -98,7 +98,8 @@ public final class LocalCommand implements Command {
       return session
           .call(AccountOperations.SETUP_CODE)
           .code()
-          .map(code -> "make the first administrator at " + node.api() + "/first-run?code=" + code);
+          .map(code ->
+              "create the first administrator at " + node.api() + "/first-run?code=" + code);
     } catch (MillraceException _) {
       return Optional.empty();
     }

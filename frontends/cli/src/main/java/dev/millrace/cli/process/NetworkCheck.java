@@ -37,7 +37,7 @@ final class NetworkCheck {
     if (members.stream().map(Member::machine).distinct().count() < 2) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
-          "network: the store has only one machine, so there is no network link to measure: leave out --network");
+          "network: the store has only one machine, so there is no network link to measure: omit --network");
     }
     List<Member> machines = oneOfEachMachine(members);
     try (Progress shown = session.progress("doctor", false)) {
@@ -61,7 +61,7 @@ final class NetworkCheck {
         .forEach(it -> open.putIfAbsent(it.machine(), it));
     members.stream()
         .filter(it -> !open.containsKey(it.machine()))
-        .map(it -> NetworkReport.name(it) + " does not answer: see 'millrace nodes'")
+        .map(it -> NetworkReport.name(it) + " is not responding: see 'millrace nodes'")
         .distinct()
         .forEach(unmeasured::add);
     return List.copyOf(open.values());

@@ -39,7 +39,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
       long rate = rateOf(machine).orElse(best);
       if (rate * MUCH_SLOWER <= best) {
         findings.add(
-            "The network link of %s carries %s, and the best one %s. %s Check its cable and its port at the switch, and don't use Wi-Fi."
+            "The network link of %s runs at %s, while the fastest runs at %s. %s Check its cable and switch port, and avoid Wi-Fi."
                 .formatted(name(machine), bits(rate), bits(best), effect(machine, rate)));
       }
     }

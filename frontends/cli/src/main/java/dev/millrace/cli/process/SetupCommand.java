@@ -116,14 +116,14 @@ public final class SetupCommand implements Command {
           "this machine does not run systemd", "use 'millrace up --detach' with the same options");
     }
     if (!Files.isWritable(root.resolve("etc"))) {
-      throw refused("it installs a service", "run it with sudo");
+      throw refused("installing a service requires root", "run the command with sudo");
     }
     Path launcher =
         Path.of(
             around
                 .variable("MILLRACE_LAUNCHER")
                 .orElseThrow(() ->
-                    refused("MILLRACE_LAUNCHER is not set", "run it with the script 'millrace'")));
+                    refused("MILLRACE_LAUNCHER is not set", "use the 'millrace' launcher script")));
     return new NodeService(
         root, tools(session), launcher, arguments.value("--home").map(_ -> session.home()));
   }
@@ -153,8 +153,8 @@ public final class SetupCommand implements Command {
               + ThisMachine.address()
                   .orElseThrow(() ->
                       refused(
-                          "this machine has no clear address",
-                          "name it with --listen ('ip address' lists them)")));
+                          "this machine's network address could not be determined",
+                          "specify it with --listen (see 'ip address')")));
     }
     ThisMachine.name()
         .filter(
@@ -166,7 +166,7 @@ public final class SetupCommand implements Command {
   private static String require(SystemTools.Result result, String action) {
     if (result.status() != 0) {
       throw refused(
-          "the node could not " + action, "correct what it says above, and run the command again");
+          "the node could not " + action, "fix the errors shown above, then run the command again");
     }
     return result.output();
   }
@@ -187,14 +187,14 @@ public final class SetupCommand implements Command {
       session.stop().pause(PAUSE);
     }
     throw service.explain(
-        refused("the service does not start", "see 'journalctl -u " + NodeService.UNIT + "'"));
+        refused("the service failed to start", "see 'journalctl -u " + NodeService.UNIT + "'"));
   }
 
   private static void report(
       NodeService service, Optional<URI> api, Optional<String> token, Session session) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "The service %s runs as the user '%s' on %s, and starts with this PC."
+        "The service %s runs as the user '%s' on %s, and starts at boot."
             .formatted(NodeService.UNIT, service.user(), service.home()));
     if (api.isPresent()) {
       Stream.concat(Stream.of("root"), session.variable("SUDO_USER").stream())
@@ -202,9 +202,9 @@ public final class SetupCommand implements Command {
           .forEach(person ->
               lines.add(
                   service.admit(person, api.get())
-                      ? "The commands of the user '%s' go to it, with the rights of an administrator."
+                      ? "Commands run by the user '%s' now use this node, with administrator permissions."
                           .formatted(person)
-                      : "The user '%s' has another home, which stays as it is: 'millrace login' leads to this node."
+                      : "The user '%s' already has a different home, which was not changed. Use 'millrace login' to connect to this node."
                           .formatted(person)));
     }
     token.ifPresent(text ->

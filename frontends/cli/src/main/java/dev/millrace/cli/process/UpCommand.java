@@ -89,7 +89,7 @@ public final class UpCommand implements Command {
     }
     if (arguments.flag("--detach") || arguments.value("--join").isPresent()) {
       throw new UsageException(
-          "--join-stdin excludes --join and --detach: use --join TOKEN instead");
+          "--join-stdin can't be combined with --join or --detach: use --join TOKEN instead");
     }
     return Optional.of(Passwords.firstLine(session.terminal().in()));
   }
@@ -111,7 +111,7 @@ public final class UpCommand implements Command {
         throw Values.wrong(
             "label",
             key + "=" + value,
-            "not a plain name and value: write each with 1 to 63 letters, digits, '.', '_' and '-', a letter or a digit first");
+            "invalid label: the name and value must each have 1 to 63 letters, digits, '.', '_' or '-', and start with a letter or digit");
       }
     });
     return labels;
@@ -123,7 +123,7 @@ public final class UpCommand implements Command {
       int equals = pair.indexOf('=');
       if (equals < 1) {
         throw new UsageException(
-            noun + " '" + Text.printable(pair) + "' needs a value: write " + option + " KEY=VALUE");
+            noun + " '" + Text.printable(pair) + "' needs a value: use " + option + " KEY=VALUE");
       }
       pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
     }
@@ -131,7 +131,7 @@ public final class UpCommand implements Command {
   }
 
   private static int port(String text) {
-    String remedy = "not a port: write a number from 0 to " + LAST_PORT;
+    String remedy = "invalid port: use a number from 0 to " + LAST_PORT;
     int port = Values.parse("port", text, Integer::valueOf, remedy);
     if (port < 0 || port > LAST_PORT) {
       throw Values.wrong("port", text, remedy);

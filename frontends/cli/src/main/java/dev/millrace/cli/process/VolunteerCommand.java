@@ -63,7 +63,7 @@ public final class VolunteerCommand implements Command {
             .filter(text -> text.matches("[!-~]+"))
             .orElseThrow(() ->
                 new UsageException(
-                    "the token is missing or damaged: add --token as 'millrace volunteers add' prints it"));
+                    "the token is missing or invalid: use the --token printed by 'millrace volunteers add'"));
     URI url = Login.server(arguments.word(0));
     var limits =
         new VolunteerLimits(
@@ -77,7 +77,7 @@ public final class VolunteerCommand implements Command {
             arguments.value("--fingerprint").map(Fingerprint::parse),
             arguments
                 .value("--proxy")
-                .map(text -> ProxyChoice.parse(text, "proxy", "write --proxy HOST:PORT"))
+                .map(text -> ProxyChoice.parse(text, "proxy", "use --proxy HOST:PORT"))
                 .or(() -> ProxyChoice.forTunnel(url, session::variable)));
     return new NodeAccess.VolunteerRequest(
         gateway, token, limits, !arguments.flag("--no-control-group"));

@@ -45,7 +45,7 @@ public final class AppArmorProfile {
     }
     if (!wanted) {
       return Optional.of(
-          "AppArmor forbids the sandbox on this PC, so it runs no commands and no queries. 'sudo millrace setup --apparmor' installs a profile that lets bubblewrap create namespaces, for all users.");
+          "AppArmor blocks the full sandbox on this machine. Run 'sudo millrace setup --apparmor' to install a profile that lets bubblewrap create namespaces. The profile applies to all users.");
     }
     try {
       Files.writeString(file, TEXT);

@@ -52,7 +52,7 @@ public record FusermountProfile(Path root, SystemTools tools) {
       }
       if (!wanted) {
         return Optional.of(
-            "AppArmor restricts FUSE mounts on this PC, so job inputs may be copied to disk unencrypted. 'sudo millrace setup --apparmor' allows the node's mounts.");
+            "AppArmor restricts FUSE mounts on this PC, so job inputs may be copied to disk unencrypted. Run 'sudo millrace setup --apparmor' to allow the node's mounts.");
       }
       if (!Files.readString(profile).contains("<local/fusermount3>")) {
         return Optional.of(

@@ -85,7 +85,7 @@ public final class NodeService {
     if (!PLAIN.matcher(path.toString()).matches()) {
       throw MillraceException.invalid(
           Text.printable(path.toString())
-              + ": a unit of systemd can't name this path: choose one with letters, digits and . _ -");
+              + ": this path can't be used in a systemd unit: choose one with only letters, digits and . _ -");
     }
     return path;
   }
@@ -117,7 +117,7 @@ public final class NodeService {
         && names != null
         && !Set.of("millrace.toml", "plugins", "logs", "lost+found").containsAll(List.of(names))) {
       throw MillraceException.invalid(
-          "folder %s: it has files, and is not the home of a node: name an empty or a new folder"
+          "folder %s: it is not empty and is not a Millrace home: specify an empty or new folder"
               .formatted(home));
     }
     if (tools.run(List.of("getent", "passwd", user)).status() != 0) {
@@ -162,7 +162,7 @@ public final class NodeService {
     if (isActive("millrace-monitor")) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "setup: the service millrace-monitor runs the nodes of this machine: first run 'systemctl disable --now millrace-monitor'");
+          "setup: the millrace-monitor service already runs this machine's nodes: first run 'systemctl disable --now millrace-monitor'");
     }
     wasActive = isActive(UNIT);
     if (wasActive) {

@@ -38,7 +38,7 @@ public final class SystemTools {
   public String require(String... command) {
     Result result = run(List.of(command));
     if (result.status() != 0) {
-      throw failed(command[0], "it ended with status " + result.status());
+      throw failed(command[0], "it exited with status " + result.status());
     }
     return result.output();
   }
@@ -90,6 +90,6 @@ public final class SystemTools {
 
   private static MillraceException failed(String tool, String why) {
     return new MillraceException(
-        ErrorCode.IO_ERROR, tool + ": " + why + ": correct that, and run 'millrace setup' again");
+        ErrorCode.IO_ERROR, tool + ": " + why + ": fix this, then run 'millrace setup' again");
   }
 }

@@ -48,7 +48,8 @@ public final class Origin {
     from.inputs().forEach(input -> line.accept("input", text(input)));
     int more = from.inputCount() - from.inputs().size();
     if (more > 0) {
-      line.accept("", "… and " + Printable.count(more, "more input") + "; --json names all");
+      line.accept(
+          "", "… and " + Printable.count(more, "more input") + "; use --json to list them all");
     }
   }
 

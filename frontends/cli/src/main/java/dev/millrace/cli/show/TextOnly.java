@@ -30,7 +30,8 @@ public final class TextOnly extends BlockOutput {
       begun = true;
       if (!text(source, offset, Math.min(length, LOOKED_AT_BYTES))) {
         throw MillraceException.invalid(
-            name + ": not text, and standard output is a terminal: add -o FILE, or -o - to see it");
+            name
+                + ": refusing to print binary data to a terminal: add -o FILE, or -o - to print it anyway");
       }
     }
     terminal.write(source, offset, length);

@@ -80,13 +80,13 @@ final class SyntaxTest {
     refused("unknown option '--outpt=file': did you mean '--output'?", "w", "--outpt=file");
     refused("unknown option '--every'", "w", "--every");
     refused("unknown option '-x': names that begin with '-' must come after '--'", "-x", "w");
-    refused("option '--all' takes no value: leave out '=' and what follows", "w", "--all=yes");
-    refused("option '--output' needs a value: write one after it", "w", "-o");
-    refused("option '--output' needs a value: write one after it", "w", "-o", "--all");
-    refused("option '--output' is given twice: leave one out", "w", "-o", "x", "--output=y");
-    refused("option '--all' is given twice: leave one out", "w", "-a", "--all");
-    refused("too few arguments: write WORD…", "--all");
-    refused("unexpected argument '4': leave it out", "1", "2", "3", "4");
+    refused("option '--all' takes no value: omit '=' and what follows", "w", "--all=yes");
+    refused("option '--output' needs a value: add one after it", "w", "-o");
+    refused("option '--output' needs a value: add one after it", "w", "-o", "--all");
+    refused("option '--output' is given twice: use only one of them", "w", "-o", "x", "--output=y");
+    refused("option '--all' is given twice: use only one of them", "w", "-a", "--all");
+    refused("too few arguments: expected WORD…", "--all");
+    refused("unexpected argument '4': remove it", "1", "2", "3", "4");
   }
 
   @Test
@@ -143,7 +143,7 @@ final class SyntaxTest {
     assertThat(parse("w", "-onever").lifetimeMillis("-o", "never")).contains(0L);
     for (String text : List.of("30", "0d", "3x", "")) {
       assertThatThrownBy(() -> parse("w", "--output=" + text).lifetimeMillis("-o", "never"))
-          .hasMessageContaining("write a time such as");
+          .hasMessageContaining("use a time such as");
     }
   }
 

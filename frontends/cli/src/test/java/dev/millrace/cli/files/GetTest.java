@@ -74,12 +74,12 @@ final class GetTest {
     Outcome pastEnd = shell.run("get", "box/a", "--range", "10-");
     assertThat(pastEnd.status()).isEqualTo(1);
     assertThat(pastEnd.err())
-        .isEqualTo("millrace: range from 10: the object has 10 bytes: ask for a range inside it\n");
+        .isEqualTo(
+            "millrace: range from 10: the object has 10 bytes: request a range within that size\n");
     assertThat(shell.run("get", "box/a", "--range", "4-2").status()).isEqualTo(2);
     assertThat(shell.run("get", "box/a", "--range", "x").err())
         .isEqualTo(
-            "millrace: get: range 'x': not a range: write 0-99, 100- or -100: see 'millrace help"
-                + " get'\n");
+            "millrace: get: range 'x': invalid range: use 0-99, 100- or -100: see 'millrace help get'\n");
   }
 
   @Test
@@ -260,8 +260,7 @@ final class GetTest {
     assertThat(nothing.status()).isEqualTo(1);
     assertThat(nothing.err())
         .isEqualTo(
-            "millrace: box/none/: no such objects, no key begins with this: 'millrace ls box'"
-                + " lists what is there\n");
+            "millrace: box/none/: no such objects, nothing has this prefix: run 'millrace ls box' to list the bucket\n");
     shell.store("box", "p/x", "1");
     assertThat(shell.run("get", "box/p/", "-o", "file-there").status()).isZero();
   }
@@ -275,8 +274,7 @@ final class GetTest {
     assertThat(outcome.out()).isEmpty();
     assertThat(outcome.err())
         .isEqualTo(
-            "millrace: box/zero: not text, and standard output is a terminal: add -o FILE, or"
-                + " -o - to see it\n");
+            "millrace: box/zero: refusing to print binary data to a terminal: add -o FILE, or -o - to print it anyway\n");
     assertThat(shell.run("get", "box/zero", "-o", "-").out()).isEqualTo("a\0b");
     assertThat(shell.run("get", "box/a").out()).isEqualTo("0123456789");
   }

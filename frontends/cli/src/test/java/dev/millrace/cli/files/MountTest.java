@@ -289,7 +289,7 @@ final class MountTest {
     }
     // On a busy machine a good answer can miss the short timeout too.
     assertThat(sh("until cat d/a.txt 2> /dev/null; do :; done")).isEqualTo("first\n");
-    assertThat(unmount().err()).contains("lab/d: the store has not answered");
+    assertThat(unmount().err()).contains("lab/d: the store has not responded");
   }
 
   @Test
@@ -304,14 +304,15 @@ final class MountTest {
   @Test
   void refusesWhatCannotBeMounted() throws Exception {
     shell.write("full/file", "");
-    assertThat(shell.run("mount", "lab", "full").err()).contains("it has files");
+    assertThat(shell.run("mount", "lab", "full").err()).contains("it contains files");
     assertThat(shell.run("mount", "lab", "full/file").err()).contains("it is not a folder");
-    assertThat(shell.run("mount", "lab/nothing", "m").err()).contains("no object is under it");
+    assertThat(shell.run("mount", "lab/nothing", "m").err())
+        .contains("there are no files in this folder");
     assertThat(shell.run("mount", "other", "m").err()).contains("bucket 'other'");
     assertThat(shell.run("mount", "--timeout", "0", "lab", "m").status())
         .isEqualTo(ExitStatus.WRONG_USAGE);
     assertThat(folder.resolve("m")).doesNotExist();
     mount("lab");
-    assertThat(shell.run("mount", "lab", "m n").err()).contains("it is mounted already");
+    assertThat(shell.run("mount", "lab", "m n").err()).contains("it is already mounted");
   }
 }

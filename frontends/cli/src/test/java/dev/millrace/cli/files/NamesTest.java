@@ -100,13 +100,12 @@ final class NamesTest {
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.err().lines())
         .containsExactly(
-            "millrace: box/none: no such object: 'millrace ls box' lists what is there",
-            "millrace: box/p: no such object: 'millrace ls box' lists what is there",
-            "millrace: box/y*: no such objects, no key matches this: 'millrace ls box' lists"
-                + " what is there");
+            "millrace: box/none: no such object: run 'millrace ls box' to list the bucket",
+            "millrace: box/p: no such object: run 'millrace ls box' to list the bucket",
+            "millrace: box/y*: no such objects, nothing matches this pattern: run 'millrace ls box' to list the bucket");
     assertThat(outcome.out()).isEqualTo("removed 1 object\n");
     assertThat(shell.run("rm", "box/pre").err())
-        .isEqualTo("millrace: box/pre: no such object: add --recursive for everything under it\n");
+        .isEqualTo("millrace: box/pre: no such object: add --recursive if you meant the folder\n");
     for (String[] command :
         new String[][] {
           {"ls", "box/none"},
@@ -196,8 +195,7 @@ final class NamesTest {
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.err())
         .isEqualTo(
-            "millrace: mr://box/pre/a: it is an object and a folder, and a file can't be both:"
-                + " get it by itself\n");
+            "millrace: mr://box/pre/a: a file and a folder share this name, which isn't possible on a local disk: download the file separately\n");
     assertThat(left("new")).containsExactly("sub/z.log", "x");
   }
 
@@ -328,7 +326,7 @@ final class NamesTest {
         }) {
       Outcome outcome = shell.run(command);
       assertThat(outcome.status()).as(command[0]).isEqualTo(2);
-      assertThat(outcome.err()).contains("--include and --exclude select among");
+      assertThat(outcome.err()).contains("--include and --exclude only apply to multiple files");
     }
     assertThat(shell.keys("lab")).isEmpty();
     assertThat(shell.keys("box")).contains("top.log");
@@ -339,12 +337,12 @@ final class NamesTest {
     for (String command : new String[] {"get", "cat", "rm"}) {
       Outcome outcome = shell.run(command, "box/pre");
       assertThat(outcome.status()).isEqualTo(1);
-      assertThat(outcome.err()).contains("no such object: add --recursive for everything under it");
+      assertThat(outcome.err()).contains("no such object: add --recursive if you meant the folder");
     }
     for (String command : new String[] {"cp", "mv"}) {
       Outcome outcome = shell.run(command, "box/pre", "box/other");
       assertThat(outcome.status()).isEqualTo(1);
-      assertThat(outcome.err()).contains("no such object: add --recursive for everything under it");
+      assertThat(outcome.err()).contains("no such object: add --recursive if you meant the folder");
     }
     shell.run("rm", "box/top.log");
     for (String command : new String[] {"get", "cat", "cp"}) {

@@ -64,8 +64,7 @@ final class PutTest {
     assertThat(outcome.status()).isEqualTo(2);
     assertThat(outcome.err())
         .isEqualTo(
-            "millrace: put: standard input has no name: write a whole key, as in mr://box/NAME:"
-                + " see 'millrace help put'\n");
+            "millrace: put: standard input has no name: specify a full key, such as mr://box/NAME: see 'millrace help put'\n");
   }
 
   @Test
@@ -164,7 +163,7 @@ final class PutTest {
     shell.write("dir/ok", "2");
     Outcome outcome = shell.run("put", "dir/", "box");
     assertThat(outcome.status()).isEqualTo(1);
-    assertThat(outcome.err()).contains("1105 bytes are more than the 1024 allowed: rename it");
+    assertThat(outcome.err()).contains("1105 bytes long, but the limit is 1024: rename it");
     assertThat(outcome.err().lines()).hasSize(1);
     assertThat(shell.keys("box")).containsExactly("ok");
   }
@@ -324,7 +323,7 @@ final class PutTest {
     shell.write("a", "1");
     assertThat(shell.run("put", "a", "a", "box/x").status()).isEqualTo(2);
     assertThat(shell.run("put", "a").status()).isEqualTo(2);
-    assertThat(shell.run("put", "a", "BOX/x").err()).contains("bucket 'BOX': not a bucket name");
+    assertThat(shell.run("put", "a", "BOX/x").err()).contains("bucket 'BOX': invalid bucket name");
   }
 
   @Test

@@ -75,7 +75,7 @@ final class RestoreTest {
   void wrongUsageIsRefused() {
     assertThat(shell.run("restore", "lab/d/").status()).isEqualTo(2);
     assertThat(shell.run("restore", "-r", "lab/d/", "--delete").status()).isEqualTo(2);
-    assertThat(shell.run("restore", "-r", "lab/d/", "--at", "noon").err()).contains("not a time");
+    assertThat(shell.run("restore", "-r", "lab/d/", "--at", "noon").err()).contains("invalid time");
     assertThat(shell.run("restore", "-r", "lab/typo/").status()).isEqualTo(1);
     assertThat(shell.run("restore", "-r", "lab/typo/").err()).contains("millrace backup ls");
   }

@@ -175,7 +175,7 @@ final class SyncTest {
     shell.write("back/mine", "5");
     Outcome down = shell.run("sync", "--delete", "mr://lab/typo", "back");
     assertThat(down.status()).isEqualTo(1);
-    assertThat(down.err()).contains("no key begins with this");
+    assertThat(down.err()).contains("nothing has this prefix");
     assertThat(folder.resolve("back/mine")).exists();
     shell.run("sync", "dir", "lab/p");
     assertThat(shell.run("sync", "--delete", "missing", "mr://lab/p").status()).isEqualTo(1);
@@ -221,7 +221,8 @@ final class SyncTest {
       }
     });
 
-    assertThat(shell.run("sync", "--delete", "dir", "lab/p").err()).contains("lab/p/a", "stays");
+    assertThat(shell.run("sync", "--delete", "dir", "lab/p").err())
+        .contains("lab/p/a", "has been kept");
     assertThat(shell.stored("lab", "p/a")).isEqualTo("n");
   }
 

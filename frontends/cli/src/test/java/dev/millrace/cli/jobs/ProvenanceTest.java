@@ -49,7 +49,7 @@ final class ProvenanceTest {
             "job       00000000000000010000000000000001",
             "nodes     00000000000000030000000000000001",
             "from      job 00000000000000000000000000000063, all of it",
-            "          … and 5 more inputs; --json names all")
+            "          … and 5 more inputs; use --json to list them all")
         .anyMatch(line -> line.matches("computed  2026-.* to 2026-.*, 1\\.5 s"))
         .anyMatch(
             line -> line.matches("input     box/in/10@[0-9a-f]{32}, 40 B, as mr://box/in/10"));
@@ -101,14 +101,14 @@ final class ProvenanceTest {
       Outcome stored = shell.run(command, "box/in/10");
       assertThat(stored.status()).isEqualTo(1);
       assertThat(stored.err())
-          .isEqualTo("millrace: mr://box/in/10: it is not the result of a job: name one that is\n");
+          .isEqualTo(
+              "millrace: mr://box/in/10: it is not the result of a job: specify a file that a job produced\n");
     }
     shell.millrace.jobs.forget(shell.millrace.jobs.list().getFirst().job().id());
     for (String command : new String[] {"explain", "verify"}) {
       assertThat(shell.run(command, "box/out").err())
           .isEqualTo(
-              "millrace: box/out: the record of job 00000000000000010000000000000001, which made"
-                  + " it, was deleted or is another user's: run that job again\n");
+              "millrace: box/out: the record of job 00000000000000010000000000000001, which produced it, was deleted or belongs to another user: run that job again\n");
     }
   }
 
@@ -135,7 +135,8 @@ final class ProvenanceTest {
       assertThat(noKey.status()).isEqualTo(1);
       assertThat(noKey.out()).isEmpty();
       assertThat(noKey.err())
-          .isEqualTo("millrace: box/none: no such object: 'millrace ls box' lists what is there\n");
+          .isEqualTo(
+              "millrace: box/none: no such object: run 'millrace ls box' to list the bucket\n");
       assertThat(shell.run(command, "none/out").err())
           .isEqualTo(
               "millrace: bucket 'none': no such bucket: 'millrace ls' lists them, 'millrace mb"
@@ -207,7 +208,7 @@ final class ProvenanceTest {
     assertThat(different.out())
         .startsWith(
             "box/out: different, its SHA-256 is " + sha256 + ", and that of the new run is ")
-        .endsWith("; the program has another version now\n");
+        .endsWith("; the program's version has changed\n");
     JsonNode json = shell.run("verify", "box/out", "--json").json();
     assertThat(json.get("equal").asBoolean()).isFalse();
     assertThat(json.get("sha256").asText()).isEqualTo(sha256);

@@ -112,7 +112,8 @@ final class RetryTest {
       assertThat(outcome.status()).isEqualTo(1);
       assertThat(outcome.out()).isEmpty();
       assertThat(outcome.err())
-          .isEqualTo("millrace: job " + unknown + ": no such job: 'millrace jobs' lists them\n");
+          .isEqualTo(
+              "millrace: job " + unknown + ": no such job: run 'millrace jobs' to list them\n");
     }
   }
 

@@ -71,8 +71,8 @@ final class RunTest {
     Map.of(
             "--split cvs", "choose auto, lines, csv",
             "--split csv --record-start x", "--record-start works only with --split records",
-            "--record-start x --record-lines 2", "each say what a record is",
-            "--record-lines 0", "write 1 or more",
+            "--record-start x --record-lines 2", "each define what a record is",
+            "--record-lines 0", "use 1 or more",
             "--keep-header", "add --header 1")
         .forEach((options, message) -> {
           Outcome outcome = shell.run(("run --exec cat f " + options).split(" ", -1));
@@ -101,7 +101,7 @@ final class RunTest {
     assertThat(twice.err()).contains("option '--max-output' is given twice");
     Outcome wrong = shell.run("run", "count", "f", "--max-output=much");
     assertThat(wrong.status()).isEqualTo(2);
-    assertThat(wrong.err()).contains("--max-output 'much': write a size such as 512MiB or 2GiB");
+    assertThat(wrong.err()).contains("--max-output 'much': use a size such as 512MiB or 2GiB");
   }
 
   @Test
@@ -121,7 +121,8 @@ final class RunTest {
     assertThat(shell.run("jobs", "--json").json().get(0).has("inputs")).isFalse();
     Outcome unknown = shell.run("run", "count", "f", "--priority=hihg");
     assertThat(unknown.status()).isEqualTo(2);
-    assertThat(unknown.err()).contains("priority 'hihg': not a priority: use low, normal or high");
+    assertThat(unknown.err())
+        .contains("priority 'hihg': invalid priority: use low, normal or high");
     assertThat(shell.run("run", "count", "f", "--priority", "low", "--priority=low").err())
         .contains("option '--priority' is given twice");
     assertThat(shell.run("run", "count", "f", "--priority").err()).contains("needs a value");
@@ -303,22 +304,19 @@ final class RunTest {
             entry(
                 List.of("--exec", "cat", "--split", "lines", "--record-end", "x", "f"),
                 "--record-end works only with --split records"),
+            entry(List.of("--exec", "cat", "--header", "one", "f"), "--header 'one': use a whole"),
             entry(
-                List.of("--exec", "cat", "--header", "one", "f"), "--header 'one': write a whole"),
-            entry(
-                List.of("--exec", "cat", "--memory", "1 pound", "f"),
-                "--memory '1 pound': write a"),
+                List.of("--exec", "cat", "--memory", "1 pound", "f"), "--memory '1 pound': use a"),
             entry(
                 List.of("--exec", "cat", "--memory", "1KiB", "f"), "limit on memory: 1024: choose"),
-            entry(List.of("--exec", "cat", "--scratch", "x", "f"), "--scratch 'x': write a size"),
+            entry(List.of("--exec", "cat", "--scratch", "x", "f"), "--scratch 'x': use a size"),
             entry(List.of("--exec", "cat", "--max-output", "-1", "f"), "--max-output"),
             entry(
                 List.of("--exec", "cat", "--processes", "0", "f"), "limit on processes: 0: choose"),
-            entry(
-                List.of("--exec", "cat", "--processes", "1.5", "f"), "--processes '1.5': write a"),
-            entry(List.of("--exec", "cat", "--cores", "two", "f"), "--cores 'two': write a number"),
+            entry(List.of("--exec", "cat", "--processes", "1.5", "f"), "--processes '1.5': use a"),
+            entry(List.of("--exec", "cat", "--cores", "two", "f"), "--cores 'two': use a number"),
             entry(List.of("--exec", "cat", "--cores", "0", "f"), "limit on cores: 0: choose"),
-            entry(List.of("--exec", "cat", "--time", "9 moons", "f"), "--time '9 moons': write a"),
+            entry(List.of("--exec", "cat", "--time", "9 moons", "f"), "--time '9 moons': use a"),
             entry(List.of("--exec", "cat", "--time", "999d", "f"), "limit on time: "),
             entry(List.of("--exec", "cat", "--priority", "soon", "f"), "soon"));
     wrong.forEach((options, message) -> {

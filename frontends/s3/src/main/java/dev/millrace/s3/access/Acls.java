@@ -71,7 +71,7 @@ public final class Acls {
   private static void checkChange(S3Call call, Acl acl) {
     if (acl.grantsToOthers() && call.access().ignoresAcls()) {
       throw S3Error.NOT_IMPLEMENTED.exception(
-          "As at MinIO, an ACL grants nothing here: use the policy of the bucket");
+          "ACLs grant no access in the MinIO dialect: use a bucket policy");
     }
     call.access().checkAcl(acl);
   }
@@ -221,7 +221,7 @@ public final class Acls {
         };
     return found.orElseThrow(() ->
         S3Error.INVALID_ARGUMENT.exception(
-            "The grantee '" + Text.printable(name) + "' is not an account and no group"));
+            "The grantee '" + Text.printable(name) + "' is neither an account nor a group"));
   }
 
   private static Acl canned(String name, Grantee owner, Grantee bucketOwner) {

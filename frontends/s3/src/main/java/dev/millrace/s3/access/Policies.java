@@ -38,7 +38,7 @@ public final class Policies {
     BucketAccess.Policy policy = parse(call);
     if (!policy.accounts().isEmpty() && call.access().hasMinioDialect()) {
       throw S3Error.MALFORMED_POLICY.exception(
-          "It names the account '%s', but as at MinIO the policy of this bucket binds only anonymous callers: attach a policy to the account, or see 'millrace policies dialect'"
+          "The policy refers to the account '%s', but in the MinIO dialect a bucket policy applies only to anonymous callers: attach a policy to the account, or see 'millrace policies dialect'"
               .formatted(policy.accounts().getFirst().name()));
     }
     change(

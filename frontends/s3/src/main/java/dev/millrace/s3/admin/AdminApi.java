@@ -123,7 +123,7 @@ public final class AdminApi {
       case "PUT set-user-or-group-policy" -> policies.replace();
       default ->
           throw S3Error.NOT_IMPLEMENTED.exception(
-              "Millrace does not serve this call of 'mc admin', and has changed nothing: see "
+              "Millrace does not support this 'mc admin' command, and nothing was changed: see "
                   + COMMANDS.stream()
                       .filter(it -> Pattern.compile(it.getKey()).matcher(route).find())
                       .map(Map.Entry::getValue)

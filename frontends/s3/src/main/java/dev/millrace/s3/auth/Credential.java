@@ -24,7 +24,7 @@ record Credential(String accessKey, String scope) {
           "The credential must be KEY/DAY/REGION/" + service + "/aws4_request");
     }
     if (!time.startsWith(parts[1] + "T")) {
-      throw malformed.exception("The day of the credential is not that of the request");
+      throw malformed.exception("The date in the credential does not match the request date");
     }
     return new Credential(parts[0], text.substring(parts[0].length() + 1));
   }

@@ -37,7 +37,7 @@ record FormPolicy(long leastBytes, long mostBytes) {
       policy = new JsonMapper().readTree(Base64.getMimeDecoder().decode(base64));
       expiration = Instant.parse(policy.path("expiration").asText());
     } catch (IOException | IllegalArgumentException | DateTimeException _) {
-      throw invalid("It must be JSON in base 64, with an expiration such as 2030-01-31T12:00:00Z");
+      throw invalid("It must be JSON in base64, with an expiration such as 2030-01-31T12:00:00Z");
     }
     if (!policy.path("conditions").isArray()) {
       throw invalid("It has no list of conditions");

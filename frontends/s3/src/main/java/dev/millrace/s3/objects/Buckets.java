@@ -86,7 +86,8 @@ public final class Buckets {
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
       }
       if (acl.grantsToOthers() || call.access().rules().acl().grantsToOthers()) {
-        throw S3Error.BUCKET_ALREADY_EXISTS.exception("The bucket exists, and keeps its ACL");
+        throw S3Error.BUCKET_ALREADY_EXISTS.exception(
+            "The bucket already exists, and its ACL was not changed");
       }
     }
     if (!tags.isEmpty()) {
@@ -162,7 +163,7 @@ public final class Buckets {
                 settings -> {
                   if (settings.objectLock() && next != BucketSettings.Versioning.ENABLED) {
                     throw S3Error.INVALID_BUCKET_STATE.exception(
-                        "A bucket with object lock keeps its versioning");
+                        "Versioning can't be suspended on a bucket with object lock");
                   }
                   return settings.with(next);
                 });

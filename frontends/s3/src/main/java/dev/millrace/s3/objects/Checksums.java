@@ -73,8 +73,7 @@ final class Checksums {
     if (type.equals(FULL)
         ? !POLYNOMIALS.containsKey(algorithm)
         : onlyFull || !type.equals(COMPOSITE)) {
-      throw S3Error.INVALID_REQUEST.exception(
-          "This type of checksum does not go with " + algorithm);
+      throw S3Error.INVALID_REQUEST.exception("This checksum type can't be used with " + algorithm);
     }
     return new Checksum(algorithm.name(), type.equals(FULL) ? "" : "-");
   }

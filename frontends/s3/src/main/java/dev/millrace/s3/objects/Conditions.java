@@ -79,7 +79,7 @@ final class Conditions {
   private static String single(String etag) {
     if (etag.contains(",") || etag.startsWith("W/")) {
       throw S3Error.NOT_IMPLEMENTED.exception(
-          "A change takes only one strong ETag as its condition");
+          "A conditional write requires exactly one strong ETag");
     }
     return Versions.unquoted(etag);
   }

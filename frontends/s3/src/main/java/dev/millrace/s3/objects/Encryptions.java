@@ -33,7 +33,8 @@ public final class Encryptions {
   static Encryption of(S3Call call) {
     Optional<String> algorithm = call.header(HEADER);
     if (algorithm.isPresent() && call.header(CUSTOMER + "algorithm").isPresent()) {
-      throw S3Error.INVALID_ARGUMENT.exception("A customer's key excludes " + HEADER);
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "A customer-provided key can't be combined with " + HEADER);
     }
     return algorithm.isEmpty() && call.header(KEY_NAME).isEmpty()
         ? Encryption.NONE
@@ -60,7 +61,7 @@ public final class Encryptions {
       return Optional.empty();
     }
     if (!call.confidential()) {
-      throw S3Error.INVALID_REQUEST.exception("A customer's key needs HTTPS");
+      throw S3Error.INVALID_REQUEST.exception("Customer-provided keys require HTTPS");
     }
     byte[] key;
     try {
@@ -74,7 +75,7 @@ public final class Encryptions {
         || key.length != KEY_BYTES
         || !md5.orElse("").equals(Base64.getEncoder().encodeToString(digest.finish()))) {
       throw S3Error.INVALID_ARGUMENT.exception(
-          "A customer's key needs the algorithm AES256, 32 bytes, and their MD5");
+          "A customer-provided key requires the AES256 algorithm, a 32-byte key and the key's MD5");
     }
     return Optional.of(Bytes.copyOf(key));
   }
@@ -85,8 +86,8 @@ public final class Encryptions {
     if (!stored.opensWith(key)) {
       throw S3Error.INVALID_REQUEST.exception(
           stored.byCustomer()
-              ? "The object needs the customer's key with which it was stored"
-              : "The object was not stored with a customer's key");
+              ? "The object requires the customer-provided key that it was stored with"
+              : "The object was not stored with a customer-provided key");
     }
     return key;
   }

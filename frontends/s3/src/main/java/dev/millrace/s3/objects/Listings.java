@@ -119,7 +119,8 @@ public final class Listings {
     try {
       return new String(Base64.getUrlDecoder().decode(token), UTF_8);
     } catch (IllegalArgumentException _) {
-      throw S3Error.INVALID_ARGUMENT.exception("The continuation token is not one of this server");
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "The continuation token was not issued by this server");
     }
   }
 

@@ -26,7 +26,8 @@ public final class Locks {
   /// The lock of the version that a request stores.
   public static ObjectLock of(S3Call call) {
     if (call.header(MODE).isPresent() != call.header(UNTIL).isPresent()) {
-      throw S3Error.INVALID_ARGUMENT.exception(MODE + " and " + UNTIL + " need each other");
+      throw S3Error.INVALID_ARGUMENT.exception(
+          MODE + " and " + UNTIL + " must be specified together");
     }
     var lock =
         new ObjectLock(
@@ -81,7 +82,8 @@ public final class Locks {
     ObjectLock asked = of(call);
     if ((asked.legalHold() && !begun.legalHold())
         || (asked.retention().isPresent() && !asked.retention().equals(begun.retention()))) {
-      throw S3Error.INVALID_REQUEST.exception("Ask for the lock when the upload begins");
+      throw S3Error.INVALID_REQUEST.exception(
+          "Object lock must be specified when the upload is created");
     }
   }
 

@@ -262,7 +262,7 @@ public final class Multiparts {
     if (parts.stream()
         .limit(parts.size() - 1L)
         .anyMatch(part -> part.sizeBytes() < MIN_PART_BYTES)) {
-      throw S3Error.ENTITY_TOO_SMALL.exception("Each part but the last must have at least 5 MiB");
+      throw S3Error.ENTITY_TOO_SMALL.exception("Every part except the last must be at least 5 MiB");
     }
     long sizeBytes = parts.stream().mapToLong(MultipartUpload.Part::sizeBytes).sum();
     if (sizeBytes > Uploads.MAX_BYTES) {
@@ -272,7 +272,7 @@ public final class Multiparts {
         .filter(size -> Parameters.number("x-amz-mp-object-size", size) != sizeBytes)
         .isPresent()) {
       throw S3Error.INVALID_REQUEST.exception(
-          "The parts have " + sizeBytes + " bytes, and not x-amz-mp-object-size");
+          "The parts total " + sizeBytes + " bytes, which does not match x-amz-mp-object-size");
     }
     return new MultipartUpload.Whole(etag(listed), checksum(call, upload, parts));
   }

@@ -100,7 +100,8 @@ public final class Sts {
         throw S3Error.INVALID_ACTION.exception();
       }
       if (!exchange.confidential()) {
-        throw S3Error.ACCESS_DENIED.exception("Keys are given to other machines only under HTTPS");
+        throw S3Error.ACCESS_DENIED.exception(
+            "Temporary credentials are only issued to other machines over HTTPS");
       }
       S3Access.Session session = session(fields);
       String address = exchange.clientAddress();

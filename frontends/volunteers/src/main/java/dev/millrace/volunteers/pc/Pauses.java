@@ -55,7 +55,7 @@ final class Pauses {
       return Optional.of("it is outside the hours " + limits.hours().orElseThrow());
     }
     if (limits.onlyWhenIdle() && !loadKnown) {
-      return Optional.of("it does not know yet whether the PC is idle");
+      return Optional.of("checking whether the PC is idle");
     }
     if (limits.onlyWhenIdle() && now - inUseUntilNanos < 0) {
       return Optional.of("the PC is in use");

@@ -29,7 +29,7 @@ final class CapacityRule {
   private static MillraceException tooLarge(Resources demand, Resources largest) {
     String resource = demand.memoryBytes() > largest.memoryBytes() ? "memory" : "cores";
     return MillraceException.invalid(
-        "command: each run needs %s, but the largest worker has %s for commands: lower --%s, start a larger worker, or raise the setting compute.%s"
+        "command: each task needs %s, but the largest worker has %s for commands: lower --%s, start a larger worker, or raise the setting compute.%s"
             .formatted(demand.describe(), largest.describe(), resource, resource));
   }
 }

@@ -141,16 +141,16 @@ public final class EachPlanner {
     if (upToDate > 0) {
       notes.add(
           (upToDate == 1 ? "1 output is" : upToDate + " outputs are")
-              + " up to date: --fresh computes all again");
+              + " up to date: use --fresh to recompute everything");
     }
     if (!unmatched.isEmpty()) {
       notes.add(
-          "left out what neither matches --companion nor is a companion: "
+          "skipped files that don't match either side of --companion: "
               + EachNames.listed(unmatched));
     }
     if (!foreignFiles.isEmpty()) {
       notes.add(
-          "the folders of the outputs hold %s that your jobs did not write as they are (%s): such a file stays, unless an output has its name"
+          "the output folders contain %s that your jobs didn't write or that changed afterwards (%s): these are kept unless an output has the same name"
               .formatted(
                   foreignFiles.size() == 1 ? "1 file" : foreignFiles.size() + " files",
                   EachNames.listed(foreignFiles)));
@@ -187,7 +187,7 @@ public final class EachPlanner {
     return replaced.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "this run deletes what another command or another input left in %s: to keep both, give each run its own -o"
+            "this run deletes the output of a different command or input in %s: to keep both, give each run its own -o"
                 .formatted(EachNames.listed(replaced)));
   }
 

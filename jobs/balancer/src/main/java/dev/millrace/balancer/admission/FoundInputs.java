@@ -48,7 +48,7 @@ final class FoundInputs {
     return links.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "symbolic links are not followed, so the program reads only the path in %s: name the files to which they lead, or copy these with 'millrace cp'"
+            "symbolic links are not followed, so the program reads only the path in %s: specify the files they point to, or copy those with 'millrace cp'"
                 .formatted(EachNames.listed(links)));
   }
 

@@ -251,7 +251,7 @@ public final class OfferedPrograms implements AutoCloseable {
     }
     throw new MillraceException(
         ErrorCode.UNAVAILABLE,
-        "program '%s': no worker that has it answers: start one, see 'millrace nodes'"
+        "program '%s': none of the workers that have it is responding: start one, see 'millrace nodes'"
             .formatted(Text.printable(name)));
   }
 

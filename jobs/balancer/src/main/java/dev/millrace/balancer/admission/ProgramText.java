@@ -37,7 +37,7 @@ public final class ProgramText {
     long listBytes = bytes(program) - bytes;
     if (listBytes > MAX_FILE_LIST_BYTES) {
       throw MillraceException.invalid(
-          "--with: the list of its files takes %s, and the limit is %s: name a smaller folder, or move it to a shorter path"
+          "--with: the list of its files takes %s, and the limit is %s: specify a smaller folder, or move it to a shorter path"
               .formatted(ByteUnits.format(listBytes), ByteUnits.format(MAX_FILE_LIST_BYTES)));
     }
     if (bytes > MAX_BYTES) {

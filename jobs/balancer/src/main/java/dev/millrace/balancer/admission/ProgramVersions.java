@@ -45,7 +45,7 @@ public final class ProgramVersions {
   /// The refusal of a job that the balancer can't plan for the workers' version.
   MillraceException notOfBalancer() {
     return refusal(
-        "the balancer lacks the version of its workers",
+        "the balancer and the workers have different versions",
         "run the same release of Millrace on all nodes");
   }
 

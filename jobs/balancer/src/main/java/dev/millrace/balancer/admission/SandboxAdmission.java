@@ -97,7 +97,7 @@ public final class SandboxAdmission {
     }
     if (program.settings().environmentArchive().isPresent() && !level.hasNamespaces()) {
       return Optional.of(
-          "an environment needs namespaces, which the sandbox level '%s' lacks: install bubblewrap, see 'millrace doctor'"
+          "an environment needs namespaces, which the sandbox level '%s' lacks: run 'millrace doctor' to see how to enable the full sandbox"
               .formatted(level.label()));
     }
     boolean singleUser = level == SandboxLevel.NONE && !inCluster && settings.hasOnlyOwner();

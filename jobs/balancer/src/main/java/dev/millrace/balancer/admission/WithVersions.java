@@ -47,7 +47,7 @@ final class WithVersions {
       count += versions.size();
       if (count > WithFiles.MOST_FILES) {
         throw MillraceException.invalid(
-            "%s: a job can show at most %s files: name a smaller folder, or store the files as one archive"
+            "%s: a job can mount at most %s files: specify a smaller folder, or store the files as one archive"
                 .formatted(what(named), WithFiles.MOST_FILES));
       }
       fixed.add(new WithFiles(named.bucket(), named.path(), versions));

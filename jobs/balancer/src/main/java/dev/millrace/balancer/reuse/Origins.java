@@ -113,7 +113,7 @@ public final class Origins {
       if (sizeBytes(ref).isEmpty()) {
         throw new MillraceException(
             ErrorCode.NO_SUCH_VERSION,
-            "job %s: its input '%s' was destroyed since: it can't be run again"
+            "job %s: its input '%s' has been permanently deleted: the job can't be run again"
                 .formatted(computed.id(), Text.printable(ref.toString())));
       }
     }

@@ -73,7 +73,7 @@ public final class FilesAnswer {
         int first = Math.min(other, result.task());
         throw new MillraceException(
             ErrorCode.BAD_INPUT,
-            "file '%s' of the result: pieces %s and %s both wrote it: give the files of each piece names of their own"
+            "file '%s' of the result: pieces %s and %s both wrote it: use different file names for each piece"
                 .formatted(Text.printable(file.name()), first, Math.max(other, result.task())));
       }
       keyBytes += key(prefix, file).utf8().length;

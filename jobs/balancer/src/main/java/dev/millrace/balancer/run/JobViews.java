@@ -66,7 +66,7 @@ public final class JobViews {
   ///
   /// @param first what the first task failed with
   static String setAside(JobId id, StageRun stage, String first) {
-    return "job %s: %s of %s tasks failed: %s, then 'millrace retry %s --failed', which keeps what is done"
+    return "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
         .formatted(id, stage.setAsideTasks(), stage.tasks(), first, id);
   }
 
@@ -79,7 +79,7 @@ public final class JobViews {
             stage.tasks(),
             id,
             first,
-            stage.finishedTasks() > 0 ? ": the outputs that are finished were stored" : "");
+            stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
   }
 
   /// Why a job failed, when nothing of it is kept.

@@ -63,7 +63,7 @@ final class JobCapacity {
         || nameBytes >= NAME_BYTES) {
       throw new MillraceException(
           ErrorCode.BUSY,
-          "job: %s jobs with %s inputs, %s of arguments and %s of names are under way: submit it again later"
+          "job: %s jobs with %s inputs, %s of arguments and %s of names are in progress: submit it again later"
               .formatted(
                   jobs.size(),
                   inputs,

@@ -25,7 +25,7 @@ final class SlotLimits {
   /// Says why a job waits, if the limit of its account is the reason.
   Optional<String> waitReason(LiveJob live) {
     return reached(live) && live.allAttempts().isEmpty() && live.run.stage().waitingTasks() > 0
-        ? Optional.of("other jobs of its account use all slots that the account may use")
+        ? Optional.of("the account's other jobs are using all of its task slots")
         : Optional.empty();
   }
 

@@ -24,7 +24,7 @@ final class WaitReason {
     if (!attempts.isEmpty()) {
       LiveAttempt first = attempts.getFirst();
       return Optional.of(
-          "node %s has task %s and doesn't answer"
+          "node %s has task %s and is not responding"
               .formatted(first.worker.node().brief(), first.task));
     }
     return live.run.stage().waitingTasks() == 0
@@ -37,7 +37,7 @@ final class WaitReason {
       return "the cluster has no worker";
     }
     if (pool.slots() == 0) {
-      return "every worker is silent or draining";
+      return "every worker is unresponsive or draining";
     }
     List<WorkerLoad> capable = pool.capable(live.program);
     if (capable.isEmpty()) {
@@ -46,14 +46,14 @@ final class WaitReason {
           level == SandboxLevel.FULL ? "a complete sandbox" : "a " + level.label() + " sandbox";
       return switch (live.program.program()) {
         case Program.Instruction instruction ->
-            "no worker that answers has its version of '%s'%s"
+            "no available worker has its version of '%s'%s"
                 .formatted(
                     Text.printable(instruction.name()),
                     instruction.startsProcesses()
                         ? ", " + sandbox + ", " + ResourceRule.demand(live).describe()
                         : "");
         case Program.Executable _ ->
-            "no worker that answers has "
+            "no available worker has "
                 + sandbox
                 + ", free scratch space, "
                 + ResourceRule.demand(live).describe();
@@ -61,17 +61,17 @@ final class WaitReason {
     }
     Optional<Piece> next = live.run.next(now);
     if (next.isEmpty()) {
-      return "an attempt was lost, and its task is tried again in a moment";
+      return "an attempt was lost, and its task will be retried shortly";
     }
     if (live.deathsLeft(next.get().task()) <= 0) {
       return "the worker that had task %s before the takeover has not returned"
           .formatted(new TaskId(live.run.stage().stage(), next.get().task()));
     }
     if (capable.stream().noneMatch(WorkerLoad::slotFree)) {
-      return "other jobs use all slots that can run it";
+      return "other jobs are using all the slots that can run it";
     }
     return live.run.stage().history(next.get().task()).failedOn().isEmpty()
         ? "the nodes that hold its input are busy"
-        : "the workers on which its next task has not failed are busy";
+        : "its next task failed on some workers, and the others are busy";
   }
 }

@@ -116,7 +116,7 @@ final class PrefixReuseTest {
     refused(
         request(prefix(0, "q/")),
         ErrorCode.NO_SUCH_KEY,
-        "mr://files/q/: no such objects, no key begins");
+        "mr://files/q/: no such objects, nothing has this prefix");
     PrefixInput nowhere = new PrefixInput(0, new BucketName("nowhere"), "", "");
     refused(request(nowhere), ErrorCode.NO_SUCH_BUCKET, "");
     refused(request(prefix(1, "p/")), ErrorCode.INVALID_ARGUMENT, "can't come before input 1");

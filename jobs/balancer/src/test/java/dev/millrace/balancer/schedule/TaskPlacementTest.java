@@ -135,18 +135,18 @@ final class TaskPlacementTest {
     SimulatedWorker worker = empty.join();
     WorkerOffer usual = worker.offer;
     empty.offer(worker, usual.withoutPlaces());
-    assertThat(empty.waiting(job)).contains("every worker is silent or draining");
+    assertThat(empty.waiting(job)).contains("every worker is unresponsive or draining");
     empty.offer(worker, withOtherVersion(worker));
-    assertThat(empty.waiting(job)).contains("no worker that answers has its version of 'compress'");
+    assertThat(empty.waiting(job)).contains("no available worker has its version of 'compress'");
     empty.offer(worker, usual);
     empty.run(STEP);
     assertThat(empty.waiting(job)).isEmpty();
     assertThat(empty.waiting(empty.submit(PLUG_IN, 1)))
-        .contains("other jobs use all slots that can run it");
+        .contains("other jobs are using all the slots that can run it");
 
     worker.silent = true;
     empty.run(SECOND);
-    assertThat(empty.waiting(job).orElseThrow()).endsWith("has task 0 and doesn't answer");
+    assertThat(empty.waiting(job).orElseThrow()).endsWith("has task 0 and is not responding");
     worker.silent = false;
     empty.finish(job);
   }

@@ -17,7 +17,7 @@ public final class ArchiveInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
           "archive",
-          "Packs files into one compressed archive, with their names and times.",
+          "Packs files into a compressed archive, preserving their names and modification times.",
           "archive mr://lab/photos/ -o photos.zip",
           Option.choice("format", List.of("zip", "tar.zst"), "The format of the archive")
               .usual("zip"),

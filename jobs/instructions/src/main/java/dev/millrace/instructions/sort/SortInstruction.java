@@ -22,25 +22,22 @@ public final class SortInstruction implements Instruction, KeySorter {
           "sort",
           "Sorts the lines of all inputs, like sort.",
           "sort -t , -k 2,2n table.csv -o sorted.csv",
-          Option.flag("numeric-sort", "Compare numbers").letter("n"),
+          Option.flag("numeric-sort", "Sort numerically").letter("n"),
           Option.flag("general-numeric-sort", "Compare numbers in any notation, such as 1e3")
               .letter("g"),
           Option.flag("human-numeric-sort", "Compare numbers with units, such as 2K").letter("h"),
           Option.flag("dictionary-order", "Compare only letters, digits and blanks").letter("d"),
           Option.flag("ignore-nonprinting", "Compare only printable characters").letter("i"),
-          Option.flag("ignore-case", "Ignore the difference between upper and lower case")
-              .letter("f"),
+          Option.flag("ignore-case", "Ignore case").letter("f"),
           Option.flag("ignore-leading-blanks", "Ignore blanks at the start of a key").letter("b"),
           Option.flag("reverse", "Reverse the order").letter("r"),
-          Option.flag("unique", "Keep only the first of equal lines").letter("u"),
-          Option.flag("stable", "Keep equal lines in the order of the input").letter("s"),
+          Option.flag("unique", "Output only the first of each set of equal lines").letter("u"),
+          Option.flag("stable", "Keep equal lines in their input order").letter("s"),
           Option.flag("zero-terminated", "Lines end with NUL, not with a line feed").letter("z"),
           Option.flag("check", "Check whether one input is sorted").letter("c"),
           Option.flag("merge", "Merge sorted inputs").letter("m"),
           Option.text(
-                  "key",
-                  "KEY",
-                  "Compare a part of the line, such as 2,2 or 2.3n,4; if it is equal, compare the next key")
+                  "key", "KEY", "Sort by this key, such as 2,2 or 2.3n,4. Later keys break ties")
               .letter("k")
               .repeated(),
           Option.text("field-separator", "CHAR", "The separator between fields (default: blanks)")

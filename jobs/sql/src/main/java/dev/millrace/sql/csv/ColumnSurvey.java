@@ -172,7 +172,7 @@ final class ColumnSurvey {
     }
     if (file.isWorkbook()
         && (numbersAsTexts || numbers.hasGroups('.') || !numbers.type('.').numeric())) {
-      return text("the workbook has texts among its numbers");
+      return text("the workbook mixes text and numbers in this column");
     }
     Optional<Character> mark =
         file.isWorkbook()
@@ -185,7 +185,7 @@ final class ColumnSurvey {
     }
     char chosen = mark.get();
     if (!numbers.type(chosen).numeric()) {
-      return text("it has another decimal mark than your answer");
+      return text("its decimal mark differs from the one you specified");
     }
     List<String> notes = new ArrayList<>();
     if (chosen == ',' && numbers.hasCommas()) {

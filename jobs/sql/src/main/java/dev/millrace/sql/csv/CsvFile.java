@@ -105,7 +105,8 @@ final class CsvFile {
     for (Rows.Line row : head) {
       if (GARBLED.matcher(row.text()).find()) {
         throw doubt(
-            "it is not UTF-8, and line " + row.number() + " does not show its encoding", ENCODINGS);
+            "it is not UTF-8, and its encoding can't be determined from line " + row.number(),
+            ENCODINGS);
       }
     }
     notes.add(
@@ -139,7 +140,7 @@ final class CsvFile {
           // DuckDB too leaves out empty lines, unless the table has one column.
           if (row.number() > header.lastLine()
               && (!row.text().isEmpty() || header.names().size() == 1)) {
-            notes.add("empty rows are left out");
+            notes.add("empty rows are skipped");
           }
         } else if (row.number() > header.lastLine()) {
           if (count++ == mostRows) {
@@ -161,7 +162,7 @@ final class CsvFile {
     int width = header.names().size();
     longestRowChars = Math.max(longestRowChars, row.text().length());
     if (width > 1 && header.written().equals(cells)) {
-      notes.add("repetitions of the header are left out");
+      notes.add("repeated header rows are skipped");
     } else if (cells.size() > width && TableStart.filledWidth(cells) > width) {
       throw new BadRecording(
           name(),

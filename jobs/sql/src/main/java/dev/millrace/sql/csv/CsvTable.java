@@ -84,7 +84,7 @@ public final class CsvTable {
       throw new BadRecording(
           source.name(),
           "the files up to this one have more than 400,000 columns together",
-          "name fewer files");
+          "specify fewer files");
     }
     files.add(survey);
     return survey.file().header().names();

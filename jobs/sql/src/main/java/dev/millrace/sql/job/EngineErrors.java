@@ -26,19 +26,19 @@ final class EngineErrors {
       List.of(
           mistake(
               "Referenced column (\".*?\") (?:was )?not found.*Candidate bindings: (.*)",
-              "there is no column $1: the nearest names are $2; a text needs single quotes"),
+              "there is no column $1: the closest names are $2; use single quotes for text values"),
           mistake(
               "column (\".*?\") must appear in the GROUP BY.*",
               "column $1 has several values in a group: add it to GROUP BY, or put it into a function such as avg() or max()"),
           mistake(
               "syntax error at or near (\".*\")",
-              "the query can't go on with $1: check the words, commas and quotes there and just before"),
+              "syntax error near $1: check the keywords, commas and quotes at and just before this point"),
           mistake(
               "Function with name (\\S+) does not exist! Did you mean (\".*\").*",
-              "there is no function $1: the nearest name is $2"),
+              "there is no function $1: did you mean $2?"),
           mistake(
               "Table with name (\\S+) does not exist.*",
-              "there is no table $1: name a file in full and in single quotes, as 'mr://BUCKET/KEY'"));
+              "there is no table $1: put the full file name in single quotes, as in 'mr://BUCKET/KEY'"));
 
   private EngineErrors() {}
 
@@ -98,7 +98,7 @@ final class EngineErrors {
 
   private static String remedy(String message) {
     if (message.startsWith("Permission Error") || message.contains("No files found")) {
-      return "a query reads only stored files, each named in full as 'mr://BUCKET/KEY', and local files that 'millrace sql' finds written out in it";
+      return "a query can only read stored files given in full as 'mr://BUCKET/KEY', and local files whose paths appear literally in a 'millrace sql' query";
     }
     if (message.contains("negative intervals") || message.contains("(INTERVAL)")) {
       return "epoch(COLUMN) gives the seconds of an interval";

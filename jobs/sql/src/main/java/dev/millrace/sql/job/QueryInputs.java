@@ -57,7 +57,7 @@ final class QueryInputs {
               .formatted(
                   Text.printable(name.text()),
                   name.local()
-                      ? "name a stored file as 'mr://BUCKET/KEY', or use 'millrace sql', which uploads local files"
+                      ? "specify a stored file as 'mr://BUCKET/KEY', or use 'millrace sql', which uploads local files"
                       : "use 'millrace sql'"));
     }
     return files;

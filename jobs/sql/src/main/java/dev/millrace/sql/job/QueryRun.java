@@ -85,12 +85,12 @@ final class QueryRun {
     views = new TableViews(engine, query.answers(), sampling, notes::add);
     if (text.readsRawCsv()) {
       notes.add(
-          "read_csv with options or a list is DuckDB's own reader, which guesses from the first rows: name the file alone to have it checked");
+          "read_csv with options or a list uses DuckDB's own reader, which guesses types from the first rows: use just the file name to have Millrace check every row");
     }
     text.names().stream()
         .map(inputs::resultsLeftOut)
         .forEach(results ->
-            TableFiles.leftOut(results, "an analysis wrote it: name the file to read it")
+            TableFiles.leftOut(results, "an analysis wrote it: specify the file to read it")
                 .ifPresent(notes::add));
     engine.execute("BEGIN");
     for (StoredName name : text.tables()) {

@@ -20,19 +20,20 @@ public final class SqlInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
           Program.SQL,
-          "Runs a query over its inputs. 'millrace sql' finds them in the query.",
+          "Runs a SQL query on the inputs. See also 'millrace sql'.",
           "sql --query \"from 'mr://ward/a.csv'\" mr://ward/a.csv",
           Option.text(
                   "query",
                   "TEXT",
-                  "The query, which names its inputs with mr://, or all of them as '{}'")
+                  "The query. Refer to inputs by their mr:// names, or to all of them as '{}'")
               .required(),
           Option.choice(
                   "format",
                   List.of("csv", "tsv", "json", "jsonl", "parquet", "table"),
                   "The format of the result")
               .usual("csv"),
-          Option.text("answer", "NAME=VALUE", "Says how a CSV file is written").repeated(),
+          Option.text("answer", "NAME=VALUE", "Specify how to read an ambiguous CSV file")
+              .repeated(),
           Option.text(
                   "parameter",
                   "NAME:TYPE=VALUE",
@@ -40,9 +41,9 @@ public final class SqlInstruction implements Instruction {
               .repeated(),
           Option.flag(
               Query.SPREADSHEET,
-              "Puts ' before a text that a spreadsheet would take for a formula"),
-          Option.flag(InputQuery.SUMMARY, "Lets a rule keep one result over all its files"),
-          Option.flag(Query.FIXED_CORES, "Uses only the cores that the job has reserved"));
+              "Add ' before any text that a spreadsheet would treat as a formula"),
+          Option.flag(InputQuery.SUMMARY, "In a rule, maintain a single result covering all files"),
+          Option.flag(Query.FIXED_CORES, "Use only the cores that the job has reserved"));
 
   @Override
   public InstructionInfo info() {

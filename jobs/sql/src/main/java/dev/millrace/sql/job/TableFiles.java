@@ -46,14 +46,14 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// @throws BadRecording when there is none, or when it is not known which ones count
   List<Source> among(List<Source> found, DeltaLog delta) throws IOException {
     List<Source> files = new ArrayList<>(found);
-    leaveOut(files, file -> isAnswered(file.name(), "skip"), "you said so");
+    leaveOut(files, file -> isAnswered(file.name(), "skip"), "you chose to skip it");
     // A query may ask for a log itself.
     if ((found.size() > 1 || !name.keys().single())
         && !name.text().matches("(?s).*/(?:_delta_log|metadata)/[^/]*")) {
       files = new ArrayList<>(delta.currentFiles(files));
       for (Source file : files) {
         if (OTHER_LOG.matcher(file.name()).matches()) {
-          throw DeltaLog.unreadable(file.name(), "it belongs to a log that says which files count");
+          throw DeltaLog.unreadable(file.name(), "it is part of a table's transaction log");
         }
       }
     }
@@ -122,8 +122,10 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
                   && !isAnswered(label, "keep")) {
                 throw new BadRecording(
                     label,
-                    "it has other columns than " + usual.getKey() + ", and may be another table",
-                    "choose files by a pattern, or %s or file=keep (unite all files)"
+                    "its columns differ from those of "
+                        + usual.getKey()
+                        + ", so it may be a different table",
+                    "select files with a pattern, or %s or file=keep (combine all files)"
                         .formatted(skipping(label)));
               }
             }));
@@ -137,7 +139,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
             throw new BadRecording(
                 copy,
                 "it may be a copy of " + original + ", whose rows would count twice",
-                "choose files by a pattern, or %s or file=keep (unite all files)"
+                "select files with a pattern, or %s or file=keep (combine all files)"
                     .formatted(skipping(copy)));
           }
         });

@@ -179,7 +179,7 @@ final class TableViews {
       }
       throw new BadRecording(
           String.valueOf(e.getMessage()),
-          "if it is not a part of the table",
+          "if it is not part of the table",
           TableFiles.skipping(file.name()));
     }
   }

@@ -353,7 +353,7 @@ final class TableViewsTest {
         "sql: line 2, column 7: there is no column \"hrr\"",
         "\"hr\"");
     assertFails("select ward, avg(hr) from '~e.csv'", "\"ward\" has several values in a group");
-    assertFails("select hr frm x y", "line 1, column 15: the query can't go on with \"x\"");
+    assertFails("select hr frm x y", "line 1, column 15: syntax error near \"x\"");
     assertFails("select avrg(hr) from '~e.csv'", "line 1, column 8: there is no function avrg");
     assertFails("from wards", "there is no table wards");
   }

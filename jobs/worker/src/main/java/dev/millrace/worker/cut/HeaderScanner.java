@@ -37,7 +37,7 @@ public final class HeaderScanner {
       if (length == MAX_BYTES) {
         throw new MillraceException(
             ErrorCode.BAD_INPUT,
-            "'%s': its header is longer than %s: name fewer lines with --header, or use --header-prefix"
+            "'%s': its header is longer than %s: specify fewer lines with --header, or use --header-prefix"
                 .formatted(Text.printable(input.label()), ByteUnits.format(MAX_BYTES)));
       }
       take((byte) input.at(length++));

@@ -53,7 +53,7 @@ public final class InputCutter {
       throw invalid("--header-prefix", "it can't be combined with --header");
     }
     if (cut.unit() == Cut.Unit.BYTES || settings.each()) {
-      throw invalid("--header-prefix", "it works neither with --split bytes nor with --each");
+      throw invalid("--header-prefix", "it can't be combined with --split bytes or --each");
     }
     if (settings.headerPrefix().contains("\n")) {
       throw invalid("--header-prefix", "must be the beginning of one line");
@@ -227,7 +227,7 @@ public final class InputCutter {
     if (segment.offset() > 0 && format.isPresent() && format.get().length(bytes) != counted) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "--header %s: the header of '%s' has another number of lines: use %s instead"
+          "--header %s: the header of '%s' has a different number of lines: use %s instead"
               .formatted(
                   cut.headerLines(), Text.printable(segment.label()), format.get().option()));
     }

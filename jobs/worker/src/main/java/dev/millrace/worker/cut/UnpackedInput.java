@@ -66,7 +66,7 @@ final class UnpackedInput implements PieceInput {
       } else {
         throw bad(
             stored,
-            "it is compressed, but not by gzip or zstd: leave --unpack out, and begin the command with its own tool, such as --exec 'xz -dc | …'");
+            "it is compressed, but not with gzip or zstd: omit --unpack and decompress it in the command, as in --exec 'xz -dc | …'");
       }
     }
   }
@@ -116,7 +116,7 @@ final class UnpackedInput implements PieceInput {
       if (++one.passes > MAX_PASSES) {
         throw bad(
             one.stored,
-            "the program reads it back and forth, which --unpack can't do: store it with 'run decompress' first");
+            "the program needs random access, which --unpack doesn't support: decompress it with 'run decompress' first");
       }
       reader = unpacker.open(input, one.stored, context);
       opened = one.stored.input();

@@ -132,7 +132,7 @@ final class EnvironmentSetup {
     if (!variables.containsKey(PREFIXES)) {
       throw refused(
           name,
-          "a script in etc/conda/activate.d ends its shell: write 'return' in place of 'exit'");
+          "a script in etc/conda/activate.d exits the shell: use 'return' in place of 'exit'");
     }
     List<Path> prefixes = new ArrayList<>();
     try {
@@ -188,7 +188,7 @@ final class EnvironmentSetup {
     if (freeBytes(folder) <= 0) {
       throw new MillraceException(
           ErrorCode.DISK_FULL,
-          "%s: the rest of the disk of %s is kept for the store: make room there"
+          "%s: the remaining disk space at %s is reserved for the store: free up space there"
               .formatted(what(name), folder.getParent()));
     }
   }
@@ -243,7 +243,7 @@ final class EnvironmentSetup {
                     .size());
         if (bytes > EnvironmentFolder.MAX_BYTES) {
           throw MillraceException.invalid(
-              "it has more than %s: leave out packages, and show data with --with"
+              "it is larger than %s: remove some packages, and pass data files with --with"
                   .formatted(ByteUnits.format(EnvironmentFolder.MAX_BYTES)));
         }
       }

@@ -110,7 +110,7 @@ final class FolderFiles implements ProgramRun.Sink {
     }
     if (path.toString(UTF_8).equals(FOLDER)) {
       throw failed(
-          "its output folder is gone, or a link stands in its place",
+          "its output folder was deleted or replaced with a link",
           "leave a folder there, with plain files");
     }
     if (path.size() > 0) {

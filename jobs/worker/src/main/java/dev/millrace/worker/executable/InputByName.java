@@ -36,7 +36,8 @@ record InputByName(InputFile file) implements ProgramRun.Feed {
     }
     Cut cut = program.cut();
     if (!program.settings().each() && cut.unit() != Cut.Unit.WHOLE && cut.unit() != Cut.Unit.AUTO) {
-      throw invalid("--as-file: each input is one file and is not cut: choose no way to cut");
+      throw invalid(
+          "--as-file: each input is passed as a whole file: remove the options that split it");
     }
     return new Executable(
         command,

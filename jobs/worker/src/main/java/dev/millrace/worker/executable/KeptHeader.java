@@ -145,7 +145,7 @@ final class KeptHeader extends BlockOutput {
   private static void requireSame(Bytes first, Bytes other) {
     if (!first.equals(other)) {
       throw refusal(
-          "one run begins its output with '%s', and another with '%s'"
+          "one task begins its output with '%s', and another with '%s'"
               .formatted(shown(first), shown(other)));
     }
   }
@@ -160,6 +160,6 @@ final class KeptHeader extends BlockOutput {
   private static MillraceException refusal(String why) {
     return new MillraceException(
         ErrorCode.BAD_INPUT,
-        "--keep-header: " + why + ": let each run print the same header, or leave the option out");
+        "--keep-header: " + why + ": make every task print the same header, or omit the option");
   }
 }

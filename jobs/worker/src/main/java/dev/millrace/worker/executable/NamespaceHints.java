@@ -36,12 +36,12 @@ final class NamespaceHints {
     Matcher path = FIXED_PATH.matcher(lastLine);
     if (path.find()) {
       return Optional.of(
-          "a run has its own %s only under bubblewrap: use $%s instead, or install bubblewrap (see 'millrace doctor')"
+          "%s is only available in the full sandbox: use $%s instead, or see 'millrace doctor' for how to enable the full sandbox"
               .formatted(path.group(), VARIABLES.get(path.group())));
     }
     return restricted && REFUSED.matcher(lastLine).find()
         ? Optional.of(
-            "the restricted sandbox allows no sockets, and no files except the system's, the job's and $TMPDIR: add files with --ship or --with, or install bubblewrap (see 'millrace doctor')")
+            "the restricted sandbox blocks sockets, and only allows access to system files, the job's files and $TMPDIR: add files with --ship or --with, or see 'millrace doctor' for how to enable the full sandbox")
         : Optional.empty();
   }
 }

@@ -81,7 +81,7 @@ final class PrefixedOutput {
         if (bytes[offset + i] == 0) {
           throw new MillraceException(
               ErrorCode.BAD_INPUT,
-              "--header-prefix: the command prints binary data, in which no header can be found: let it print text, and convert that with --reduce");
+              "--header-prefix: the command prints binary data, in which no header can be found: make it print text, and convert the text with --reduce");
         }
       }
       output.write(bytes, offset, length);

@@ -9,7 +9,7 @@ enum ReachedLimit {
   PROCESSES("start fewer processes, or allow more with --processes"),
   SCRATCH("write less to /tmp, or allow more with --scratch"),
   /// The kernel has only this signal for a write to a mapped file that finds no room.
-  MAPPED_FILE("if it maps files in /tmp, allow more with --scratch, and else correct the program"),
+  MAPPED_FILE("if it maps files in /tmp, allow more with --scratch, otherwise fix the program"),
   FILE_SIZE(
       "write smaller files, or allow more with --scratch, or with --memory for shared memory"),
   OPEN_FILES("keep at most 1,024 files open in each process");

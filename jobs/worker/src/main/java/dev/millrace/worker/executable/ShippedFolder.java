@@ -58,7 +58,7 @@ final class ShippedFolder {
       }
     } catch (ZipException | FileAlreadyExistsException | InvalidPathException e) {
       throw folder.refused(
-          "it is no ZIP archive of a folder (%s)"
+          "it is not a ZIP archive of a folder (%s)"
               .formatted(Text.printable(String.valueOf(e.getMessage()))));
     } catch (IOException e) {
       throw new MillraceException(

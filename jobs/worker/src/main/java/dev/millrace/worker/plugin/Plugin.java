@@ -20,7 +20,7 @@ final class Plugin {
   static final int LEFT_BEHIND = 4;
 
   private static final long IDLE_SECONDS = 10;
-  private static final String REMEDY = "report it to the plug-in's maker";
+  private static final String REMEDY = "report it to the plug-in's author";
 
   private final String jar;
   private final ClassLoader loader;

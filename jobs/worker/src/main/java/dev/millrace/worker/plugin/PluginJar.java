@@ -85,7 +85,7 @@ final class PluginJar implements AutoCloseable {
               "it was built for an earlier version of Millrace, with another interface",
               "build it again with millrace-plugin.jar, as docs/plugins.md says, or get a newer one");
         }
-        throw unusable("it has no " + SERVICE, "name the classes of its instructions there");
+        throw unusable("it has no " + SERVICE, "specify the classes of its instructions there");
       }
       long version = version(file);
       URL[] urls = {file.toUri().toURL()};
@@ -217,7 +217,7 @@ final class PluginJar implements AutoCloseable {
       return message.startsWith(prefix) ? message.substring(prefix.length()) : message;
     }
     String chain = thrown.chain().replace(SERVICE_ERROR, "");
-    String remedy = "report it to its maker";
+    String remedy = "report it to its author";
     if (chain.contains("UnsupportedClassVersionError")) {
       remedy = "build it for Java " + Runtime.version().feature();
     } else if (chain.contains("NoClassDefFoundError") || chain.endsWith(" not found")) {

@@ -85,7 +85,9 @@ public final class Plugins implements AutoCloseable {
     try {
       if (!hasRoom) {
         throw new PluginJar.Unusable(
-            "there are " + JARS + " before it: remove those that no one needs", null, Set.of());
+            "the limit of " + JARS + " plug-ins has been reached: remove any that you don't need",
+            null,
+            Set.of());
       }
       PluginJar jar = PluginJar.open(file, timeouts);
       jars.add(jar); // closed with the others, even when it is left out

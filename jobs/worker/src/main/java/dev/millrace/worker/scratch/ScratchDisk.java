@@ -24,14 +24,14 @@ public record ScratchDisk(Path folder, LongUnaryOperator headRoom) {
   MillraceException full() {
     return new MillraceException(
         ErrorCode.DISK_FULL,
-        "scratch in %s: the rest of this disk is kept for the store: make room, or name another disk in compute.scratch-folder"
+        "scratch in %s: the remaining disk space is reserved for the store: free up space, or specify another disk in compute.scratch-folder"
             .formatted(folder));
   }
 
   MillraceException failed(IOException cause) {
     return new MillraceException(
         ErrorCode.IO_ERROR,
-        "scratch in %s: %s: check this disk, or name another one in compute.scratch-folder"
+        "scratch in %s: %s: check this disk, or specify another one in compute.scratch-folder"
             .formatted(folder, cause),
         cause);
   }

@@ -64,7 +64,7 @@ final class ViewCopy {
   private static MillraceException failed(Path folder, IOException e) {
     return new MillraceException(
         ErrorCode.IO_ERROR,
-        "copy of stored files in %s: %s: make room there, or let the worker use FUSE (see 'millrace doctor')"
+        "copy of stored files in %s: %s: free up space there, or let the worker use FUSE (see 'millrace doctor')"
             .formatted(folder, e.getMessage()),
         e);
   }

@@ -202,7 +202,7 @@ final class EnvironmentsTest {
     ObjectRef archive = packed("");
     assertThatThrownBy(() ->
             use(new Environments(sandbox, total -> total, Environments.MAX_IDLE_BYTES), archive))
-        .hasMessageContaining("is kept for the store");
+        .hasMessageContaining("is reserved for the store");
   }
 
   @Test
@@ -219,12 +219,12 @@ final class EnvironmentsTest {
       quoteCharacter = '`',
       value = {
         "mkdir conda-meta; echo '\"subdir\": \"linux-s390x\"' > conda-meta/a.json | it is for linux-s390x, and this worker is linux-",
-        "mkdir -p conda-meta etc/conda/activate.d; echo exit 0 > etc/conda/activate.d/a.sh | ends its shell",
+        "mkdir -p conda-meta etc/conda/activate.d; echo exit 0 > etc/conda/activate.d/a.sh | exits the shell",
         "rmdir bin | it has no folder bin",
         "touch pyvenv.cfg; ln -s /usr/bin/python0.9 bin/python | lacks the version of Python",
-        "echo /proc/self/x > .millrace-prefixes | a path that the sandbox needs itself",
-        "echo /opt/../env/x > .millrace-prefixes | a path that the sandbox needs itself",
-        "truncate -s 17G a b; exec tar cS . | it has more than 32"
+        "echo /proc/self/x > .millrace-prefixes | a path that the sandbox reserves",
+        "echo /opt/../env/x > .millrace-prefixes | a path that the sandbox reserves",
+        "truncate -s 17G a b; exec tar cS . | it is larger than 32"
       })
   void whatThisWorkerCannotRunIsRefused(String script, String message) throws Exception {
     ObjectRef archive = packed(script);

@@ -155,8 +155,7 @@ final class FolderFilesTest {
   @Test
   void aFolderThatIsGoneFailsAndIsNamed() {
     String why =
-        "program over 'file 0': its output folder is gone, or a link stands in its place: leave a"
-            + " folder there";
+        "program over 'file 0': its output folder was deleted or replaced with a link: leave a folder there";
     for (String end :
         List.of(
             "",
@@ -177,7 +176,7 @@ final class FolderFilesTest {
   void aNameThatIsTooLongForAKeyIsRefused() {
     String deep =
         "d=$(printf 'n%.0s' {1..250}); d=$d/$d/$d/$d; mkdir -p $d; touch $d/one-name-that-is-too-long";
-    assertFails(deep, ErrorCode.INVALID_KEY, "'nnn", "more than the 1024 allowed");
+    assertFails(deep, ErrorCode.INVALID_KEY, "'nnn", "but the limit is 1024");
     assertFails(
         "for ((i = 0; i < 400; i++)); do mkdir d; cd d; done; d=$(printf 'n%.0s' {1..250});"
             + " for ((i = 0; i < 300; i++)); do mkdir $d; cd $d; done; touch file",

@@ -98,7 +98,7 @@ final class RecordsTest {
       assertThatThrownBy(
               () -> answer(command("sed 1d", TABLE).with(KEEP), cuts, "h\n1\n", "h\n2\n"))
           .hasMessageStartingWith(
-              "--keep-header: one run begins its output with '1', and another with '2'");
+              "--keep-header: one task begins its output with '1', and another with '2'");
     }
     assertThatThrownBy(() -> answer(command("cat", Cut.AUTO).with(KEEP), "h\n"))
         .hasMessageContaining("it needs --header N");

@@ -78,7 +78,7 @@ final class SandboxedFilesTest {
   void aFolderThatWasExchangedIsNotFollowed() {
     assertThatThrownBy(
             () -> files("echo x > a; rm -r /tmp/out; ln -s /etc /tmp/out", JobOptions.USUAL))
-        .hasMessageContaining("its output folder is gone, or a link stands in its place");
+        .hasMessageContaining("its output folder was deleted or replaced with a link");
   }
 
   @Test
@@ -88,7 +88,7 @@ final class SandboxedFilesTest {
       assertThat(files(replaced.replace("OUT", folder), JobOptions.USUAL))
           .isEqualTo(Map.of("b", "x\n"));
       assertThatThrownBy(() -> files("cat > a; rm -rf " + folder, JobOptions.USUAL))
-          .hasMessageContaining("its output folder is gone");
+          .hasMessageContaining("its output folder was deleted");
     }
   }
 

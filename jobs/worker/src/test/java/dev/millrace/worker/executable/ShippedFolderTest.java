@@ -37,7 +37,8 @@ final class ShippedFolderTest {
   @Test
   void aWrongArchiveLeavesNothing() {
     assertThatThrownBy(() -> unpack("a", "../b")).hasMessageContaining("'../b' leads out of it");
-    assertThatThrownBy(() -> unpack("a", "a/b")).hasMessageContaining("no ZIP archive of a folder");
+    assertThatThrownBy(() -> unpack("a", "a/b"))
+        .hasMessageContaining("not a ZIP archive of a folder");
 
     assertThat(folder.toFile().list()).containsExactly("archive");
   }

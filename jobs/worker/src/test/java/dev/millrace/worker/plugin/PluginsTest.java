@@ -283,7 +283,7 @@ final class PluginsTest {
         "org/example/Helper",
         "put all classes that it needs into the jar");
     assertLeftOut(
-        new SourceJar().entry(PluginJar.SERVICE, "no class name\n"), "report it to its maker");
+        new SourceJar().entry(PluginJar.SERVICE, "no class name\n"), "report it to its author");
   }
 
   @Test

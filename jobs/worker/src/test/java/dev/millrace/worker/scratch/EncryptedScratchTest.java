@@ -91,7 +91,7 @@ final class EncryptedScratchTest {
     HEAD_ROOM.set(folder.toFile().getTotalSpace());
     try {
       assertThatThrownBy(() -> run(ON_DISK, "echo x > a || true"))
-          .hasMessageContainingAll("kept for the store", "compute.scratch-folder");
+          .hasMessageContainingAll("reserved for the store", "compute.scratch-folder");
     } finally {
       HEAD_ROOM.set(0);
     }

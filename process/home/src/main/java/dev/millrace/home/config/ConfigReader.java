@@ -173,7 +173,8 @@ public final class ConfigReader {
   private void takeSignIn(String path, JsonNode node) {
     List<JsonNode> lines = node.isArray() ? node.valueStream().toList() : List.of(node);
     if (!lines.stream().allMatch(line -> line.isTextual() || line.isIntegralNumber())) {
-      throw wrong(path + " is not text, a whole number or a list of texts", "write it in quotes");
+      throw wrong(
+          path + " must be a string, an integer or a list of strings", "write it in quotes");
     }
     String text = lines.stream().map(JsonNode::asText).collect(Collectors.joining("\n"));
     try {
@@ -223,7 +224,7 @@ public final class ConfigReader {
     }
     if (!isAbsolutePath(folder)) {
       throw wrong(
-          "compute.scratch-folder is not an absolute path", "write one such as \"/mnt/fast\"");
+          "compute.scratch-folder is not an absolute path", "use a value such as \"/mnt/fast\"");
     }
     return Optional.of(Path.of(folder));
   }
@@ -240,7 +241,8 @@ public final class ConfigReader {
     String address = text(ConfigKey.ALERTS_EMAIL);
     if (!address.equals("none")) {
       if (!address.matches("\\w[\\w.+-]*(@[\\w.-]+)?")) {
-        throw wrong("alerts.email is not one address", "write one such as \"admin@example.org\"");
+        throw wrong(
+            "alerts.email must be a single address", "use a value such as \"admin@example.org\"");
       }
       channels.add(new Mail(address, Mail.SENDMAIL));
     }
@@ -251,8 +253,8 @@ public final class ConfigReader {
     return WebhookClient.parse(text)
         .orElseThrow(() ->
             wrong(
-                "alerts.webhook is not a URL without a user",
-                "write one such as \"https://example.org/hook\""));
+                "alerts.webhook must be a URL without a user name",
+                "use a value such as \"https://example.org/hook\""));
   }
 
   private WebhookFormat webhookFormat() {
@@ -262,7 +264,7 @@ public final class ConfigReader {
         .orElseThrow(() ->
             wrong(
                 "alerts.format is not known",
-                "write one of "
+                "use one of "
                     + Stream.of(WebhookFormat.values())
                         .map(WebhookFormat::word)
                         .collect(Collectors.joining(", "))));
@@ -274,7 +276,7 @@ public final class ConfigReader {
       if (!SiteConfig.isHost(name)) {
         throw wrong(
             "api.names has '" + Text.printable(name) + "', which is not a host name",
-            "write one such as \"files.example.org\", without a port");
+            "use a value such as \"files.example.org\", without a port");
       }
     }
     Optional<URI> url =
@@ -283,8 +285,8 @@ public final class ConfigReader {
                 BaseUrl.parse(text)
                     .orElseThrow(() ->
                         wrong(
-                            "api.url is not an address with at most a plain path outside /api",
-                            "write one such as \"https://files.example.org\" or \"https://example.org/millrace\"")));
+                            "api.url must be a URL, optionally with a simple path outside /api",
+                            "use a value such as \"https://files.example.org\" or \"https://example.org/millrace\"")));
     Optional<Path> certificate = unlessAuto(ConfigKey.API_CERTIFICATE).map(file::resolveSibling);
     Optional<Path> key = unlessAuto(ConfigKey.API_KEY).map(file::resolveSibling);
     if (key.isPresent() && certificate.isEmpty()) {
@@ -301,7 +303,7 @@ public final class ConfigReader {
 
   private boolean isOn(ConfigKey key) {
     if (!text(key).matches("on|off")) {
-      throw wrong(key.path() + " has an unknown value", "write on or off");
+      throw wrong(key.path() + " has an unknown value", "use on or off");
     }
     return text(key).equals("on");
   }
@@ -316,12 +318,12 @@ public final class ConfigReader {
             .toList();
     if (!domains.stream().allMatch(SiteConfig::isHost)) {
       throw wrong(
-          "s3.domains has something that is not a host name",
-          "write one such as \"s3.example.org\", without a port");
+          "s3.domains contains an invalid host name",
+          "use a value such as \"s3.example.org\", without a port");
     }
     String dialect = text(ConfigKey.S3_DIALECT);
     if (!dialect.matches("aws|minio")) {
-      throw wrong("s3.dialect has an unknown value", "write aws or minio");
+      throw wrong("s3.dialect has an unknown value", "use aws or minio");
     }
     return new S3Config(
         unlessAuto(ConfigKey.S3_HOST),
@@ -338,8 +340,8 @@ public final class ConfigReader {
             SiteConfig.origin(text)
                 .orElseThrow(() ->
                     wrong(
-                        key.path() + " is not an address without a path",
-                        "write one such as \"https://files.example.org\"")));
+                        key.path() + " must be a URL without a path",
+                        "use a value such as \"https://files.example.org\"")));
   }
 
   private Optional<String> unlessAuto(ConfigKey key) {
@@ -352,7 +354,7 @@ public final class ConfigReader {
       return List.of();
     }
     if (!value.isArray() || !value.valueStream().allMatch(JsonNode::isTextual)) {
-      throw wrong(key.path() + " is not a list of texts", "write [\"first\", \"second\"]");
+      throw wrong(key.path() + " must be a list of strings", "write [\"first\", \"second\"]");
     }
     return value.valueStream().map(JsonNode::textValue).toList();
   }
@@ -378,7 +380,7 @@ public final class ConfigReader {
           case "auto" -> Optional.empty();
           default ->
               throw wrong(
-                  ConfigKey.DATA_TLS.path() + " has an unknown value", "write on, off or auto");
+                  ConfigKey.DATA_TLS.path() + " has an unknown value", "use on, off or auto");
         });
   }
 
@@ -396,7 +398,7 @@ public final class ConfigReader {
     }
     throw wrong(
         ConfigKey.GATEWAYS.path() + " is not a range within 0.." + MonitorConfig.MAX_GATEWAYS,
-        "write one such as \"1..3\"");
+        "use a value such as \"1..3\"");
   }
 
   private Optional<String> textIfSet(ConfigKey key) {
@@ -413,7 +415,7 @@ public final class ConfigReader {
       return key.defaultText();
     }
     if (!value.isTextual() || value.textValue().isBlank()) {
-      throw wrong(key.path() + " is not text", "write it in quotes");
+      throw wrong(key.path() + " must be a string", "write it in quotes");
     }
     return value.textValue();
   }
@@ -429,12 +431,12 @@ public final class ConfigReader {
     } else if (value.isTextual() && bytes) {
       number = size(key, value.textValue());
     } else {
-      throw wrong(key.path() + " is not a number", "write " + key.unit().number());
+      throw wrong(key.path() + " is not a number", "use " + key.unit().number());
     }
     if (number < key.least() || number > key.most()) {
       throw wrong(
           key.path() + " = " + number + " is out of range",
-          "write a number from " + key.least() + " to " + key.most() + key.unit().of());
+          "use a number from " + key.least() + " to " + key.most() + key.unit().of());
     }
     return number;
   }
@@ -445,7 +447,7 @@ public final class ConfigReader {
     } catch (MillraceException _) {
       throw wrong(
           key.path() + " = '" + Text.printable(text) + "' is not a size",
-          "write " + key.unit().number());
+          "use " + key.unit().number());
     }
   }
 
@@ -462,7 +464,7 @@ public final class ConfigReader {
       if (!entry.isTextual() || !isAbsolutePath(entry.textValue())) {
         throw wrong(
             key.path() + " has an entry that is not an absolute path",
-            "write an absolute path such as \"/first/folder\"");
+            "use an absolute path such as \"/first/folder\"");
       }
       paths.add(Path.of(entry.textValue()));
     }

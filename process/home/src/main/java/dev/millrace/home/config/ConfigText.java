@@ -78,7 +78,7 @@ final class ConfigText {
       case Character.SPACE_SEPARATOR -> " ";
       case Character.FORMAT -> "";
       case Character.INITIAL_QUOTE_PUNCTUATION, Character.FINAL_QUOTE_PUNCTUATION ->
-          throw foreign(text, token, "write straight quotes (\")");
+          throw foreign(text, token, "use straight quotes (\")");
       default -> throw foreign(text, token, "type that line again, with text in quotes (\")");
     };
   }

@@ -44,7 +44,7 @@ public final class StoreSettings {
       }
       if (own.containsKey(key.path())) {
         notes.add(
-            "%s stays as %s sets it, though the saved store had %s"
+            "%s keeps the value set in %s, although the backup had %s"
                 .formatted(
                     key.path(),
                     file,
@@ -58,7 +58,7 @@ public final class StoreSettings {
     if (!added.isEmpty()) {
       write(file, toml, notes);
       notes.add(
-          "these settings of the saved store are in %s, and every master of a cluster needs them: %s"
+          "these settings from the backup were written to %s, and must be set on every master in a cluster: %s"
               .formatted(file, String.join(", ", added)));
     }
     return notes;

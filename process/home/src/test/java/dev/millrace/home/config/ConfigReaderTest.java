@@ -90,24 +90,24 @@ final class ConfigReaderTest {
       delimiter = '|',
       value = {
         "api.prot = 1|unknown key 'api.prot'",
-        "api.port = 70000|api.port = 70000 is out of range: write a number from 0 to 65535",
-        "api.port = 'x'|api.port is not a number: write a whole number",
-        "storage.volume-size = true|write a size, such as 64MiB",
-        "catalog.backup-every = 'x'|write a whole number of seconds",
-        "api.names = 'a'|api.names is not a list of texts",
+        "api.port = 70000|api.port = 70000 is out of range: use a number from 0 to 65535",
+        "api.port = 'x'|api.port is not a number: use a whole number",
+        "storage.volume-size = true|use a size, such as 64MiB",
+        "catalog.backup-every = 'x'|use a whole number of seconds",
+        "api.names = 'a'|api.names must be a list of strings",
         "api.names = ['a:1']|not a host name",
-        "api.url = 'https://a.example/api'|api.url is not an address",
-        "api.url = 'https://a.example/a/../b?c'|api.url is not an address",
-        "s3.url = 'https://a.example/files'|s3.url is not an address without a path",
-        "api.url = 'a.example'|api.url is not an address",
-        "api.plain-http = 'no'|write on or off",
+        "api.url = 'https://a.example/api'|api.url must be a URL",
+        "api.url = 'https://a.example/a/../b?c'|api.url must be a URL",
+        "s3.url = 'https://a.example/files'|s3.url must be a URL without a path",
+        "api.url = 'a.example'|api.url must be a URL",
+        "api.plain-http = 'no'|use on or off",
         "api.key = 'key.pem'|api.key is set without api.certificate",
-        "api.host = 1|api.host is not text",
+        "api.host = 1|api.host must be a string",
         "storage.disks = ['relative']|not an absolute path",
         "storage.volume-size = '1KiB'|out of range",
         "storage.volume-size = '1,5GiB'|storage.volume-size = '1,5GiB' is not a size",
         "storage.disks = [\"/a\\u0000\"]|not an absolute path",
-        "api.host = “a”|line 1 has the character U+201C (left double quotation mark): write straight",
+        "api.host = “a”|line 1 has the character U+201C (left double quotation mark): use straight",
         "api.host = \"a”|U+201D (right double quotation mark)",
         "compute.keep–results = 1|U+2013 (en dash)",
         "api.port = |not TOML, line 1"
@@ -169,9 +169,9 @@ final class ConfigReaderTest {
             """
             # Configuration
 
-            The settings are in the file `millrace.toml` in `MILLRACE_HOME`. Every key is optional. \
-            The node does not start when the file has an unknown key, a wrong type or a value out of \
-            range. Sizes can be written as `"64MiB"`. The file may be UTF-8 or UTF-16, with or \
+            Millrace reads its settings from `millrace.toml` in `MILLRACE_HOME`. Every key is optional. \
+            The node refuses to start if the file contains an unknown key, a value of the wrong type or \
+            a value that is out of range. Sizes can be written as `"64MiB"`. The file may be UTF-8 or UTF-16, with or \
             without a byte-order mark.
 
             | key | unit | default | range | meaning |
@@ -194,9 +194,9 @@ final class ConfigReaderTest {
 
 ## Signing in
 
-A gateway copies these keys into the catalog when it starts ([sign-in.md](../sign-in.md#settings)).
+A gateway copies these keys into the catalog when it starts (see [Signing in](../sign-in.md#settings)).
 
-| key | default | what | meaning |
+| key | default | console label | meaning |
 |---|---|---|---|
 """);
     for (SignInKey key : SignInKey.values()) {

@@ -132,7 +132,7 @@ public final class FileRestore {
     if (request.versions() && replacesForGood()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "bucket '%s': it keeps no versions: leave the earlier versions out, or choose another bucket"
+          "bucket '%s': it keeps no versions: omit the earlier versions, or choose another bucket"
               .formatted(selection.to().bucket()));
     }
     Bucket saved = files.bucket(selection.from().bucket());
@@ -304,14 +304,14 @@ public final class FileRestore {
     if (destroys && !request.replace()) {
       tally.fail(
           name
-              + ": the store has another file there, and its bucket keeps no versions: put it into another folder, or allow replacing (--replace)");
+              + ": a different file already exists there, and the bucket is unversioned: restore to another folder, or allow overwriting (--replace)");
       return;
     }
     missing.add(saved);
     if (missing.stream().anyMatch(it -> needsCustomer(it.stored()))) {
       tally.fail(
           name
-              + ": it needs a customer's key (SSE-C): restore the store into an empty home to read it");
+              + ": it needs a customer-provided key (SSE-C): restore the store into an empty home to read it");
       return;
     }
     Consequence consequence =
@@ -363,7 +363,7 @@ public final class FileRestore {
     if (needsCustomer(version.stored())) {
       tally.note(
           Text.printable(version.bucket() + "/" + version.key())
-              + ": it needs a customer's key (SSE-C), so it was not read: 'millrace scrub' checks it");
+              + ": it needs a customer-provided key (SSE-C), so it was not read: 'millrace scrub' checks it");
       return true;
     }
     if (request.dryRun() && request.cutoff().isPresent()) {
@@ -404,7 +404,7 @@ public final class FileRestore {
     if (bucket.isEmpty()) {
       bucket = Optional.of(store.files().createBucket(place.bucket(), Optional.empty()));
       tally.note(
-          "made the bucket '%s', without the rules and rights of an earlier one"
+          "created the bucket '%s' without its previous rules and permissions"
               .formatted(place.bucket()));
     }
     List<StoredVersion> written = new ArrayList<>();
@@ -461,7 +461,7 @@ public final class FileRestore {
           switch (e.code()) {
             case PRECONDITION_FAILED, NO_SUCH_KEY, NO_SUCH_VERSION ->
                 name
-                    + ": someone has changed the destination in the meantime: check it, and put it back again";
+                    + ": someone has changed the destination in the meantime: check it, and restore it again";
             case CORRUPT_DATA -> String.valueOf(e.getMessage());
             case INVALID_KEY, OBJECT_LOCKED -> name + ": " + e.getMessage();
             default -> throw e;

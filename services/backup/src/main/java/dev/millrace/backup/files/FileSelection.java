@@ -30,13 +30,13 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
           ErrorCode.TOO_LARGE, "selection: it has too many names: select fewer, or their folder");
     }
     if (to.bucket().system()) {
-      throw invalid(request.to(), "this bucket belongs to Millrace: choose another");
+      throw invalid(request.to(), "this bucket is reserved for Millrace: choose another");
     }
     if (from.folder() != to.folder()) {
       throw invalid(
           request.to(),
           from.folder()
-              ? "a folder goes into a folder: end its name with /"
+              ? "the destination of a folder must be a folder: end its name with /"
               : "a file needs a name: add one");
     }
     if (!from.folder() && !request.names().isEmpty()) {

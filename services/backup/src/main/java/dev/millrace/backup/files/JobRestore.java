@@ -61,7 +61,7 @@ final class JobRestore {
     }
     if (lost > 0) {
       notes.accept(
-          "the inputs of some results are unknown, so an erasure can't follow them: repeat this after 'millrace upgrade finish', or with an older snapshot");
+          "the inputs of some results are unknown, so erasing an input won't find them: repeat this after 'millrace upgrade finish', or with an older snapshot");
     }
   }
 

@@ -73,7 +73,7 @@ public final class ErasureLog {
                 .filter(added -> !added.isEmpty())
                 .isPresent())
         .map(earlier ->
-            "erasures wait for the object lock of this target: until %s, the erased files can be restored from earlier snapshots"
+            "erasures are delayed by this target's object lock: until %s, the erased files can be restored from earlier snapshots"
                 .formatted(Instant.ofEpochSecond(earlier.untilMillis() / 1000)));
   }
 
@@ -86,7 +86,7 @@ public final class ErasureLog {
           .target()
           .failure(
               ErrorCode.CORRUPT_DATA,
-              "what was erased is not known, because neither %s nor the newest snapshot can be read: check the disk or the share, or use another target"
+              "what was erased is not known, because neither %s nor the newest snapshot can be read: check the disk or network share, or use another target"
                   .formatted(FILE));
     }
     return ErasedList.of(pages.records(newest)).plus(foreign(newest));

@@ -290,7 +290,7 @@ public final class Repository {
     if (found == Integrity.INTACT && file.equals(BackupTarget.MARKER)) {
       throw target.failure(
           ErrorCode.KEY_WRONG,
-          "its backups have another recovery key: check that this is the right disk or bucket, and the right key");
+          "its backups use a different recovery key: check that this is the right disk or bucket, and the right key");
     }
     return Copy.GARBLED;
   }
@@ -305,7 +305,8 @@ public final class Repository {
   public MillraceException unreadable(String file) {
     return target.failure(
         ErrorCode.IO_ERROR,
-        file + " can't be read, and stays as it is: check the disk or the share, and try again");
+        file
+            + " can't be read, and was left unchanged: check the disk or network share, and try again");
   }
 
   /// Remembers damage.

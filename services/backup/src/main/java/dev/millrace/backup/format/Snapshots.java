@@ -107,7 +107,7 @@ public final class Snapshots {
     return repository
         .target()
         .failure(
-            ErrorCode.NO_SUCH_RECORD, "it has no snapshot: make one with 'millrace backup run'");
+            ErrorCode.NO_SUCH_RECORD, "it has no snapshot: create one with 'millrace backup run'");
   }
 
   /// The snapshots, with the losses that the last task has found.
@@ -135,7 +135,7 @@ public final class Snapshots {
         .target()
         .failure(
             ErrorCode.CORRUPT_DATA,
-            "the file of snapshot %s can't be read: check the disk or the share, or choose another one with --snapshot"
+            "the file of snapshot %s can't be read: check the disk or network share, or choose another one with --snapshot"
                 .formatted(id));
   }
 

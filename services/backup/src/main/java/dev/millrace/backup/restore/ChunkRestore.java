@@ -72,7 +72,7 @@ public final class ChunkRestore {
     return missing.get() == 0
         ? Optional.empty()
         : Optional.of(
-            "restore: the backup lacks %s chunks, and everything else is restored: 'millrace health --lost' names the files"
+            "restore: the backup is missing %s chunks, but everything else was restored: run 'millrace health --lost' to list the affected files"
                 .formatted(missing));
   }
 

@@ -65,7 +65,7 @@ final class LaterErasures {
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR,
-          "folder " + scratch + ": " + e.getMessage() + ": make room for temporary files there",
+          "folder " + scratch + ": " + e.getMessage() + ": free up space for temporary files there",
           e);
     }
   }

@@ -50,7 +50,7 @@ final class RestoredState {
     long stopped = stopJobs();
     if (stopped > 0) {
       notes.add(
-          "jobs that were running are stopped (%s): 'millrace retry JOB' runs one again"
+          "jobs that were running have been stopped (%s): rerun them with 'millrace retry JOB'"
               .formatted(stopped));
     }
     long destroyed = RestoredErasures.apply(catalog, erased, keys, ids, clock);
@@ -94,7 +94,7 @@ final class RestoredState {
           new CatalogCommand.EndJob(
               job,
               JobState.FAILED,
-              "job: it was running when the backup was made from which this store was restored: run it again with 'millrace retry %s'"
+              "job: it was still running when the restored backup was taken: run it again with 'millrace retry %s'"
                   .formatted(job),
               List.of(),
               false,

@@ -45,13 +45,13 @@ final class SnapshotCatalog {
       List<BucketName> unnamed =
           catalog.rows().replaceLost(snapshot.featureFormat(), snapshot.createdMillis());
       failures.add(
-          "restore: the backup has lost some of its accounts, rules or jobs%s: try another snapshot or target, or check rights and policies before you resume"
+          "restore: the backup has lost some of its accounts, rules or jobs%s: try another snapshot or target, or check permissions and policies before you resume"
               .formatted(unnamed.isEmpty() ? "" : ", and the names of the buckets " + unnamed));
     }
     gaps.describe()
         .ifPresent(gap ->
             failures.add(
-                "restore: the backup has lost the versions %s, and everything else is restored: try another snapshot or target"
+                "restore: the backup has lost the versions %s, but everything else was restored: try another snapshot or target"
                     .formatted(gap)));
     return failures;
   }

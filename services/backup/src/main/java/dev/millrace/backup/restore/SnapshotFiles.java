@@ -151,9 +151,12 @@ public final class SnapshotFiles implements AutoCloseable {
   private String lackOfRows() {
     return unread()
         .map(file ->
-            "the target can't read %s, which may be intact: check the disk or the share, and try again"
+            "the target can't read %s, which may be intact: check the disk or network share, and try again"
                 .formatted(file))
-        .orElse("snapshot " + snapshot.id() + " has lost rows: try another snapshot or target");
+        .orElse(
+            "snapshot "
+                + snapshot.id()
+                + " is missing some catalog records: try another snapshot or target");
   }
 
   /// The buckets whose rows can be read. They are in one run of pages, which is sought as by
@@ -265,7 +268,7 @@ public final class SnapshotFiles implements AutoCloseable {
                 ErrorCode.CORRUPT_DATA,
                 Text.printable(version.bucket() + "/" + version.key())
                     + (unread().isPresent()
-                        ? ": a part of it can't be read: check the disk or the share, or try another target"
+                        ? ": a part of it can't be read: check the disk or network share, or try another target"
                         : ": the backup lacks a part of it: try another target"));
           }
         }

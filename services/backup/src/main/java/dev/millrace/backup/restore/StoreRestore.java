@@ -107,7 +107,7 @@ public final class StoreRestore {
           new RestoredState(catalog, config.ids(), config.clock())
               .establish(restored, ErasureLog.read(index, snapshot), keys));
       ErasureLog.waiting(repository)
-          .ifPresent(it -> notes.add(it + ": repeat those that were meant in this store"));
+          .ifPresent(it -> notes.add(it + ": repeat any intended erasures in this store"));
       place
           .disks()
           .ifPresent(disks -> {
@@ -123,7 +123,7 @@ public final class StoreRestore {
           .firstUnreadable()
           .ifPresent(file ->
               failures.add(
-                  "restore: %s could not be read, so the target may still have what is missing: check the disk or the share, and restore into another empty home"
+                  "restore: %s could not be read, so the target may still have what is missing: check the disk or network share, and restore into another empty home"
                       .formatted(file)));
     }
     if (!repository.damage().isEmpty()) {

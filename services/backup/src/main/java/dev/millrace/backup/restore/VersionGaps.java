@@ -73,12 +73,12 @@ final class VersionGaps {
     if (where.isPresent()) {
       throw new MillraceException(
           ErrorCode.CORRUPT_DATA,
-          "%s the versions %s, and gave all other files: %stry another snapshot or target"
+          "%s the versions %s, but all other files were restored: %stry another snapshot or target"
               .formatted(
                   unread.isPresent() ? "backup: it can't read" : "backup: it has lost",
                   where.get(),
                   unread
-                      .map(file -> "check " + file + " on the disk or the share, or ")
+                      .map(file -> "check " + file + " on the disk or network share, or ")
                       .orElse("")));
     }
   }

@@ -57,7 +57,7 @@ final class DamagedFiles {
                   version.id(),
                   Findings.message(
                       repository,
-                      "more files are affected: 'millrace backup get' names each one that it can't restore"));
+                      "more files are affected: 'millrace backup get' lists each one that it can't restore"));
               return List.copyOf(found.values());
             }
             found.putIfAbsent(version.id(), describe(repository, version, state.id()));

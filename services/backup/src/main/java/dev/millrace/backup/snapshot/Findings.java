@@ -26,7 +26,7 @@ public final class Findings {
         : Optional.of(
             message(
                 repository,
-                "snapshots that this store wrote are missing (%s, the newest is %s): if this is an older copy of the target, put the right one back; if it is one of several disks, name it with 'millrace backup init TARGET --disk NAME'; if they are gone for good, run 'millrace backup forget TARGET missing'"
+                "snapshots that this store wrote are missing (%s, the newest is %s): if this is an older copy of the target, put the right one back; if it is one of several disks, name it with 'millrace backup init TARGET --disk NAME'; if they are permanently lost, run 'millrace backup forget TARGET missing'"
                     .formatted(gone.size(), gone.getLast())));
   }
 
@@ -44,14 +44,14 @@ public final class Findings {
     if (unread.isPresent()) {
       return message(
           repository,
-          "snapshot %s may be intact, but %s can't be read: check the disk or the share, and run 'millrace backup verify'. If the fault persists, see 'A bad sector' in docs/backup.md"
+          "snapshot %s may be intact, but %s can't be read: check the disk or network share, and run 'millrace backup verify'. If the fault persists, see 'A bad sector' in docs/backup.md"
               .formatted(snapshot.id(), unread.get()));
     }
-    String forget = "give it up with 'millrace backup forget TARGET " + snapshot.id() + "'";
+    String forget = "delete it with 'millrace backup forget TARGET " + snapshot.id() + "'";
     if (snapshot.summary().isEmpty()) {
       return message(
           repository,
-          "the file of snapshot %s is damaged: check the disk or the share; if it is lost for good, run 'millrace backup run', and then %s"
+          "the file of snapshot %s is damaged: check the disk or network share; if it is permanently lost, run 'millrace backup run', and then %s"
               .formatted(snapshot.id(), forget));
     }
     return message(
@@ -61,7 +61,7 @@ public final class Findings {
                 snapshot.id(),
                 snapshot.absentParts(),
                 snapshot.traced()
-                    ? ", and the snapshot gives all its other files"
+                    ? ", and all other files in the snapshot can be restored"
                     : "; if that does not help, save what you need from it with 'millrace backup get', and only then "
                         + forget));
   }
@@ -72,11 +72,11 @@ public final class Findings {
         file
             + switch (repository.integrity(file)) {
               case INTACT, CORRECTED ->
-                  " is damaged, and nothing is lost yet: run 'millrace backup run', which repairs it, and check the disk";
+                  " is damaged, but nothing is lost yet: run 'millrace backup run' to repair it, and check the disk";
               case LOST ->
                   " is missing or damaged: run 'millrace backup run', which copies what the store still has";
               case UNREADABLE ->
-                  " can't be read, and stays as it is: check the disk or the share. 'millrace backup run' copies what the store still has, and a prune deletes it when no snapshot needs it";
+                  " can't be read, and was left unchanged: check the disk or network share. 'millrace backup run' copies what the store still has, and a prune deletes it when no snapshot needs it";
             });
   }
 

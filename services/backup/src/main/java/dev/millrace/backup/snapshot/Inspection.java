@@ -109,7 +109,7 @@ final class Inspection implements AutoCloseable {
           .target()
           .failure(
               ErrorCode.IO_ERROR,
-              "its list of damaged files can't be read: check the disk or the share, and run 'millrace backup verify'");
+              "its list of damaged files can't be read: check the disk or network share, and run 'millrace backup verify'");
     }
     Optional<String> unreadable =
         newDamage().stream()
@@ -122,7 +122,7 @@ final class Inspection implements AutoCloseable {
             .failure(
                 ErrorCode.IO_ERROR,
                 unreadable.get()
-                    + " can't be read: check the disk or the share, and run 'millrace backup verify'");
+                    + " can't be read: check the disk or network share, and run 'millrace backup verify'");
       }
       var _ = write(noted().snapshots());
       throw repository.unreadable(unreadable.get());

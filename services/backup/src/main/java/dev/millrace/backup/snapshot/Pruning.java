@@ -179,11 +179,12 @@ public final class Pruning {
             ErrorCode.IO_ERROR, Findings.damaged(repository, state) + ". Nothing was deleted");
       }
       if (!held && !state.damaged()) {
-        throw stays(id, "has lost nothing, so it stays: only a prune removes it");
+        throw stays(id, "is intact, so it was kept: use prune to remove intact snapshots");
       }
       if (others.stream().allMatch(SnapshotState::damaged)) {
         throw stays(
-            id, "stays, because no other one is undamaged: make one with 'millrace backup run'");
+            id,
+            "was kept because there is no other undamaged snapshot: create one with 'millrace backup run'");
       }
       delete(List.of(id));
       known.found(others);

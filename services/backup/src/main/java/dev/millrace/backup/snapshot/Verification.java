@@ -60,7 +60,7 @@ public final class Verification {
       return Optional.of(
           Findings.message(
               repository,
-              "a reader has met damage that is not recorded: run 'millrace backup verify'"));
+              "damage was found while reading, but has not been recorded: run 'millrace backup verify'"));
     }
   }
 

@@ -36,7 +36,7 @@ public interface BackupTarget {
     }
     if (!address.startsWith("/") || address.contains("\0")) {
       throw MillraceException.invalid(
-          "backup target '%s': not a full path or a URL: write /FOLDER or http[s]://HOST/BUCKET"
+          "backup target '%s': not a full path or a URL: use /FOLDER or http[s]://HOST/BUCKET"
               .formatted(Text.printable(address)));
     }
     return new FolderTarget(Path.of(address).normalize());
@@ -97,13 +97,13 @@ public interface BackupTarget {
   default MillraceException absent() {
     return failure(
         ErrorCode.NO_SUCH_FILE,
-        "no backup is there: check the address, and that its disk is plugged in and mounted");
+        "no backup was found: check the address, and that its disk is plugged in and mounted");
   }
 
   /// The failure for a place without room.
   default MillraceException full() {
     return failure(
         ErrorCode.DISK_FULL,
-        "it is full, and its earlier snapshots are unharmed: free space there, or see what 'millrace backup prune --dry-run' would remove");
+        "it is full, but its earlier snapshots are intact: free space there, or see what 'millrace backup prune --dry-run' would remove");
   }
 }

@@ -197,9 +197,9 @@ final class FolderTarget implements BackupTarget {
       case AccessDeniedException _ ->
           failure(
               ErrorCode.ACCESS_DENIED,
-              "permission denied: let the user who runs Millrace read and write it");
+              "permission denied: give the user that runs Millrace read and write access");
       case FileAlreadyExistsException _ ->
-          failure(ErrorCode.INVALID_ARGUMENT, "it is not a folder: name a folder");
+          failure(ErrorCode.INVALID_ARGUMENT, "it is not a folder: specify a folder");
       default ->
           failure(
               ErrorCode.IO_ERROR,

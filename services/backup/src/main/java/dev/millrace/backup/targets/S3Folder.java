@@ -106,12 +106,12 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
       return target.failure(
           ErrorCode.BAD_INPUT,
           refusal.failure().getMessage()
-              + ". A backup needs a storage class that can be read at once");
+              + ". A backup needs a storage class that can be read immediately");
     }
     if (refusal.status() == 401 || refusal.status() == 403) {
       return target.failure(
           ErrorCode.ACCESS_DENIED,
-          refusal.said() + ": check the access key, its rights on the bucket, and the clocks");
+          refusal.said() + ": check the access key, its permissions on the bucket, and the clocks");
     }
     return target.failure(
         refusal.temporary() ? ErrorCode.IO_ERROR : ErrorCode.BAD_INPUT,

@@ -101,11 +101,11 @@ record S3Locks(S3Folder folder, Clock clock) {
   private static Optional<String> warning(Setting setting) {
     if (!setting.known) {
       return Optional.of(
-          "the key may not read whether the bucket has object lock, so no lock is extended: allow s3:GetBucketObjectLockConfiguration");
+          "the key isn't allowed to read the bucket's object lock configuration, so locks can't be extended: allow s3:GetBucketObjectLockConfiguration");
     }
     return setting.enabled && setting.period.isEmpty()
         ? Optional.of(
-            "the bucket has object lock, but locks no new file: give it a default retention at its server")
+            "the bucket has object lock enabled, but new files aren't locked: set a default retention period on the server")
         : Optional.empty();
   }
 
@@ -215,7 +215,7 @@ record S3Locks(S3Folder folder, Clock clock) {
             .target()
             .failure(
                 ErrorCode.ACCESS_DENIED,
-                refusal.said() + ": the bucket has object lock, so allow the key " + right)
+                refusal.said() + ": the bucket has object lock, so grant the key " + right)
         : folder.failure(refusal);
   }
 }

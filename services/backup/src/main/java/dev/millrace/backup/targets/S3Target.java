@@ -66,11 +66,11 @@ final class S3Target implements BackupTarget {
         address
             .bucket()
             .orElseThrow(
-                () -> failure(ErrorCode.INVALID_ARGUMENT, "it names no bucket: add /BUCKET"));
+                () -> failure(ErrorCode.INVALID_ARGUMENT, "the URL has no bucket: add /BUCKET"));
     if (!variables.keySet().containsAll(List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"))) {
       throw failure(
           ErrorCode.CONFIGURATION,
-          "no access key: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to a key of that server");
+          "no access key: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to credentials for that server");
     }
     var access = ServerAccess.of(address, name -> Optional.ofNullable(variables.get(name)));
     var client = new S3Client(address.server(), access, clock, pause.andThen(_ -> check.run()));
@@ -79,7 +79,7 @@ final class S3Target implements BackupTarget {
     this.locks = new S3Locks(folder, clock);
     String asOf = variables.getOrDefault(S3Address.AS_OF, "");
     if (!asOf.matches("(-?\\d{1,18})?")) {
-      throw failure(ErrorCode.INVALID_ARGUMENT, S3Address.AS_OF + " is not a time: leave it out");
+      throw failure(ErrorCode.INVALID_ARGUMENT, S3Address.AS_OF + " is not a time: remove it");
     }
     this.asOfMillis = asOf.isEmpty() ? PRESENT : Long.parseLong(asOf);
   }
@@ -194,14 +194,14 @@ final class S3Target implements BackupTarget {
               || !whole.matches("\\d{1,18}")) {
         throw failure(
             ErrorCode.BAD_INPUT,
-            "its answer is not the part of a file that was asked for: check the URL, and any proxy in front of the server");
+            "its response is not the part of a file that was asked for: check the URL, and any proxy in front of the server");
       }
       int expected = Math.clamp(Long.parseLong(part ? range.group(2) : whole) - offset, 0, length);
       if (expected > 0 && !part) {
         body.skipNBytes(offset);
       }
       if (body.readNBytes(into, 0, expected) < expected) {
-        throw new EOFException("the answer broke off");
+        throw new EOFException("the response was cut off");
       }
       return expected;
     }
@@ -226,8 +226,7 @@ final class S3Target implements BackupTarget {
 
   private void requirePresent() {
     if (asOfMillis != PRESENT) {
-      throw failure(
-          ErrorCode.INVALID_ARGUMENT, "an earlier state can only be read: leave --as-of out");
+      throw failure(ErrorCode.INVALID_ARGUMENT, "an earlier state is read-only: omit --as-of");
     }
   }
 
@@ -302,12 +301,12 @@ final class S3Target implements BackupTarget {
     } catch (MillraceException e) {
       return failure(
           ErrorCode.NO_SUCH_FILE,
-          "no backup is there, and earlier versions can't be listed: check the address, and the rights of the key");
+          "no backup is there, and earlier versions can't be listed: check the address, and the key's permissions");
     }
     return failure(
         ErrorCode.NO_SUCH_FILE,
         newest.isEmpty()
-            ? "no backup is there: check the address"
+            ? "no backup was found: check the address"
             : (asOfMillis == PRESENT
                     ? "its files were deleted"
                     : "no backup was there at that time")

@@ -179,7 +179,7 @@ final class S3TargetTest {
     assertThat(read(earlier, PACK)).isEqualTo("good");
     assertThat(List.of(read(earlier, PACK + "0"), read(earlier, LATER_PACK), read(target, PACK)))
         .containsOnly("missing");
-    assertThatThrownBy(() -> earlier.delete(PACK)).hasMessageContaining("can only be read");
+    assertThatThrownBy(() -> earlier.delete(PACK)).hasMessageContaining("is read-only");
   }
 
   private static Map<String, String> contents(BackupTarget of) {

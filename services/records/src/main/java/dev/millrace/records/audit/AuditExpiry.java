@@ -62,7 +62,7 @@ public final class AuditExpiry {
   private Pruned setRule(Caller caller, AuditRule rule) {
     if (rule.keepMillis().orElse(1L) <= 0) {
       throw MillraceException.invalid(
-          "time to keep entries: it is not above zero: give one such as 365d");
+          "audit retention period: it must be greater than zero: use a value such as 365d");
     }
     String keep = rule.keepMillis().map(it -> Duration.ofMillis(it).toString()).orElse("forever");
     records.change(RULE.put("", rule), audit.entry(caller, "set-audit-rule", "keep=" + keep));

@@ -36,7 +36,7 @@ final class ChainCheck {
     Matcher noted = HEAD.matcher(head.orElse("0:").strip());
     if (!noted.matches()) {
       throw MillraceException.invalid(
-          "head: not NUMBER:HASH: give it as an earlier 'millrace audit verify' printed it");
+          "head: not NUMBER:HASH: use the value printed by an earlier 'millrace audit verify'");
     }
     this.records = records;
     this.chain = new AuditChain(records);

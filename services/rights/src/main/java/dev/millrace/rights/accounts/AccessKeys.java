@@ -107,7 +107,7 @@ final class AccessKeys {
   static MillraceException unknown() {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED,
-        "access key: it is unknown, expired or revoked, or its account is disabled or suspended: make one with 'millrace users key NAME'");
+        "access key: it is unknown, expired or revoked, or its account is disabled or suspended: create one with 'millrace users key NAME'");
   }
 
   private static Kind<StoredKey> kindOf(String id) {
@@ -179,7 +179,7 @@ final class AccessKeys {
     }
     if (!SECRET.matcher(request.secretKey()).matches()) {
       throw MillraceException.invalid(
-          "secret key: not one line of 8 to 256 characters: choose another");
+          "secret key: it must be a single line of 8 to 256 characters: choose another");
     }
   }
 
@@ -305,7 +305,7 @@ final class AccessKeys {
     if (changes.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
-          "access key '%s': no such key: 'millrace users keys %s' lists them"
+          "access key '%s': no such key: run 'millrace users keys %s' to list them"
               .formatted(Text.printable(id), account.name()));
     }
     changes.add(parts.audit().entry(caller, "revoke-access-key", account.name() + " " + id));

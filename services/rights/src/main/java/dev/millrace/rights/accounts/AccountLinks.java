@@ -31,7 +31,7 @@ record AccountLinks(
     if (request.ldapName().isPresent()
         == request.subject().filter(it -> !it.isBlank()).isPresent()) {
       throw invalid(
-          "account '%s': not one person is named: give a name in the directory, or a subject of the provider"
+          "account '%s': exactly one identity is required: specify an LDAP user name or an OpenID subject"
               .formatted(name));
     }
     if (directory.accounts().stream()
@@ -40,7 +40,7 @@ record AccountLinks(
         .toList()
         .equals(List.of(name))) {
       throw invalid(
-          "account '%s': it is the last local administrator, which can sign in during an outage: make another one first"
+          "account '%s': it is the last local administrator, which can sign in during an outage: create another one first"
               .formatted(name));
     }
     long now = parts.clock().currentMillis();
@@ -105,7 +105,7 @@ record AccountLinks(
             account -> {
               if (account.external().isEmpty()) {
                 throw invalid(
-                    "account '%s': it is a local one: 'millrace sign-in ls' lists the others"
+                    "account '%s': it is a local account: 'millrace sign-in ls' lists the others"
                         .formatted(name));
               }
               return account
@@ -121,7 +121,7 @@ record AccountLinks(
           .map(found -> found.person().subject())
           .orElseThrow(() ->
               invalid(
-                  "'%s': no person in the directory has this name, or several have: check it"
+                  "'%s': this name doesn't match exactly one user in the directory: check the name"
                       .formatted(Text.printable(ldapName))));
     }
   }

@@ -124,7 +124,7 @@ public final class AttachedPolicies {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.NO_SUCH_RECORD,
-                    "policy '%s': '%s' does not have it: 'millrace users ls' and 'millrace groups ls' list the policies"
+                    "policy '%s': it is not attached to '%s': 'millrace users ls' and 'millrace groups ls' list the policies"
                         .formatted(Text.printable(request.policy()), request.name())));
     Map<String, String> rest = new TreeMap<>(row.value().policies);
     rest.remove(request.policy());

@@ -248,7 +248,7 @@ final class Credentials {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.NO_SUCH_RECORD,
-                    "token '%s': no such token or session: 'millrace users tokens %s' lists them"
+                    "token '%s': no such token or session: run 'millrace users tokens %s' to list them"
                         .formatted(Text.printable(request.id()), account.name())));
     records.change(
         KIND.delete(row.key()),

@@ -186,7 +186,7 @@ public final class DepartureCheck {
       if (active.size() >= IMPLAUSIBLE_DEPARTURES && Set.copyOf(missing).containsAll(active)) {
         throw new MillraceException(
             ErrorCode.CONFIGURATION,
-            "directory: it admits no one who has an account here: check ldap.url, ldap.base-dn and ldap.users, or disable their accounts");
+            "directory: none of the linked accounts is allowed to sign in: check ldap.url, ldap.base-dn and ldap.users, or disable their accounts");
       }
       missing.forEach(accounts::suspend);
     }

@@ -40,7 +40,7 @@ final class Directory {
   static String checkedName(String noun, String name) {
     if (!isName(name)) {
       throw MillraceException.invalid(
-          "%s '%s': not a valid name: use 3 to 63 of a-z, 0-9, '-' and '.', with a letter or digit first and last"
+          "%s '%s': not a valid name: use 3 to 63 lowercase letters, digits, hyphens and dots, starting and ending with a letter or digit"
               .formatted(noun, Text.printable(name)));
     }
     return name;
@@ -85,7 +85,8 @@ final class Directory {
   /// @param what is asked for, in the plural
   Row<Account> named(Caller caller, Optional<String> user, String what) {
     if (user.isEmpty() && caller.home()) {
-      throw MillraceException.invalid("user: the home's token has no account: name one");
+      throw MillraceException.invalid(
+          "user: the home's token doesn't belong to an account: specify a user");
     }
     Optional<Row<Account>> own =
         records
@@ -107,7 +108,7 @@ final class Directory {
   private static MillraceException missing(String noun, String name, String command) {
     return new MillraceException(
         ErrorCode.NO_SUCH_RECORD,
-        "%s '%s': no such %s: 'millrace %s ls' lists them"
+        "%s '%s': no such %s: run 'millrace %s ls' to list them"
             .formatted(noun, Text.printable(name), noun, command));
   }
 
@@ -156,7 +157,9 @@ final class Directory {
     if (name.system()) {
       throw new MillraceException(
           ErrorCode.INVALID_BUCKET_NAME,
-          "bucket '" + name + "': it belongs to Millrace: grant rights on another");
+          "bucket '"
+              + name
+              + "': it is reserved for Millrace: grant permissions on another bucket");
     }
     return catalog.query(new CatalogQuery.GetBucket(name)).id();
   }

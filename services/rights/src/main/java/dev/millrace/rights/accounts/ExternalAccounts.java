@@ -54,7 +54,7 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
     }
     return (hasAccount ? "your account is suspended, because " : "")
         + (person.enabled()
-            ? "you are in no group that may use this Millrace"
+            ? "you aren't in a group that is allowed to sign in"
             : "your entry in the directory is disabled or has expired");
   }
 
@@ -167,7 +167,7 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
       if (StorePause.isOn(parts.catalog())) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,
-            "sign-in: this store was restored, and makes no accounts yet: ask an administrator to run 'millrace backup resume'");
+            "sign-in: this store was restored, and can't create accounts while it is paused: ask an administrator to run 'millrace backup resume'");
       }
       String name = person.accountName() + (number == 1 ? "" : "-" + number);
       Account account = users.blank(name).withExternal(Optional.of(link));

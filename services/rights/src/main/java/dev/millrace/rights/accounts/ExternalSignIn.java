@@ -194,7 +194,7 @@ final class ExternalSignIn {
       LOG.warn("event=company-sign-in-failed reason=\"{}\"", e.getMessage());
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,
-          "company sign-in: it does not work at the moment: try again later, or ask an administrator to test it",
+          "company sign-in: it is currently unavailable: try again later, or ask an administrator to test it",
           e);
     } finally {
       calls.release();

@@ -90,7 +90,7 @@ final class FirstRun {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.ACCESS_DENIED,
-                    "link: it is wrong, or was used already: sign in, or open the link that 'millrace up' prints"));
+                    "link: it is invalid or has already been used: sign in, or open the link that 'millrace up' prints"));
     var user =
         new AddUser(request.name(), Role.ADMINISTRATOR, Optional.of(request.password()), true);
     Account account = users.add(caller, user, List.of(KIND.delete(nonce)));

@@ -84,7 +84,7 @@ public final class GrantMoves implements MoveParticipant {
     for (StoredGrant stored : affected(move, grants)) {
       Grant grant = stored.grant();
       String right =
-          "The right of %s to %s in %s"
+          "The permission for %s to %s in %s"
               .formatted(holder, words(grant.rights()), Text.printable(grant.place()));
       effects.add(
           obstacle(move, grant)
@@ -92,9 +92,10 @@ public final class GrantMoves implements MoveParticipant {
                   new Effect(
                       Effect.RIGHT,
                       Outcome.STAYS,
-                      "%s stays with that name, and covers what is stored there next: %s."
+                      "%s stays with the old name, and will apply to anything stored there later: %s."
                           .formatted(right, why)))
-              .orElse(new Effect(Effect.RIGHT, Outcome.FOLLOWS, right + " follows.")));
+              .orElse(
+                  new Effect(Effect.RIGHT, Outcome.FOLLOWS, right + " will move with the files.")));
     }
     return effects;
   }
@@ -108,16 +109,16 @@ public final class GrantMoves implements MoveParticipant {
   private Optional<String> obstacle(Move move, Grant grant) {
     KeyScope to = move.target(scope(grant)).orElseThrow();
     if (move.leaveRights()) {
-      return Optional.of("you chose so");
+      return Optional.of("you chose to leave it");
     }
     if (!grant.rights().stream()
         .allMatch(right -> move.caller().may(right, to.bucket(), to.path()))) {
       return Optional.of(
-          "you lack it at the new place, so only an administrator can give it there");
+          "you don't have this permission at the destination, so only an administrator can grant it there");
     }
     return versions.isVacant(to)
         ? Optional.empty()
-        : Optional.of("the new place has other files, or deleted ones");
+        : Optional.of("the destination already contains other files, or deleted ones");
   }
 
   /// The rights within a source are left out, because each has an effect of its own.
@@ -147,12 +148,14 @@ public final class GrantMoves implements MoveParticipant {
           new Effect(
               "person",
               Outcome.GAINS,
-              person.name() + " gains the right to " + words(gained) + "."));
+              person.name() + " gains permission to " + words(gained) + "."));
     }
     if (!lost.isEmpty()) {
       effects.add(
           new Effect(
-              "person", Outcome.LOSES, person.name() + " loses the right to " + words(lost) + "."));
+              "person",
+              Outcome.LOSES,
+              person.name() + " loses permission to " + words(lost) + "."));
     }
     return effects;
   }

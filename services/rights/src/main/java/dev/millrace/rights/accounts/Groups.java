@@ -75,7 +75,7 @@ final class Groups {
     List<StoredGroup> groups = directory.groups();
     if (groups.stream().anyMatch(other -> other.name().equals(name))) {
       throw new MillraceException(
-          ErrorCode.RECORD_EXISTS, "group '" + name + "': it exists already: choose another name");
+          ErrorCode.RECORD_EXISTS, "group '" + name + "': it already exists: choose another name");
     }
     if (groups.size() >= MAX_GROUPS) {
       throw new MillraceException(
@@ -130,7 +130,7 @@ final class Groups {
     if (members.size() > MAX_MEMBERS) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "group '%s': more than %s members: make a second group"
+          "group '%s': more than %s members: create a second group"
               .formatted(group.name(), MAX_MEMBERS));
     }
     return new StoredGroup(group.name(), members, group.grants());

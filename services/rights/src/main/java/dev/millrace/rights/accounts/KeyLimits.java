@@ -27,12 +27,12 @@ record KeyLimits(Catalog catalog, Records records) {
         .filter(life -> life <= 0 || life > LONGEST_LIFETIME.toMillis())
         .isPresent()) {
       throw MillraceException.invalid(
-          "lifetime of a token or key: not between 1 ms and 100 years: give another, or none");
+          "lifetime of a token or key: not between 1 ms and 100 years: choose a lifetime in this range, or omit it");
     }
     if (limit.isPresent()) {
       if (limit.get().rights().isEmpty() || limit.get().rights().contains(Right.SHARE)) {
         throw MillraceException.invalid(
-            "rights of a limited key: none given, or 'share' among them: name one or more of read, write and delete");
+            "permissions of a restricted key: they must not be empty or include 'share': choose one or more of read, write and delete");
       }
       records.requireFormat(FeatureFormat.INDEXES);
       limit.get().bucket().ifPresent(name -> catalog.query(new CatalogQuery.GetBucket(name)));

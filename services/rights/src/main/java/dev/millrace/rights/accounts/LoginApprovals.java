@@ -82,7 +82,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         >= MAX_OF_ADDRESS) {
       throw new MillraceException(
           ErrorCode.TOO_MANY_REQUESTS,
-          "sign-in: too many requests from your address wait for approval: try again in ten minutes");
+          "sign-in: too many requests from your address are waiting for approval: try again in ten minutes");
     }
     List<RecordChange> changes = new ArrayList<>();
     for (Row<Stored> row : all) {
@@ -114,7 +114,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     if (credentials.ownerOfSession(caller.id(), caller.credential()).isEmpty()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "approval: a token can't give it: sign in to the console, and open the address there");
+          "approval: a token can't approve a sign-in: sign in to the console, and open the address there");
     }
     Records.retry(() -> {
       Row<Stored> row = undecided(caller, request.userCode());
@@ -172,7 +172,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     return found.orElseThrow(() ->
         new MillraceException(
             ErrorCode.NO_SUCH_RECORD,
-            "code: it is wrong, has expired, or was used already: let the program ask again"));
+            "code: it is incorrect, has expired or has already been used: start the login again"));
   }
 
   private boolean valid(Row<Stored> row) {

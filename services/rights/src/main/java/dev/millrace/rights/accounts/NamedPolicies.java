@@ -154,7 +154,7 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
       throw failure(
           ErrorCode.TOO_LARGE,
           name,
-          "it has more than " + DOCUMENT_CHARS + " characters: divide it");
+          "it has more than " + DOCUMENT_CHARS + " characters: split it up");
     }
     if (records.get(KIND, name).isEmpty() && records.all(KIND, "").size() >= MAX_POLICIES) {
       throw failure(
@@ -178,7 +178,7 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
       return new Imported(
           Optional.empty(),
           List.of(
-              "one of this name was set here, and stays; imported accounts and groups get the text of MinIO"));
+              "a policy with this name already exists and was kept; imported accounts and groups use the MinIO version"));
     }
     if (!records.inForce(KIND.format())) {
       return new Imported(
@@ -211,7 +211,7 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
             ? failure(
                 ErrorCode.INVALID_ARGUMENT,
                 name,
-                "it is built in, and gives nothing until it is attached: leave it")
+                "it is built in and can't be removed: it grants nothing unless you attach it")
             : missing(name);
       }
       records.change(KIND.delete(row.get()), audit.entry(caller, "remove-policy", name));
@@ -257,7 +257,7 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
       throw failure(
           ErrorCode.INVALID_ARGUMENT,
           name,
-          "imports have left several texts: choose one with 'millrace policies set'");
+          "imports have created several versions of it: choose one with 'millrace policies set'");
     }
     String text = found.stream().findFirst().orElseThrow(() -> missing(name)).document();
     return new Definition(text, text, true);
@@ -267,7 +267,9 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
     Row<Account> account = directory.account(name);
     if (account.value().role() == Role.ADMINISTRATOR) {
       throw MillraceException.invalid(
-          "account '" + name + "': no policy binds an administrator: attach it to a user");
+          "account '"
+              + name
+              + "': policies don't apply to administrators: attach it to an ordinary user");
     }
     return account.key();
   }
@@ -280,7 +282,7 @@ record NamedPolicies(Records records, Directory directory, Audit audit, PolicyRu
 
   private static MillraceException missing(String name) {
     return failure(
-        ErrorCode.NO_SUCH_RECORD, name, "no such policy: 'millrace policies' lists them");
+        ErrorCode.NO_SUCH_RECORD, name, "no such policy: run 'millrace policies' to list them");
   }
 
   private static MillraceException failure(ErrorCode code, String name, String why) {

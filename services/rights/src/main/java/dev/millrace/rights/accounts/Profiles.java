@@ -54,7 +54,7 @@ record Profiles(Records records, Directory directory, Users users) {
     Optional<String> address = email.map(Profiles::clean).orElse(account.email());
     if (address.isPresent() && !address.get().matches("[^@ <>,;]+@[^@ <>,;]+")) {
       throw MillraceException.invalid(
-          "e-mail address '%s': not one address: write one such as anna@example.org"
+          "e-mail address '%s': expected a single valid address: use a value such as anna@example.org"
               .formatted(address.get()));
     }
     return account

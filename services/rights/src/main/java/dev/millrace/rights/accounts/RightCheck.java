@@ -22,7 +22,7 @@ public interface RightCheck {
       refused(caller, right, bucket, key);
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "%s: you lack the right to %s there: ask an administrator"
+          "%s: you don't have permission to %s there: ask an administrator"
               .formatted(
                   Text.printable(bucket + "/" + key), right.name().toLowerCase(Locale.ROOT)));
     }

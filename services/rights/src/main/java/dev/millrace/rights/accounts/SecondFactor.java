@@ -52,7 +52,9 @@ record SecondFactor(
       if (waitMillis > 0) {
         throw new MillraceException(
             ErrorCode.TOO_MANY_REQUESTS,
-            "code: too many wrong ones: try again in " + Math.ceilDiv(waitMillis, 1000) + " s");
+            "code: too many incorrect attempts: try again in "
+                + Math.ceilDiv(waitMillis, 1000)
+                + " s");
       }
     }
     OptionalLong step = Totp.verify(secret.open(keys), plain(code), nowMillis, usedStep);

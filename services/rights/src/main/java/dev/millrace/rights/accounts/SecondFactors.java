@@ -67,7 +67,7 @@ record SecondFactors(Accounts.Parts parts, Directory directory, Users users, Sig
     if (account.hasSecondFactor()) {
       throw new MillraceException(
           ErrorCode.RECORD_EXISTS,
-          "account '" + account.name() + "': it has a second factor already: turn that off first");
+          "account '" + account.name() + "': it already has a second factor: turn it off first");
     }
     return account;
   }

@@ -61,7 +61,7 @@ final class SignIn {
               .orElseThrow(() ->
                   new MillraceException(
                       ErrorCode.SECOND_FACTOR_NEEDED,
-                      "sign-in: the account has a second factor: also give the code from your app, or a recovery code"));
+                      "sign-in: the account has a second factor: enter the code from your authenticator app, or a recovery code"));
       requireCode(account, code, caller.address());
     } else if (rules.lacksSecondFactor(account)) {
       throw new MillraceException(
@@ -153,7 +153,7 @@ final class SignIn {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.ACCESS_DENIED,
-                "current password: it is wrong: type it again, or ask an administrator for a new one"));
+                "current password: it is incorrect: type it again, or ask an administrator for a new one"));
   }
 
   /// The account, if it is enabled and has this password. An unknown name takes the same time.
@@ -190,6 +190,6 @@ final class SignIn {
   private static MillraceException wrongCode() {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED,
-        "code: it is wrong, or was used already: enter the next one, and check the clock of your phone");
+        "code: it is incorrect or has already been used: enter the next code, and check your phone's clock");
   }
 }

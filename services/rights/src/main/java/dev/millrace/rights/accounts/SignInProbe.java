@@ -67,7 +67,7 @@ final class SignInProbe {
                           false,
                           "'"
                               + Text.printable(name)
-                              + "': no person has this name, or several have: check it, and ldap.base-dn")));
+                              + "': this name doesn't match exactly one user: check the name and ldap.base-dn")));
     }
   }
 
@@ -98,7 +98,9 @@ final class SignInProbe {
     provider.check(redirectUri);
     note(
         true,
-        "the provider " + provider.issuer() + " answers, has keys, and does not refuse the client");
+        "the provider "
+            + provider.issuer()
+            + " is reachable, publishes signing keys and did not reject the client");
     noteAudience(settings.openIdGroups(), "everyone whom the provider lets in");
     accounts.stream()
         .filter(Account::enabled)

@@ -55,7 +55,7 @@ record StoredGrant(long bucketId, Grant grant) {
       } else if (request.rights().stream()
           .anyMatch(right -> grant.allows(right, request.bucket(), prefix))) {
         throw MillraceException.invalid(
-            "rights of '%s': they are granted on all of %s: revoke them there, and grant the folders that should stay"
+            "permissions of '%s': they were granted on all of %s: revoke them there, then grant access to the folders that are still needed"
                 .formatted(request.name(), Text.printable(grant.place())));
       }
       if (!left.isEmpty()) {
@@ -75,7 +75,7 @@ record StoredGrant(long bucketId, Grant grant) {
   private static String folder(Rights request) {
     if (request.rights().isEmpty()) {
       throw MillraceException.invalid(
-          "rights: none given: name one or more of read, write, delete and share");
+          "permissions: none given: specify one or more of read, write, delete and share");
     }
     String prefix = request.prefix();
     return prefix.isEmpty()

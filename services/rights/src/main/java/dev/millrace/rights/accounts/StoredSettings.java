@@ -99,7 +99,7 @@ final class StoredSettings {
           && !after.text(server).equals(before.text(server))
           && !changes.containsKey(secret.path())) {
         throw MillraceException.invalid(
-            "%s: the stored secret is not sent to another server: give %s again"
+            "%s: the stored secret won't be sent to a different server: enter %s again"
                 .formatted(server.path(), secret.path()));
       }
     });

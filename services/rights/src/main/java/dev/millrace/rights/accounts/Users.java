@@ -99,7 +99,7 @@ final class Users {
       if (e.code() == ErrorCode.PRECONDITION_FAILED && directory.find(name).isPresent()) {
         throw new MillraceException(
             ErrorCode.RECORD_EXISTS,
-            "account '" + name + "': it exists already: choose another name",
+            "account '" + name + "': it already exists: choose another name",
             e);
       }
       var _ = claimAlias(account); // It fails with the cause when that was taken meanwhile.
@@ -126,7 +126,7 @@ final class Users {
       }
       throw new MillraceException(
           e.code(),
-          "account '%s': it was made, but without its bucket: %s"
+          "account '%s': it was created, but its bucket could not be: %s"
               .formatted(account.name(), e.getMessage()),
           e);
     }
@@ -287,7 +287,9 @@ final class Users {
   private static void refuseOwn(Caller caller, String name) {
     if (caller.name().equals(name)) {
       throw MillraceException.invalid(
-          "account '" + name + "': you would lock yourself out: let another administrator do this");
+          "account '"
+              + name
+              + "': you would lock yourself out: ask another administrator to do this");
     }
   }
 }

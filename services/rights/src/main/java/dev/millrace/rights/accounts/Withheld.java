@@ -72,14 +72,14 @@ public final class Withheld {
   public static MillraceException refusal(Capability capability) {
     String what =
         switch (capability) {
-          case BUCKETS -> "making buckets";
+          case BUCKETS -> "creating buckets";
           case OWNING -> "setting policies, ACLs, locks and the settings of buckets";
           case PUBLIC -> "public access";
           case DESTROY -> "destroying versions";
         };
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,
-        "%s: it is withheld: an administrator can run 'millrace access --allow %s', for all or with --user"
+        "%s: it has been disabled: an administrator can run 'millrace access --allow %s', for everyone or with --user"
             .formatted(what, capability.word()));
   }
 

@@ -44,7 +44,7 @@ public final class ClientFiles {
     if (!key.rights().contains(right)) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "client '%s': its key lacks the right '%s': get another with 'millrace clients add'"
+          "client '%s': its key doesn't have the '%s' permission: get another with 'millrace clients add'"
               .formatted(key.name(), right));
     }
   }
@@ -54,7 +54,7 @@ public final class ClientFiles {
     if (bucket.system()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "bucket '" + bucket + "': it belongs to Millrace itself: use another");
+          "bucket '" + bucket + "': it is reserved for Millrace: use another");
     }
     return audited.apply(
         new Caller(

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 final class Refusals {
   /// The remedy for a missing bucket. That for administrators may suggest the bucket of another
   /// user.
-  private static final String LIST_YOURS = "'millrace ls' lists yours";
+  private static final String LIST_YOURS = "run 'millrace ls' to list your buckets";
 
   private Refusals() {}
 
@@ -25,7 +25,7 @@ final class Refusals {
   static MillraceException lacking(Right right, BucketName bucket, String key) {
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,
-        "%s/%s: you lack the right '%s' there: ask an administrator for it"
+        "%s/%s: you don't have '%s' permission there: ask an administrator for access"
             .formatted(bucket, Text.printable(key), right.name().toLowerCase(Locale.ROOT)));
   }
 

@@ -52,7 +52,7 @@ final class UserFiles implements Files {
 
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
-    throw Refusals.forAdministrators("making a bucket");
+    throw Refusals.forAdministrators("creating a bucket");
   }
 
   @Override

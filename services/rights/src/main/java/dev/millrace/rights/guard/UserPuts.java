@@ -99,7 +99,7 @@ final class UserPuts {
     if (!Text.hex(md5.digest()).equals(stored.etag())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "version " + mark + ": it exists already, with other bytes: choose a new id");
+          "version " + mark + ": it already exists, with other bytes: choose a new id");
     }
     return stored;
   }

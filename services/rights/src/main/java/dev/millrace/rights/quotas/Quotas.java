@@ -166,7 +166,7 @@ public final class Quotas {
     User user = users.apply(caller, Optional.of(request.name()));
     if (request.slots().filter(slots -> slots == 0 || slots > MAX_SLOTS).isPresent()) {
       throw MillraceException.invalid(
-          "slots: not valid: write a number from 1 to " + MAX_SLOTS + ", or none");
+          "slots: not valid: use a number from 1 to " + MAX_SLOTS + ", or none");
     }
     requireCounted();
     madeEarlier(user).forEach(bucket -> stored.noteMaker(bucket, user.id()));
@@ -209,7 +209,7 @@ public final class Quotas {
     if (catalog.query(new CatalogQuery.GetBucket(bucket)).name().system()) {
       throw new MillraceException(
           ErrorCode.INVALID_BUCKET_NAME,
-          "bucket '%s': it belongs to Millrace: limit results with 'millrace users set NAME --quota SIZE'"
+          "bucket '%s': it is reserved for Millrace: limit results with 'millrace users set NAME --quota SIZE'"
               .formatted(bucket));
     }
     requireCounted();
@@ -231,7 +231,7 @@ public final class Quotas {
 
   private static Optional<Long> limit(Optional<Long> wanted, Optional<Long> before) {
     if (wanted.orElse(0L) < QuotaOperations.NO_LIMIT) {
-      throw MillraceException.invalid("limit: it is negative: write 0 or more, or -1 for none");
+      throw MillraceException.invalid("limit: it is negative: use 0 or more, or -1 for none");
     }
     return wanted.or(() -> before).filter(value -> value != QuotaOperations.NO_LIMIT);
   }

@@ -54,7 +54,7 @@ public record CredentialReset(
     }
     throw new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
-        "credentials: new ones keep being made: find the account with 'millrace audit --since 5min', disable it, and run this again");
+        "credentials: new ones keep being created: find the account with 'millrace audit --since 5min', disable it, and run this again");
   }
 
   /// Returns whether there was any.

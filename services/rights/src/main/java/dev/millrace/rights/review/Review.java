@@ -66,7 +66,7 @@ final class Review {
     if (!names.containsValue(name)) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
-          "account '%s': no such account: 'millrace users ls' lists them"
+          "account '%s': no such account: run 'millrace users ls' to list them"
               .formatted(Text.printable(name)));
     }
   }

@@ -101,7 +101,7 @@ public final class AccessRules implements PolicyRules {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NO_SUCH_BUCKET,
-                "bucket '" + bucket + "': no such bucket: make it first"));
+                "bucket '" + bucket + "': no such bucket: create it first"));
   }
 
   boolean exists(BucketName bucket) {

@@ -124,7 +124,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
             && fromMinio != asAtMinio) {
           refusal =
               Optional.of(
-                  "it would have another meaning here, because the bucket does not have the dialect of its source: see 'millrace policies dialect'");
+                  "it would behave differently here, because the bucket's policy dialect differs from the source's: see 'millrace policies dialect'");
         } else {
           refusal = attempt(caller, setting, request, wanted);
         }

@@ -115,7 +115,7 @@ final class MinioPolicy {
           String.join(", ", unknown)
               + ": no such action here"
               + (allows && unknown.contains("admin:*")
-                  ? "; 'millrace users set NAME --role administrator' makes an administrator"
+                  ? "; to create an administrator, use 'millrace users set NAME --role administrator'"
                   : ""));
     }
     List<String> unsupported = new ArrayList<>();

@@ -201,7 +201,7 @@ record Policy(List<Statement> statements) {
         json,
         node -> {
           if (node.has("Principal") || node.has("NotPrincipal")) {
-            throw invalid("that of a key can't have a Principal");
+            throw invalid("an access key's policy can't have a Principal");
           }
           return statement(node, new Choice(List.of("*"), false), Policy::resource);
         });
@@ -311,7 +311,7 @@ record Policy(List<Statement> statements) {
     List<JsonNode> values = oneOrMore(node, what);
     if (!values.stream()
         .allMatch(it -> it.isValueNode() && !it.asText().replace(USER_NAME, "").contains("${"))) {
-      throw invalid(what + " must be texts, with no variable but " + USER_NAME);
+      throw invalid(what + " must be strings, and the only supported variable is " + USER_NAME);
     }
     return values.stream().map(JsonNode::asText).toList();
   }

@@ -108,7 +108,9 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
                           Outcome.STAYS,
                           "%s stays with that name, and will not cover the files: %s."
                               .formatted(name, why)))
-                  .orElse(new Effect(Effect.RIGHT, Outcome.FOLLOWS, name + " follows.")));
+                  .orElse(
+                      new Effect(
+                          Effect.RIGHT, Outcome.FOLLOWS, name + " will move with the files.")));
         } else if (move.renames().stream().anyMatch(it -> differsIn(bucket, pattern, it))) {
           effects.add(differs(name));
         }
@@ -120,7 +122,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     return new Effect(
         "policy",
         Outcome.DIFFERS,
-        name + " can’t follow, and may treat the files differently at their new place.");
+        name + " can’t move with the files, and may treat them differently at the destination.");
   }
 
   private static String principals(Policy.Statement statement, BucketAccess.Policy policy) {
@@ -185,7 +187,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     Set<Right> needed = EnumSet.of(Right.READ, Right.WRITE, Right.DELETE);
     needed.addAll(PolicyFindings.rights(patterns.statement(), Place.of(exact.from())));
     if (move.leaveRights()) {
-      return Optional.of("you chose so");
+      return Optional.of("you chose to leave it");
     }
     if (!isWritable(exact)) {
       return Optional.of(
@@ -195,11 +197,11 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     }
     if (!patterns.restricts()
         && !needed.stream().allMatch(right -> move.caller().may(right, to.bucket(), to.path()))) {
-      return Optional.of("you lack these rights at the new place");
+      return Optional.of("you don't have these permissions at the destination");
     }
     return new Versions(catalog).isVacant(to)
         ? Optional.empty()
-        : Optional.of("the new place has other files, or deleted ones");
+        : Optional.of("the destination already contains other files, or deleted ones");
   }
 
   private static boolean isWritable(Exact exact) {

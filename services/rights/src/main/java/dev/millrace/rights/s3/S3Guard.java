@@ -159,7 +159,7 @@ public final class S3Guard implements S3Access {
       audit.refused(caller, "configure", "mc admin");
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "mc admin: this key has limits, or does not belong to an administrator: use the root key");
+          "mc admin: this key is restricted, or does not belong to an administrator: use the root key");
     }
     return access.as(caller);
   }
@@ -263,7 +263,7 @@ public final class S3Guard implements S3Access {
     if (!caller.administrator() && caller.grants().size() >= MAX_GRANTS_BEFORE_NEW_BUCKET) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "bucket: your account has rights in %s places: remove a bucket first"
+          "bucket: your account already has permissions in %s locations: remove a bucket first"
               .formatted(MAX_GRANTS_BEFORE_NEW_BUCKET));
     }
     return unchecked(caller);

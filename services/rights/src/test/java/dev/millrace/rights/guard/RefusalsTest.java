@@ -20,7 +20,7 @@ final class RefusalsTest {
       var ofAnotherProcess =
           new MillraceException(local.code(), String.valueOf(local.getMessage()));
       assertThat(List.of(shown(local), shown(ofAnotherProcess), shown(Refusals.noSuchBucket(NAME))))
-          .containsOnly("bucket 'ward': no such bucket: 'millrace ls' lists yours");
+          .containsOnly("bucket 'ward': no such bucket: run 'millrace ls' to list your buckets");
     }
   }
 

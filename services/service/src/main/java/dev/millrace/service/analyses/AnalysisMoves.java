@@ -60,7 +60,7 @@ public final class AnalysisMoves implements MoveParticipant {
     if (rename.from().folder() != rename.to().folder()) {
       throw MillraceException.invalid(
           Text.printable(rename.to().toString())
-              + ": only one of the two names is a folder's: end both with '/', or neither");
+              + ": only one of the two names is a folder: end both with '/', or neither");
     }
     analyses.follow(
         rename.from(),
@@ -73,7 +73,7 @@ public final class AnalysisMoves implements MoveParticipant {
     Stream<String> cancelled =
         running(move)
             .map(job ->
-                "The analysis for %s has not ended, and is cancelled. Unless a rule started it, start it again."
+                "The analysis for %s hasn't finished and will be cancelled. Unless a rule started it, start it again."
                     .formatted(Text.printable(resultOf(job).toString())));
     return Stream.concat(cancelled, concerned(move).flatMap(it -> obstacle(move, it).stream()))
         .map(text -> new Effect("analysis", Outcome.STAYS, text))

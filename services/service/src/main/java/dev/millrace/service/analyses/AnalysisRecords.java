@@ -148,7 +148,7 @@ public final class AnalysisRecords {
       Priority priority) {
     if (request.inputs().isEmpty() || request.path().value().endsWith("/")) {
       throw MillraceException.invalid(
-          "analysis: no inputs, or a path with a final '/': name the files and the folder");
+          "analysis: no inputs, or a path with a final '/': specify the files and the folder");
     }
     Template template = BuiltIn.orJson(request.template());
     TemplateRecords.requireFormat(records, template);

@@ -65,7 +65,7 @@ public record FindingMessages(
     if (!rest.isEmpty()
         && channel.send(
             "finding/more/" + rest.getFirst().job(),
-            more + " a person",
+            more + " attention",
             message(rest.getFirst()).origin() + "/")) {
       rest.forEach(one -> noteSent(one, Set.of(name), names));
     }
@@ -80,7 +80,7 @@ public record FindingMessages(
     Message message = message(analysis);
     String what =
         switch (analysis.review().orElseThrow().standing()) {
-          case NEEDS_LOOK -> "a recording needs a look";
+          case NEEDS_LOOK -> "a recording needs review";
           case QUESTION -> "a recording has an open question";
           case FAILED -> "a recording could not be analysed";
           case NOT_JUDGED, PENDING, CLOSED -> "a recording could not be judged";

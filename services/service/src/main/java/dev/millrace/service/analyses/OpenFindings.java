@@ -227,7 +227,7 @@ public record OpenFindings(
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.NO_SUCH_RECORD,
-                    "analysis: it was deleted or made again, or you may not read it: look under Analyses"));
+                    "analysis: it was deleted or rerun, or you may not read it: look under Analyses"));
     StoredAnalysis analysis = row.value();
     Review review = analysis.review().orElseThrow();
     // A review is also closed for its age, or by a later analysis, so only the report knows a

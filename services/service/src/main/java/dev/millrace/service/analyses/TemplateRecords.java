@@ -88,7 +88,8 @@ public final class TemplateRecords {
     var before = records.get(KIND, key);
     if (before.isEmpty() && records.all(KIND, prefix(caller)).size() >= MAX_TEMPLATES) {
       throw new MillraceException(
-          ErrorCode.TOO_LARGE, "template '" + name + "': there are 100 already: remove one");
+          ErrorCode.TOO_LARGE,
+          "template '" + name + "': the limit of 100 templates has been reached: remove one");
     }
     var added =
         new NamedTemplate(
@@ -108,7 +109,7 @@ public final class TemplateRecords {
     if (records.all(KIND, prefix(caller)).stream().noneMatch(row -> row.key().equals(key))) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
-          "template '%s': not one of yours: 'millrace templates ls' lists them"
+          "template '%s': not one of yours: run 'millrace templates ls' to list them"
               .formatted(Text.printable(name)));
     }
     records.change(KIND.delete(key), audit.entry(caller, "remove-template", name));

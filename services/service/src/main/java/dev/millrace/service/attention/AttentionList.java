@@ -104,7 +104,7 @@ public record AttentionList(
     }
     if (!known) {
       throw new MillraceException(
-          ErrorCode.NO_SUCH_RECORD, "item: it has changed or is gone: load the list again");
+          ErrorCode.NO_SUCH_RECORD, "item: it has changed or no longer exists: reload the list");
     }
     if (!subjects.isEmpty()) {
       Records.retry(() -> store(caller, subjects, request.undo()));

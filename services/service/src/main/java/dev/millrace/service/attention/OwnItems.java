@@ -117,7 +117,7 @@ public record OwnItems(
                 rule.name(),
                 Optional.empty(),
                 Optional.empty(),
-                "new files wait until its problem is solved"));
+                "new files won't be processed until the problem is fixed"));
   }
 
   /// Changes with the problem, and when the rule has worked in between.
@@ -146,7 +146,7 @@ public record OwnItems(
                 Text.printable(job.spec().program().displayName(), NAME_CHARACTERS),
                 Optional.empty(),
                 Optional.of(job.endedMillis()),
-                "your input is as it was"));
+                "your input files were not changed"));
   }
 
   private Stream<Item> shares(Caller caller) {
@@ -202,11 +202,11 @@ public record OwnItems(
                 "your upload link has %s. %s"
                     .formatted(
                         full.refusedMillis().isPresent()
-                            ? "turned a file away for lack of room"
-                            : "no room left",
+                            ? "rejected a file because there wasn't enough space"
+                            : "no space left",
                         full.byQuota()
-                            ? "Make room in the bucket's quota"
-                            : "Make a new link if you expect more")));
+                            ? "Free up space or raise the bucket's quota"
+                            : "Create a new link if you expect more files")));
   }
 
   private boolean mayRead(Caller caller, Link link) {

@@ -94,12 +94,12 @@ public final class BackupHealth {
   private static Problem ofPause(BackupRecords.Restored restored) {
     return restored.nextVolume().isPresent()
         ? new Problem(
-            "the files of this restored cluster are not all copied from the backup yet, and count as lost until then: delete none of them",
+            "some files in this restored cluster haven't been copied from the backup yet, and are reported as lost until they are: don't delete them",
             "join its other machines, then run 'millrace backup fill'",
             false)
         : new Problem(
-            "this store was restored from a backup and is paused: nothing expires, runs or alerts by itself",
-            "check it, 'millrace backup status' and 'millrace backup resume --dry-run', then run 'millrace backup resume'",
+            "this store was restored from a backup and is paused: expiry, automatic jobs and alerts are on hold",
+            "check your files, review 'millrace backup status' and 'millrace backup resume --dry-run', then run 'millrace backup resume'",
             true);
   }
 
@@ -111,7 +111,7 @@ public final class BackupHealth {
       problems.put(
           "none",
           new Problem(
-              "backups are scheduled, and there is no target",
+              "backups are scheduled, but there is no target",
               "run 'millrace backup init TARGET'",
               false));
     }
@@ -128,7 +128,7 @@ public final class BackupHealth {
             target.address(),
             new Problem(
                 what + target.failure().map(why -> " (" + why + ")").orElse(""),
-                "remove the cause, and run 'millrace backup run'",
+                "fix the cause, and run 'millrace backup run'",
                 period.isEmpty()));
       }
       List<StoredDisk> all = disks.of(target.address());
@@ -151,7 +151,7 @@ public final class BackupHealth {
           new Problem(
               "%s lacks %s of the snapshots that this store wrote"
                   .formatted(name, snapshots.missing().size()),
-              plugIn + "run 'millrace backup verify', which says what to do",
+              plugIn + "run 'millrace backup verify' for repair instructions",
               false));
     }
     Duration away = since(disk.lastGoodMillis().orElse(disk.addedMillis()));
@@ -159,7 +159,7 @@ public final class BackupHealth {
       return reminder(
           name + " has had no good backup for " + words(away),
           plugIn
-              + "run 'millrace backup run'. If it is retired, 'millrace backup rm TARGET --disk NAME' forgets it");
+              + "run 'millrace backup run'. If you no longer use it, remove it with 'millrace backup rm TARGET --disk NAME'");
     }
     if (!snapshots.damaged().isEmpty()) {
       boolean newest =
@@ -175,18 +175,17 @@ public final class BackupHealth {
               plugIn
                   + (newest
                       ? "run 'millrace backup run', which copies what the store still has"
-                      : "run 'millrace backup verify', which names the files"),
+                      : "run 'millrace backup verify' to list the affected files"),
               !newest));
     }
     if (disk.earlierKey()) {
       return reminder(
-          "the recovery key that was replaced still opens " + name,
-          plugIn + "run 'millrace backup run'");
+          "the old recovery key can still decrypt " + name, plugIn + "run 'millrace backup run'");
     }
     Duration unread = since(disk.readBack().doneMillis().orElse(disk.addedMillis()));
     return scheduled && unread.compareTo(ReadBack.ROUND.multipliedBy(2)) > 0
         ? reminder(
-            "the data in " + name + " was not all read back for " + words(unread),
+            "the data in " + name + " hasn't been fully verified for " + words(unread),
             plugIn + "run 'millrace backup verify'")
         : Optional.empty();
   }

@@ -85,7 +85,7 @@ public final class BackupRecords {
           attemptMillis,
           lastGoodMillis,
           Optional.of(
-              "it belongs to the store that was saved: take it over with 'millrace backup init' and --recovery-key-stdin, or forget it with 'millrace backup rm'"),
+              "it belongs to the original store: take it over with 'millrace backup init' and --recovery-key-stdin, or remove it with 'millrace backup rm'"),
           cleanMillis);
     }
 

@@ -148,7 +148,9 @@ record ErasePlan(
                 Optional.empty(),
                 0,
                 job.closest().group().listed(),
-                "it read " + job.closest().reason() + ", so it ends and loses its messages")));
+                "it read "
+                    + job.closest().reason()
+                    + ", so it is stopped and its messages are deleted")));
     analyses.forEach(one ->
         items.add(item("analysis", one.result().toString(), "the analysis of " + one.mainFile())));
     links.forEach(link -> items.add(item("link", link.id(), "a link to " + link.scope())));

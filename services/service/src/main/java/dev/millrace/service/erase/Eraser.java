@@ -153,7 +153,7 @@ final class Eraser {
     throw new MillraceException(
         ErrorCode.BUSY,
         Text.printable(order.target().toString())
-            + ": new copies or results keep appearing, and the erasure goes on: stop what makes them, and run the command again");
+            + ": new copies or results keep appearing, so the erasure hasn't finished: stop whatever is creating them, then run the command again");
   }
 
   List<Item> destroyed() {

@@ -118,7 +118,7 @@ public final class Erasures implements AutoCloseable {
   private String start(Caller caller, Erase request) {
     if (request.target().bucket().equals(BucketName.CATALOG)) {
       throw MillraceException.invalid(
-          "bucket '.catalog': Millrace needs it to restore the catalog: name a file of yours");
+          "bucket '.catalog': Millrace needs it to restore the catalog: choose one of your own files");
     }
     if (byTicket.size() >= MAX_TICKETS && !byTicket.values().removeIf(Future::isDone)) {
       throw new MillraceException(ErrorCode.BUSY, "erase: too many at once: try again later");
@@ -223,7 +223,7 @@ public final class Erasures implements AutoCloseable {
       throw new MillraceException(
           ErrorCode.BUSY,
           Text.printable(target.toString())
-              + ": a move is under way there: try again when it has ended");
+              + ": a move is in progress there: try again when it has finished");
     }
   }
 

@@ -58,12 +58,12 @@ final class Remains {
     remains.add(
         new Remain(
             "disks",
-            "encrypted chunks, which no name refers to; longer on a disk that is absent, or while a download or a backup runs",
+            "encrypted chunks that no file refers to; they remain longer if their disk is absent, or while a download or backup is running",
             Optional.of(now + CHUNKS.toMillis())));
     remains.add(
         new Remain(
             "workers",
-            "the copies that workers made of environments and of files of --ship and --with, in clear text; on a worker that was killed, until its next start",
+            "unencrypted copies of environments and of --ship and --with files on workers; if a worker was killed, they remain until it restarts",
             Optional.of(now + WORKER_COPIES.toMillis())));
     remains.add(
         new Remain(
@@ -74,7 +74,7 @@ final class Remains {
     remains.add(
         new Remain(
             "audit",
-            "names, in the audit log for good, and in the records of jobs while these have other results",
+            "file names, which remain permanently in the audit log, and in job records as long as those jobs have other results",
             Optional.empty()));
     return remains;
   }
@@ -90,7 +90,7 @@ final class Remains {
   private static Remain backup(BackupRemains remains) {
     return new Remain(
         "backup",
-        "the snapshots in %s, which can give the files back until the next backup to it or the end of its object lock, and hold their encrypted bytes until they are pruned"
+        "the snapshots in %s, from which the files can be restored until the next backup to it or until its object lock expires, and which hold their encrypted data until they are pruned"
             .formatted(remains.target()),
         remains.untilMillis());
   }
@@ -100,7 +100,7 @@ final class Remains {
         "locked",
         version.ref()
             + (lock.legalHold() ? ", which is locked by a legal hold" : ", which is locked")
-            + "; erase again when the lock has ended",
+            + "; erase again when the lock has expired",
         lock.legalHold()
             ? Optional.empty()
             : lock.retention().map(ObjectLock.Retention::untilMillis));

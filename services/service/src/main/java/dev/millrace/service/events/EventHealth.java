@@ -83,7 +83,7 @@ public record EventHealth(Catalog catalog) {
     if (target.failure().isPresent()) {
       return Optional.of(
           new Problem(
-              what + ", and fails: " + target.failure().get(),
+              what + ", and delivery is failing: " + target.failure().get(),
               "check the receiver, or set its address with 'millrace events add %s URL'"
                   .formatted(target.name()),
               false));
@@ -93,7 +93,7 @@ public record EventHealth(Catalog catalog) {
         : Optional.of(
             new Problem(
                 what,
-                "a running node sends it as fast as the receiver answers: see 'millrace events'",
+                "a running node delivers events as fast as the receiver accepts them: see 'millrace events'",
                 target.waiting() < FeedEntry.CAPACITY / 2));
   }
 
@@ -104,7 +104,7 @@ public record EventHealth(Catalog catalog) {
             new Problem(
                 "event target %s has missed up to %s events, because its backlog was full"
                     .formatted(target.name(), target.lost()),
-                "let the receiver list its buckets again, then run 'millrace events acknowledge %s'"
+                "have the receiver list its buckets again, then run 'millrace events acknowledge %s'"
                     .formatted(target.name()),
                 false));
   }

@@ -113,7 +113,7 @@ public final class StoredBucketEvents implements BucketEvents {
         .map(Row::key)
         .orElseThrow(() ->
             MillraceException.invalid(
-                "ARN '%s': no such target: an administrator adds %s with 'millrace events add NAME URL'"
+                "ARN '%s': no such target: an administrator can add %s with 'millrace events add NAME URL'"
                     .formatted(Text.printable(arn), StoredTarget.arn("NAME"))));
   }
 

@@ -73,7 +73,7 @@ public final class TargetAdmin {
     if (url == null || request.url().length() > SECRET_CHARACTERS) {
       throw invalid(
           name,
-          "its address is not a URL without a user: write one such as https://example.org/hook, and percent-encode spaces and characters such as |");
+          "its address must be a URL without a user name: use a value such as https://example.org/hook, and percent-encode spaces and characters such as |");
     }
     if (!request.token().stream()
         .allMatch(it -> it.matches("[ -~]{1," + SECRET_CHARACTERS + "}"))) {
@@ -162,7 +162,8 @@ public final class TargetAdmin {
   }
 
   private static MillraceException missing(String name) {
-    return failure(ErrorCode.NO_SUCH_RECORD, name, "no such target: 'millrace events' lists them");
+    return failure(
+        ErrorCode.NO_SUCH_RECORD, name, "no such target: run 'millrace events' to list them");
   }
 
   private static MillraceException invalid(String name, String why) {

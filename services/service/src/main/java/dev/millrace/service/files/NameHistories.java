@@ -79,7 +79,7 @@ public final class NameHistories {
   }
 
   private String shown(Caller caller, KeyScope name) {
-    return reads(caller, name) ? name.toString() : "a place that you may not read";
+    return reads(caller, name) ? name.toString() : "a location that you can't access";
   }
 
   private MovedKeys movedKeys(Caller caller, OfMoves request) {

@@ -127,8 +127,7 @@ public final class WriteForecast {
 
   private void addPolicy() {
     if (hasPolicy) {
-      plan.accept(
-          Consequence.GAINS, "those whom the policy or the ACL of bucket " + bucket + " admits");
+      plan.accept(Consequence.GAINS, "anyone allowed by the policy or ACL of bucket " + bucket);
     }
   }
 

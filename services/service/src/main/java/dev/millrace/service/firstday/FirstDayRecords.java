@@ -49,7 +49,7 @@ public record FirstDayRecords(
     if (request.keyNumber() != keys.current()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "master key: it was rotated meanwhile: load the page again, and make a new copy");
+          "master key: it was rotated in the meantime: load the page again, and make a new copy");
     }
     records.change(
         KIND.put(KEY, new Confirmed(request.keyNumber(), request.hideList())),

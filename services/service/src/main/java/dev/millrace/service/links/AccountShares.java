@@ -123,7 +123,7 @@ public final class AccountShares {
     }
     throw new MillraceException(
         ErrorCode.NO_SUCH_RECORD,
-        "name '%s': it is not the full name of exactly one person: type the account, such as %s"
+        "name '%s': it is not the full name of exactly one person: enter the account name, such as %s"
             .formatted(
                 Text.printable(typed),
                 similar.stream()
@@ -162,7 +162,7 @@ public final class AccountShares {
     links.requireRights(caller, scope, rights);
     if (rights.contains(Right.SHARE) || (rights.size() > 1 && !scope.folder())) {
       throw MillraceException.invalid(
-          "rights: a share can't give these: give read, or for a folder also write and delete");
+          "permissions: a share can't grant these: use read, or for a folder, also write and delete");
     }
     Caller to =
         accounts
@@ -172,7 +172,7 @@ public final class AccountShares {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.NO_SUCH_RECORD,
-                    "account '%s': no one else has it: ask your colleague for the name"
+                    "account '%s': there is no other user with this name: ask your colleague for their account name"
                         .formatted(Text.printable(request.user()))));
     List<Row<StoredLink>> before = received(to.id());
     Optional<Row<StoredLink>> replaced =
@@ -184,7 +184,7 @@ public final class AccountShares {
     if (replaced.isEmpty() && before.size() >= MAX_RECEIVED) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "account '%s': it has %s shares: revoke some, or ask your administrator to give it rights"
+          "account '%s': it has %s shares: revoke some, or ask your administrator to grant it permissions"
               .formatted(to.name(), MAX_RECEIVED));
     }
     Link made =

@@ -35,7 +35,7 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
   LinkOperations.Link create(Caller caller, LinkOperations.CreateBundleLink request) {
     if (request.items().isEmpty() || request.items().size() > MAX_MEMBERS) {
       throw invalid(
-          "link: it would have %s names: select 1 to %s, or share their folder"
+          "link: it would contain %s items: select 1 to %s, or share their folder"
               .formatted(request.items().size(), MAX_MEMBERS));
     }
     List<CreateLink> items =

@@ -121,7 +121,7 @@ public final class LinkGuard implements PublicLinks {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.UNAUTHENTICATED,
-                    "link: it has a password: send it, as in 'curl -u :PASSWORD URL' or with --password-stdin"));
+                    "link: it requires a password: provide it, as in 'curl -u :PASSWORD URL' or with --password-stdin"));
     Links.Parts parts = links.parts();
     Optional<String> hash = row.value().terms().passwordHash();
     if (!throttle.attempt(
@@ -133,7 +133,7 @@ public final class LinkGuard implements PublicLinks {
               "link-password-failed",
               row.value().subject(row.key(), ""));
       throw new MillraceException(
-          ErrorCode.UNAUTHENTICATED, "password: it is wrong: try again, or ask the sender");
+          ErrorCode.UNAUTHENTICATED, "password: it is incorrect: try again, or ask the sender");
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.records.move.MovedKey;
 import dev.millrace.service.links.FileLinks.FileLink;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class LinkMoves implements MoveParticipant {
 
   @Override
   public List<Effect> plan(Move move) {
-    List<Effect> effects = new ArrayList<>();
+    Map<Change, List<StoredLink>> changes = new LinkedHashMap<>();
     for (FileLink link : fileLinks.within(move.sources())) {
       Optional<KeyScope> to = move.target(link.scope());
       if (to.isPresent()
@@ -57,9 +58,14 @@ public final class LinkMoves implements MoveParticipant {
           && !move.changed(versions, link.scope(), to.get())) {
         usable(link)
             .filter(it -> !links.isDeleted(it))
-            .ifPresent(it -> effects.add(effect(move, it, to.get())));
+            .ifPresent(it ->
+                changes
+                    .computeIfAbsent(change(move, it, to.get()), _ -> new ArrayList<>())
+                    .add(it));
       }
     }
+    List<Effect> effects = new ArrayList<>();
+    changes.forEach((change, items) -> effects.add(change.effect(items)));
     effects.addAll(changesOfAccess(move));
     return effects;
   }
@@ -77,18 +83,30 @@ public final class LinkMoves implements MoveParticipant {
         .filter(links::permitted);
   }
 
-  private Effect effect(Move move, StoredLink link, KeyScope to) {
+  /// What happens to a link. A link to several files has a record for each, and those that change
+  /// in the same way are reported as one effect.
+  private record Change(String linkId, Outcome outcome, String what) {
+    Effect effect(List<StoredLink> items) {
+      String others = items.size() > 1 ? "and " + (items.size() - 1) + " more " : "";
+      return LinkMoves.effect(outcome, items.getFirst(), others + what);
+    }
+  }
+
+  private Change change(Move move, StoredLink link, KeyScope to) {
+    String id = link.secret().id();
     if (to.folder() && !versions.isVacant(to)) {
-      return effect(
-          Outcome.STAYS, link, "is suspended, because it would also give the other files there");
+      return new Change(
+          id,
+          Outcome.STAYS,
+          "will be suspended, because it would also expose the other files at the destination");
     }
     return links.permitted(link.with(fileLinks.target(link.target(), to, link.target().version())))
             || rightsFollow(move, link)
-        ? effect(Outcome.FOLLOWS, link, "follows")
-        : effect(
+        ? new Change(id, Outcome.FOLLOWS, "will move with the files")
+        : new Change(
+            id,
             Outcome.STAYS,
-            link,
-            "stops working, because its creator may not share at the new place");
+            "will stop working, because its creator isn't allowed to share files at the destination");
   }
 
   private boolean rightsFollow(Move move, StoredLink link) {
@@ -124,11 +142,13 @@ public final class LinkMoves implements MoveParticipant {
           KeyScope scope = link.target().scope();
           if (move.renames().stream()
               .anyMatch(it -> !scope.covers(it.from()) && reaches(scope, it))) {
-            effects.add(effect(Outcome.GAINS, link, "will give what moves there"));
+            effects.add(
+                effect(Outcome.GAINS, link, "will also share the files that are moved there"));
           }
           if (move.renames().stream()
               .anyMatch(it -> scope.covers(it.from()) && !scope.covers(it.to()))) {
-            effects.add(effect(Outcome.LOSES, link, "will not give what moves away"));
+            effects.add(
+                effect(Outcome.LOSES, link, "will no longer share the files that are moved away"));
           }
         });
     return effects;

@@ -31,12 +31,12 @@ final class Refusals {
   static MillraceException full() {
     return new MillraceException(
         ErrorCode.LINK_ENDED,
-        "link: it has taken all the files that it may: ask the sender for a new one");
+        "link: it has reached its upload limit: ask the sender for a new one");
   }
 
   static MillraceException noFile() {
     return new MillraceException(
-        ErrorCode.NO_SUCH_KEY, "file: it is not there, or was deleted: ask the sender");
+        ErrorCode.NO_SUCH_KEY, "file: it doesn't exist or was deleted: ask the sender");
   }
 
   /// Runs a call to the store, and replaces the message of its failure.

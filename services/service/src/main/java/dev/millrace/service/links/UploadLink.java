@@ -54,7 +54,8 @@ record UploadLink(
   static LinkOperations.Link create(
       Links links, Caller caller, LinkOperations.CreateUploadLink request) {
     if (!request.folder().isEmpty() && !request.folder().endsWith("/")) {
-      throw MillraceException.invalid("upload link: it is for a folder: end its name with '/'");
+      throw MillraceException.invalid(
+          "upload link: it must point to a folder: end its name with '/'");
     }
     if (request.mostFiles() < 1 || request.mostBytes() < 1) {
       throw MillraceException.invalid(
@@ -97,7 +98,7 @@ record UploadLink(
       requireRoom(granted, 1, sizeBytes);
       throw new MillraceException(
           ErrorCode.QUOTA_EXCEEDED,
-          "file: the folder has room for only %s: ask the sender to make room"
+          "file: the folder has only %s of space left: ask the sender to free up space"
               .formatted(ByteUnits.format(leftBytes)));
     }
   }
@@ -110,7 +111,7 @@ record UploadLink(
     if (bytes > leftBytes) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "file: this link has room for only %s: ask the sender for a new one"
+          "file: this link has only %s of space left: ask the sender for a new one"
               .formatted(ByteUnits.format(leftBytes)));
     }
   }

@@ -67,7 +67,7 @@ final class MovePrecheck {
   static void checkNames(List<Renamed> renames) {
     if (renames.isEmpty() || renames.size() > MAX_RENAMES) {
       throw MillraceException.invalid(
-          "move: it has %s names: give 1 to %s, or their folder"
+          "move: it contains %s items: select 1 to %s, or their folder"
               .formatted(renames.size(), MAX_RENAMES));
     }
     for (int i = 0; i < renames.size(); i++) {
@@ -76,7 +76,8 @@ final class MovePrecheck {
       for (Renamed other : renames.subList(0, i)) {
         if (overlap(one, other)) {
           throw invalid(
-              one.from(), "its old or new name overlaps another of this move: move it separately");
+              one.from(),
+              "its source or destination overlaps with another item in this move: move it separately");
         }
       }
     }
@@ -84,20 +85,20 @@ final class MovePrecheck {
 
   private static void checkName(KeyScope from, KeyScope to) {
     if (from.folder() != to.folder()) {
-      throw invalid(to, "only one of the two names is a folder's: end both with '/', or neither");
+      throw invalid(to, "only one of the two names is a folder: end both with '/', or neither");
     }
     if (from.covers(to)) {
       throw invalid(
           from,
           from.folder()
-              ? "a folder can’t move into itself: choose another name"
-              : "it has this name already: choose another name");
+              ? "a folder can’t be moved into itself: choose another name"
+              : "it already has this name: choose another name");
     }
     if (to.bucket().system()
         || (from.bucket().system() && !from.bucket().equals(BucketName.RESULTS))) {
       throw invalid(
           to.bucket().system() ? to : from,
-          "this bucket belongs to Millrace: copy the files instead");
+          "this bucket is reserved for Millrace: copy the files instead");
     }
   }
 
@@ -162,7 +163,7 @@ final class MovePrecheck {
   private void check(SourceKey key, Bucket source, Bucket target) {
     if (key.rename().from().covers(key.to())) {
       throw invalid(
-          key.from(), "its new name would be in the folder that moves: rename that folder first");
+          key.from(), "its destination is inside the folder being moved: rename that folder first");
     }
     if (!withHistories) {
       return;
@@ -218,7 +219,7 @@ final class MovePrecheck {
     List<String> texts = new ArrayList<>();
     if (joinCount > 0) {
       texts.add(
-          "A deleted file and another file get one history at %s%s. People who read one will read the other as an earlier version. Another name keeps them apart."
+          "The version histories of a deleted file and another file will be merged at %s%s. Anyone who can read one will see the other as an earlier version. Choose another name to keep them separate."
               .formatted(
                   joins.stream().map(KeyScope::toString).collect(Collectors.joining(", ")),
                   joinCount > joins.size() ? " and " + (joinCount - joins.size()) + " more" : ""));
@@ -226,7 +227,7 @@ final class MovePrecheck {
     for (KeyScope folder : onlyTrash) {
       texts.add(
           folder
-              + " looks empty, but has deleted files. They will be among those of this folder, and move with it.");
+              + " looks empty, but contains deleted files. They will be merged with this folder’s deleted files, and will move with it in future.");
     }
     return texts.stream()
         .map(text -> new Effect("history", MoveOperations.Outcome.DIFFERS, Text.printable(text)))
@@ -252,21 +253,21 @@ final class MovePrecheck {
   /// Refuses a merge, a conflict or a join of histories for which the request has no answer.
   void requireAnswers(MoveOperations.Request request) {
     if (merged.isPresent() && !request.merge()) {
-      throw invalid(merged.get(), "it exists already: choose another name, or merge the folders");
+      throw invalid(merged.get(), "it already exists: choose another name, or merge the folders");
     }
     if (conflictCount > 0 && request.onConflict().isEmpty()) {
       throw invalid(
           conflicts.getFirst(),
-          "it exists already"
-              + (conflictCount > 1 ? ", like " + (conflictCount - 1) + " more" : "")
+          "it already exists"
+              + (conflictCount > 1 ? ", as do " + (conflictCount - 1) + " more" : "")
               + (merged.isPresent()
-                  ? ": say whether to skip or replace such files"
+                  ? ": choose whether to skip or replace such files"
                   : ": choose another name"));
     }
     if (joinCount > 0 && !request.joinHistories()) {
       throw invalid(
           joins.getFirst(),
-          "a deleted file and another file would get one history: choose another name, or agree to that");
+          "this would merge the version histories of a deleted file and another file: choose another name, or confirm the merge");
     }
   }
 

@@ -75,7 +75,8 @@ final class MoveStep {
             MoveState.KIND.replace(row, last.ended(parts.clock().currentMillis())),
             MoveOrder.KIND.delete(row.key()));
       } else if (caller.isEmpty()) {
-        stop("move: the account that began it can't sign in any more: move the rest again");
+        stop(
+            "move: the account that started it can no longer sign in: move the remaining files again");
       } else {
         advance(move);
       }
@@ -247,7 +248,7 @@ final class MoveStep {
     private static Optional<String> problem(SourceKey key, String why) {
       return key.isFile()
           ? Optional.of(
-              "%s: %s: move it again if it should go too"
+              "%s: %s: move it again if you want to include it"
                   .formatted(Text.printable(key.from().toString()), why))
           : Optional.empty();
     }

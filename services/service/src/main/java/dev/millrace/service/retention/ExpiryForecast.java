@@ -45,7 +45,7 @@ public final class ExpiryForecast {
           .filter(count -> count.due() > 0)
           .ifPresent(count ->
               lines.add(
-                  "bucket '%s': %s ends %s%s of its versions (%s)"
+                  "bucket '%s': %s expires %s%s of its versions (%s)"
                       .formatted(
                           bucket.name(),
                           ofJobs ? "compute.keep-results = " + period.toDays() : "its keep rule",

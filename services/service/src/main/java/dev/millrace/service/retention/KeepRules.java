@@ -121,7 +121,7 @@ public final class KeepRules {
     }
     if (bucket.system() && !OF_JOBS.contains(bucket)) {
       throw invalid(
-          "bucket '%s': Millrace removes what is in it when it is not needed: name a file"
+          "bucket '%s': Millrace cleans up this system bucket automatically: choose one of your own files"
               .formatted(bucket));
     }
     if (ProgramFiles.isPermanent(bucket, request.key())) {
@@ -279,7 +279,7 @@ public final class KeepRules {
   private static void refuseSystem(BucketName bucket) {
     if (bucket.system()) {
       throw invalid(
-          "bucket '%s': it belongs to Millrace: change the setting compute.keep-results instead"
+          "bucket '%s': it is reserved for Millrace: change the setting compute.keep-results instead"
               .formatted(bucket));
     }
   }
@@ -353,7 +353,7 @@ public final class KeepRules {
         throw new MillraceException(
             ErrorCode.INPUT_CHANGED,
             Text.printable(name)
-                + ": the version is its current one, and stays: name an older one");
+                + ": the current version can't be deleted this way: specify an older version");
       }
     }
     var destroy = new CatalogCommand.DestroyVersion(old.bucket(), old.key(), old.version());

@@ -60,7 +60,7 @@ public final class RetentionMoves implements MoveParticipant {
         move.renames().stream()
             .flatMap(it -> Stream.concat(keepRule(it).stream(), lifecycleRules(it)))
             .distinct()
-            .map(rule -> rule + " will apply. It counts from the original dates.");
+            .map(rule -> rule + " will apply. Ages are counted from the files’ original dates.");
     return Stream.concat(plan.build().items().stream().map(ChangePlan.Item::text), rules)
         .map(text -> new Effect("retention", Outcome.DIFFERS, text))
         .toList();
@@ -105,7 +105,7 @@ public final class RetentionMoves implements MoveParticipant {
         : records
             .get(RetentionRecords.RULES, target.value())
             .filter(row -> row.value().endsSomething() && RetentionRecords.applies(row, catalog))
-            .map(_ -> "The rule by which bucket " + target + " ends files");
+            .map(_ -> "The expiry rule of bucket " + target);
   }
 
   private Stream<String> lifecycleRules(Renamed rename) {

@@ -147,7 +147,7 @@ final class Outputs {
         .map(other ->
             file.queued(0)
                 .failed(
-                    "its output would replace %s, which this rule did not make of it: move or delete that file"
+                    "its output would replace %s, which this rule did not produce from this input: move or delete that file"
                         .formatted(other.key())))
         .orElseGet(() ->
             file.seen(

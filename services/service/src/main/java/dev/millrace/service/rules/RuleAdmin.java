@@ -121,7 +121,7 @@ public final class RuleAdmin {
               RuleDefinition definition = change.definition().orElse(before.definition());
               if (!definition.name().equals(before.name())) {
                 throw RuleDefinitions.invalid(
-                    before.definition(), "its name can't change: remove it, and add another");
+                    before.definition(), "a rule can't be renamed: remove it and add a new one");
               }
               Caller owner =
                   change
@@ -244,7 +244,7 @@ public final class RuleAdmin {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NO_SUCH_RECORD,
-                "rule '%s': no such rule: 'millrace rules' lists them"
+                "rule '%s': no such rule: run 'millrace rules' to list them"
                     .formatted(Text.printable(name.name()))));
   }
 }

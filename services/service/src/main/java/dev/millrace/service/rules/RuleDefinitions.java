@@ -42,7 +42,7 @@ record RuleDefinitions(RuleParts parts) {
         .isPresent()) {
       throw invalid(
           definition,
-          "the outputs of --unsandboxed and --volunteers never count as up to date: leave the option out");
+          "the outputs of --unsandboxed and --volunteers never count as up to date: remove the option");
     }
     RuleOptions options = rule.options();
     if (options.quietSeconds() < 0 || options.quietSeconds() > MAX_QUIET.toSeconds()) {
@@ -52,10 +52,12 @@ record RuleDefinitions(RuleParts parts) {
         && rule.job().filter(job -> !job.program().settings().companions().isEmpty()).isPresent()) {
       throw invalid(
           definition,
-          "the versions of a file can't be paired with those of a companion: leave out --each-version or --companion");
+          "the versions of a file can't be paired with those of a companion: omit --each-version or --companion");
     }
     if (options.findings().isPresent() && definition.template().isEmpty()) {
-      throw invalid(definition, "only an analysis has findings: choose that program, or send none");
+      throw invalid(
+          definition,
+          "findings are only available for analysis rules: choose that program, or turn findings off");
     }
     Optional<Program> query = rule.job().map(job -> job.program()).filter(Program::isQuery);
     if (query.isPresent() && InputQuery.of(query.get()).isEmpty()) {
@@ -66,7 +68,7 @@ record RuleDefinitions(RuleParts parts) {
     if (rule.summaryName().isPresent() && !options.equals(RuleOptions.USUAL)) {
       throw invalid(
           definition,
-          "a summary reads all current files: leave out --quiet-time, --each-version and --prune");
+          "a summary reads all current files: omit --quiet-time, --each-version and --prune");
     }
     if (definition.options().isPresent() || query.isPresent()) {
       parts.records().requireFormat(FeatureFormat.MOVES);
@@ -89,15 +91,16 @@ record RuleDefinitions(RuleParts parts) {
       throw invalid(rule, "it needs either a template or a job: give one of them");
     }
     if (rule.bucket().system() || rule.outputBucket().system()) {
-      throw invalid(rule, "a bucket belongs to Millrace itself: name one of yours");
+      throw invalid(rule, "a bucket is reserved for Millrace: choose one of your own buckets");
     }
     if (RuleScope.of(rule).selection().single()) {
-      throw invalid(rule, "its input is one file: end a folder with '/', or use wildcards");
+      throw invalid(
+          rule, "its input must be a folder or pattern: end a folder with '/', or use wildcards");
     }
     if (!rule.outputFolder().endsWith("/") || rule.outputFolder().equals("/")) {
       throw invalid(
           rule,
-          "its output is not a folder in a bucket: name one, such as mr://%s/out/"
+          "its output is not a folder in a bucket: specify one, such as mr://%s/out/"
               .formatted(rule.outputBucket()));
     }
   }
@@ -166,7 +169,7 @@ record RuleDefinitions(RuleParts parts) {
     if (cycle.isPresent()) {
       throw invalid(
           rule,
-          "it would read its own outputs, in the cycle %s: choose an output outside of the inputs"
+          "it would read its own outputs, in the cycle %s: choose an output outside the inputs"
               .formatted(String.join(" -> ", cycle.get())));
     }
     if (others.stream().anyMatch(other -> RuleScope.collide(rule, other))) {

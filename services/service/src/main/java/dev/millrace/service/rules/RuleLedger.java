@@ -207,6 +207,6 @@ final class RuleLedger {
 
   private static MillraceException overtaken() {
     return new MillraceException(
-        ErrorCode.PRECONDITION_FAILED, "rule: it has changed meanwhile: try again");
+        ErrorCode.PRECONDITION_FAILED, "rule: it has changed in the meantime: try again");
   }
 }

@@ -90,13 +90,16 @@ public final class RuleMoves implements MoveParticipant {
       String rest =
           results
               .stayingFolder()
-              .map(it -> ". Links and rights on " + it + " stay, and cover the next results there")
+              .map(it ->
+                  ". Links and permissions on "
+                      + it
+                      + " stay there, and will apply to future results")
               .orElse("");
       effects.add(
           effect(
               Outcome.FOLLOWS,
               rule,
-              Text.printable("moves its results along, within " + scope.output() + rest)));
+              Text.printable("will also move its results within " + scope.output() + rest)));
       long waiting = results.unprocessed();
       if (waiting > 0) {
         effects.add(
@@ -189,7 +192,7 @@ public final class RuleMoves implements MoveParticipant {
       if (!rule.isManagedBy(move.caller())
           && !(to.bucket().equals(from.bucket())
               && parts.guard().may(move.caller(), Right.READ, to.bucket(), to.path()))) {
-        return Optional.of("only its owner or an administrator can take it there");
+        return Optional.of("only its owner or an administrator can move it there");
       }
     }
     if (!hasItsBuckets(rule)) {
@@ -212,8 +215,11 @@ public final class RuleMoves implements MoveParticipant {
                 keeps(move, owner, Right.READ, scope.input())
                     && keeps(move, owner, Right.WRITE, scope.output()));
     return permitted
-        ? effect(Outcome.FOLLOWS, rule, "follows")
-        : effect(Outcome.DIFFERS, rule, "follows, and is blocked until its owner has rights there");
+        ? effect(Outcome.FOLLOWS, rule, "will move with the files")
+        : effect(
+            Outcome.DIFFERS,
+            rule,
+            "will move with the files, but will be blocked until its owner has access to the destination");
   }
 
   private boolean keeps(Move move, Caller owner, Right right, KeyScope folder) {

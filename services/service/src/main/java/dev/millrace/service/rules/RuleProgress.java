@@ -54,7 +54,7 @@ record RuleProgress(
 
   /// The problem of a rule that waits for a node.
   static final String OUTAGE =
-      "a node does not answer, and the rule tries again: see 'millrace health'";
+      "a node is not responding, so the rule will retry: see 'millrace health'";
 
   /// Counts those of the incomplete files that wait for room, from format 11 on.
   private static final String NO_ROOM = "NO_ROOM";

@@ -74,7 +74,7 @@ public record RuleRecords(Records records) {
   private static Problem problem(String rule, String why) {
     return new Problem(
         "rule " + rule + " is blocked: " + Text.printable(why, Limits.KEY_BYTES),
-        "remove the cause, and a running node continues the rule. To set it aside, run 'millrace rules pause %s'"
+        "fix the cause, and the rule will continue automatically while a node is running. To pause it instead, run 'millrace rules pause %s'"
             .formatted(rule),
         false);
   }

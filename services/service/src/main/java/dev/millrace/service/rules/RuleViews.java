@@ -85,9 +85,11 @@ record RuleViews(RuleParts parts) {
     }
     if (progress.leavesResults()) {
       return Optional.of(
-          "it leaves out the results of analyses in its folder, unless its pattern names them");
+          "it skips analysis results in its folder unless its pattern explicitly selects them");
     }
-    return moving ? Optional.of("it waits for a move in its folders") : Optional.empty();
+    return moving
+        ? Optional.of("it is waiting for a move in its folders to finish")
+        : Optional.empty();
   }
 
   /// What people see who do not manage the rule. A command may have a secret, so it is left out.

@@ -143,7 +143,8 @@ record TrackedFile(
   }
 
   TrackedFile waitingFor(ObjectKey missing) {
-    return to(State.INCOMPLETE, job, "it waits for " + KeyPaths.name(missing.value()), setbacks);
+    return to(
+        State.INCOMPLETE, job, "it is waiting for " + KeyPaths.name(missing.value()), setbacks);
   }
 
   TrackedFile waitingForLog() {

@@ -82,7 +82,7 @@ record PartWriter(
       throw e.code() == ErrorCode.PRECONDITION_FAILED
           ? new MillraceException(
               ErrorCode.INPUT_CHANGED,
-              "upload: another request has changed it meanwhile: ask for its offset again",
+              "upload: another request has changed it in the meantime: ask for its offset again",
               e)
           : e;
     }
@@ -213,7 +213,7 @@ record PartWriter(
     if (earlier.isEmpty()) {
       records.change(OPEN.delete(row));
       throw new MillraceException(
-          ErrorCode.NO_SUCH_RECORD, "upload: its earlier parts were removed: begin a new one");
+          ErrorCode.NO_SUCH_RECORD, "upload: its earlier parts were removed: start a new one");
     }
     Manifest all = Manifest.concatenation(List.of(earlier.get(), last.manifest()));
     // Only the last part has chunks that the catalog does not count yet, so only its age matters.

@@ -113,7 +113,7 @@ public final class ResumableUploads {
 
   private static MillraceException unknown() {
     return new MillraceException(
-        ErrorCode.NO_SUCH_RECORD, "upload: no such upload, or it has expired: begin a new one");
+        ErrorCode.NO_SUCH_RECORD, "upload: no such upload, or it has expired: start a new one");
   }
 
   /// The catalog's message for a missing bucket may suggest the bucket of another user.
@@ -268,7 +268,7 @@ public final class ResumableUploads {
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
             Text.printable(bucket + "/" + key)
-                + ": you may not write there: choose another place, or ask an administrator");
+                + ": you may not write there: choose another location, or ask an administrator");
       }
     }
   }

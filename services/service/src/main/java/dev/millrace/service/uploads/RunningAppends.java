@@ -33,7 +33,7 @@ final class RunningAppends {
     try {
       var _ = ended == null || ended.await(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      throw Waits.interrupted("upload: interrupted: ask again", e);
+      throw Waits.interrupted("upload: interrupted: try again", e);
     }
   }
 }

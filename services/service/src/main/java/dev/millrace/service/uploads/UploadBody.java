@@ -73,7 +73,7 @@ final class UploadBody {
     if (failure != null && !endsFile()) {
       throw new MillraceException(
           ErrorCode.INCOMPLETE_BODY,
-          "upload: the body broke off, and what arrived is stored: ask for the offset, and send the rest",
+          "upload: the request was interrupted, but the data received so far was saved: request the offset and send the rest",
           failure);
     }
   }

@@ -104,13 +104,13 @@ public final class DoubtedResults {
       if (search.named.size() == NAMED_JOBS) {
         problems.add(
             new Problem(
-                "more results may have unchecked pieces of " + who(search),
-                "deal with those above, and run 'millrace health' again",
+                "more results may contain unverified output from " + who(search),
+                "fix the results listed above, then run 'millrace health' again",
                 false));
       } else if (!search.complete) {
         problems.add(
             new Problem(
-                "the search for the unchecked results of " + who(search) + " has not ended",
+                "still searching for unverified results from " + who(search),
                 "run 'millrace health' again in a minute",
                 false));
       }
@@ -142,7 +142,8 @@ public final class DoubtedResults {
       if (!search.problems.isEmpty()) {
         Problem first = search.problems.values().iterator().next();
         alerts.put(
-            key, first.what() + ": " + first.remedy() + ". 'millrace health' names any others");
+            key,
+            first.what() + ": " + first.remedy() + ". Run 'millrace health' to list any others");
       } else if (!search.complete && before.containsKey(key)) {
         alerts.putIfAbsent(key, before.get(key));
       }
@@ -200,8 +201,8 @@ public final class DoubtedResults {
                 + " may be wrong: job "
                 + job
                 + (entry.certain()
-                    ? " took unchecked pieces from "
-                    : " of release 0.2 took unchecked pieces, perhaps from ")
+                    ? " used unverified output from "
+                    : " from release 0.2 used unverified output, possibly from ")
                 + who(search),
             "compute it again with: millrace verify --replace " + ToolCommand.quoted(name),
             false));

@@ -92,7 +92,7 @@ public final class VolunteerAdmin {
       throw refusal(
           ErrorCode.INVALID_ARGUMENT,
           name,
-          "not a name: use up to 40 of a-z, 0-9, '.', '_' and '-', and begin with a letter or a digit");
+          "invalid name: use up to 40 lowercase letters, digits, '.', '_' and '-', starting with a letter or digit");
     }
     GatewayAddress gateway = address();
     byte[] secret = new byte[SECRET_BYTES];
@@ -123,11 +123,13 @@ public final class VolunteerAdmin {
       throw refusal(
           ErrorCode.RECORD_EXISTS,
           name,
-          "it exists already: choose another name, or revoke it first");
+          "it already exists: choose another name, or revoke it first");
     }
     if (all.size() >= MAX_VOLUNTEERS) {
       throw refusal(
-          ErrorCode.TOO_LARGE, name, "there are " + MAX_VOLUNTEERS + " already: revoke one first");
+          ErrorCode.TOO_LARGE,
+          name,
+          "the limit of " + MAX_VOLUNTEERS + " volunteers has been reached: revoke one first");
     }
   }
 
@@ -161,7 +163,7 @@ public final class VolunteerAdmin {
     if (bucket.system()) {
       throw new MillraceException(
           ErrorCode.INVALID_BUCKET_NAME,
-          "bucket '" + bucket + "': it belongs to Millrace itself: name one of yours");
+          "bucket '" + bucket + "': it is reserved for Millrace: choose one of your own buckets");
     }
     var allowed = new VolunteerRecords.Allowed(volunteers.bucketId(bucket));
     records.change(

@@ -181,7 +181,7 @@ final class LdapSignInTest extends AbstractSignInTest {
     assertEnded(session);
     assertThat(caller(token).name()).isEqualTo("anna");
     set("ldap.users", "IT");
-    assertRefused(() -> signIn("anna", PASSWORD), "in no group");
+    assertRefused(() -> signIn("anna", PASSWORD), "aren't in a group");
     assertEnded(token);
     assertThat(store.call(SignInAdminOperations.UNLINK, new Named("anna")).enabled()).isFalse();
   }
@@ -200,7 +200,7 @@ final class LdapSignInTest extends AbstractSignInTest {
     replace(attribute, valid);
     String session = signIn("anna", PASSWORD);
     replace(attribute, "soon");
-    assertRefused(() -> signIn("anna", PASSWORD), "does not work at the moment");
+    assertRefused(() -> signIn("anna", PASSWORD), "is currently unavailable");
     assertThat(check()).singleElement().asString().contains(attribute + " of uid=anna");
     assertThat(caller(session).name()).isEqualTo("anna");
     replace(attribute, expired);
@@ -229,7 +229,7 @@ final class LdapSignInTest extends AbstractSignInTest {
     assertThat(check()).singleElement().asString().contains("entryUUID");
     assertRefused(() -> caller(anna), "suspended");
     assertThat(caller(bert).name()).isEqualTo("bert");
-    assertRefused(() -> signIn("bert", PASSWORD), "does not work at the moment");
+    assertRefused(() -> signIn("bert", PASSWORD), "is currently unavailable");
   }
 
   @Test
@@ -298,7 +298,7 @@ final class LdapSignInTest extends AbstractSignInTest {
                 Optional.empty(),
                 Optional.of(Totp.code(Base32.decode(secret), store.clock.currentMillis()))));
     check();
-    assertRefused(() -> signIn("anna", PASSWORD), "also give the code");
+    assertRefused(() -> signIn("anna", PASSWORD), "enter the code from your authenticator app");
     other
         .as(caller(confirmed.session().token()))
         .call(
@@ -324,17 +324,17 @@ final class LdapSignInTest extends AbstractSignInTest {
     assertThat(check()).singleElement().asString().contains("no group of this name");
     server.add("dn: cn=Renamed,dc=lab", "objectClass: groupOfNames");
     set("ldap.administrators", "");
-    assertThat(check()).singleElement().asString().contains("admits no one");
+    assertThat(check()).singleElement().asString().contains("none of the linked accounts");
     set("ldap.users", "");
     for (String name : names) {
       server.delete(dn(name));
     }
     assertThat(check()).singleElement().asString().contains("shows no person");
     addPerson("stranger");
-    assertThat(check()).singleElement().asString().contains("admits no one");
+    assertThat(check()).singleElement().asString().contains("none of the linked accounts");
     server.shutDown(true);
     assertThat(check()).singleElement().asString().contains("no connection");
-    assertRefused(() -> signIn("anna", PASSWORD), "does not work at the moment");
+    assertRefused(() -> signIn("anna", PASSWORD), "is currently unavailable");
     assertThat(caller(signIn("root", PASSWORD)).administrator()).isTrue();
     set("ldap.url", "");
     assertThat(check()).singleElement().asString().contains("it is off");

@@ -60,7 +60,7 @@ final class LocalSignInTest extends AbstractSignInTest {
     addLocal("bert", Role.USER);
     assertRefused(
         () -> setEmail(store, "bert", "ANNA@example.org"), "belongs to the account 'anna'");
-    assertRefused(() -> setEmail(store, "bert", "Bert <b@example.org>"), "not one address");
+    assertRefused(() -> setEmail(store, "bert", "Bert <b@example.org>"), "a single valid address");
 
     setEmail(store, "anna", "new@example.org");
     assertRefused(() -> signIn("anna@example.org", PASSWORD), "wrong name");
@@ -109,8 +109,8 @@ final class LocalSignInTest extends AbstractSignInTest {
     assertThat(stored("user"))
         .doesNotContain(
             secret, recovery, Base64.getEncoder().encodeToString(Base32.decode(secret)));
-    assertRefused(() -> signIn("anna", PASSWORD), "also give the code");
-    assertRefused(this::enrol, "has a second factor already");
+    assertRefused(() -> signIn("anna", PASSWORD), "enter the code from your authenticator app");
+    assertRefused(this::enrol, "already has a second factor");
     store.clock.advanceMillis(MINUTE);
 
     for (String code : List.of(code(), recovery.toLowerCase(Locale.ROOT))) {
@@ -121,7 +121,7 @@ final class LocalSignInTest extends AbstractSignInTest {
               "anna", "UNAUTHENTICATED", "UNAUTHENTICATED", "UNAUTHENTICATED");
     }
     accept(invite(), PASSWORD);
-    assertRefused(() -> signIn("anna", PASSWORD), "also give the code");
+    assertRefused(() -> signIn("anna", PASSWORD), "enter the code from your authenticator app");
     store.call(SignInOperations.RESET_SECOND_FACTOR, ANNA);
     assertThat(outcome(other, "")).isEqualTo("anna");
   }
@@ -154,7 +154,7 @@ final class LocalSignInTest extends AbstractSignInTest {
     assertRefused(
         () ->
             anna.call(SignInOperations.REMOVE_SECOND_FACTOR, new RemoveSecondFactor(PASSWORD, "")),
-        "code: it is wrong");
+        "code: it is incorrect");
     anna.call(
         SignInOperations.REMOVE_SECOND_FACTOR,
         new RemoveSecondFactor(PASSWORD, confirmed.recoveryCodes().getLast()));

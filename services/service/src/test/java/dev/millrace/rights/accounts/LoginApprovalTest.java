@@ -41,7 +41,7 @@ final class LoginApprovalTest extends AbstractSignInTest {
     assertRefused(() -> decide(Caller.HOME, pending, true), "a token can't");
 
     decide(anna, pending, true);
-    assertRefused(() -> decide(anna, pending, true), "used already");
+    assertRefused(() -> decide(anna, pending, true), "already been used");
     assertRefused(() -> poll(pending.userCode()), "log in again");
     assertThat(caller(poll(pending.secret()).orElseThrow().token()).name()).isEqualTo("anna");
     assertRefused(() -> poll(pending.secret()), "log in again");

@@ -152,7 +152,7 @@ final class OpenIdProfilesTest extends AbstractSignInTest {
     String token = token("anna");
     assertThat(check()).isEmpty();
     provider.answer("/token", Map.of("access_token", "for any code"));
-    assertThat(wrong()).contains("not one of OpenID Connect");
+    assertThat(wrong()).contains("a valid OpenID Connect response");
     provider.answer("/token", Map.of("error", "invalid_request"));
     assertThat(wrong()).contains("invalid_request");
     store.clock.advanceMillis(9 * MemoryStore.DAY);

@@ -127,7 +127,7 @@ final class OpenIdSignInTest extends AbstractSignInTest {
   @Test
   void groupsComeFromTheTokenOrFromTheUserInfo() {
     set("oidc.groups", "ward -> nurses", "oidc.administrators", "it", "oidc.users", "ward");
-    assertRefused(() -> withClaims(Map.of()), "in no group");
+    assertRefused(() -> withClaims(Map.of()), "aren't in a group");
     assertThat(stored("user")).isEmpty();
     String session = withClaims(Map.of("groups", List.of("it")));
     assertRefused(
@@ -166,7 +166,7 @@ final class OpenIdSignInTest extends AbstractSignInTest {
     provider.down(true);
     store.clock.advanceMillis(9 * MemoryStore.DAY);
     assertThat(check()).singleElement().asString().contains("status 503");
-    assertRefused(this::begin, "does not work at the moment");
+    assertRefused(this::begin, "is currently unavailable");
     provider.down(false);
     assertThat(check()).isEmpty();
     assertThat(caller(token).name()).isEqualTo("anna");

@@ -128,11 +128,11 @@ final class MovesTest {
 
     assertThat(texts(plan(store, request("new/", "bed8/")), Outcome.DIFFERS))
         .satisfiesExactly(
-            text -> assertThat(text).contains("one history at lab/bed8/x."),
+            text -> assertThat(text).contains("will be merged at lab/bed8/x."),
             text -> assertThat(text).contains("lab/bed8/ looks empty"));
     assertThat(plan(store, request("new/", "bed9/")).needsConsent()).isTrue();
-    assertRefused("one history", () -> move(store, request("new/", "bed8/")));
-    assertRefused("one history", () -> move(store, request("new/x", "bed8/x")));
+    assertRefused("version histories", () -> move(store, request("new/", "bed8/")));
+    assertRefused("version histories", () -> move(store, request("new/x", "bed8/x")));
     List<Renamed> underLiveFile = List.of(rename("new/", "live/"));
     assertRefused(
         "lab/live/gone",
@@ -173,10 +173,10 @@ final class MovesTest {
     assertThat(plan(store, request).effects())
         .map(it -> it.outcome() + " " + it.text())
         .containsExactly(
-            "GAINS archive gains the right to read.",
-            "FOLLOWS The right of doctor to read in lab/beds/1/ follows.",
-            "LOSES ward loses the right to read, write.",
-            "FOLLOWS The share of lab/beds/1/ with colleague follows.");
+            "GAINS archive gains permission to read.",
+            "FOLLOWS The permission for doctor to read in lab/beds/1/ will move with the files.",
+            "LOSES ward loses permission to read, write.",
+            "FOLLOWS The share of lab/beds/1/ with colleague will move with the files.");
     move(store, request);
     assertThat(places("doctor")).containsExactly("lab/discharged/adams/");
     assertThat(places("colleague"))
@@ -189,15 +189,33 @@ final class MovesTest {
   }
 
   @Test
+  void aLinkToSeveralFilesIsCountedOnce() {
+    List<String> keys = List.of("in/a", "in/b", "in/c");
+    keys.forEach(key -> put(key, key));
+    var link =
+        new LinkOperations.CreateBundleLink(
+            keys.stream().map(key -> new LinkOperations.Item(LAB, key, Optional.empty())).toList(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    store.call(LinkOperations.CREATE_BUNDLE_LINK, link);
+
+    assertThat(texts(plan(store, request("in/", "out/")), Outcome.FOLLOWS))
+        .containsExactly("The link of (home) to lab/in/a and 2 more will move with the files.");
+    store.call(LinkOperations.CREATE_BUNDLE_LINK, link);
+    assertThat(move(store, request("in/", "out/")).links()).isEqualTo(2);
+  }
+
+  @Test
   void aMoveGivesNoOneTheFilesOfOthersOrMoreThanItsCallerHas() {
     List.of("mine/a", "shared/b", "private/c").forEach(key -> put(key, key));
     user("eve", "mine/", Right.READ, Right.DELETE);
     grant("eve", "inbox/", Right.WRITE);
-    assertRefused("right to write", () -> move(as("eve"), request("mine/", "private/x/")));
+    assertRefused("permission to write", () -> move(as("eve"), request("mine/", "private/x/")));
     assertThat(texts(plan(as("eve"), request("mine/", "inbox/bob/")), Outcome.STAYS))
         .singleElement()
         .asString()
-        .contains("you lack it");
+        .contains("you don't have this permission");
     String id = move(as("eve"), request("mine/", "inbox/bob/")).id();
     assertThat(places("eve")).containsExactly("lab/inbox/", "lab/mine/");
 
@@ -224,7 +242,8 @@ final class MovesTest {
             Optional.empty()));
     Plan plan = plan(store, request("secret/", "public/secret/"));
     assertThat(texts(plan, Outcome.GAINS))
-        .containsExactly("The link of (home) to lab/public/ will give what moves there.");
+        .containsExactly(
+            "The link of (home) to lab/public/ will also share the files that are moved there.");
     assertThat(texts(plan, Outcome.STAYS))
         .containsExactly("An access key of device stays limited to lab/secret/.");
   }
@@ -281,12 +300,12 @@ final class MovesTest {
     store.put(locks, "x", "locked");
 
     assertRefused(
-        "keeps none", () -> move(store, Request.of(name("d/"), new KeyScope(plain, "d/"))));
+        "is unversioned", () -> move(store, Request.of(name("d/"), new KeyScope(plain, "d/"))));
     assertRefused(
-        "locked versions don't move",
+        "locked versions can't be moved",
         () -> move(store, Request.of(new KeyScope(locks, "x"), name("x"))));
     assertRefused("into itself", () -> move(store, request("d/", "d/e/")));
-    assertRefused("in the folder that moves", () -> move(store, request("d/d/", "d/")));
+    assertRefused("inside the folder being moved", () -> move(store, request("d/d/", "d/")));
     assertRefused("1024", () -> move(store, request("d/", "e".repeat(1021) + "/")));
     assertRefused(
         "belongs to Millrace",
@@ -430,7 +449,7 @@ final class MovesTest {
         .hasSize(2)
         .asString()
         .contains("will delete (1): lab/c (on ")
-        .contains("bucket lab ends files");
+        .contains("expiry rule of bucket lab");
   }
 
   @Test

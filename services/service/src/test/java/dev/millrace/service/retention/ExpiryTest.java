@@ -298,7 +298,7 @@ final class ExpiryTest {
     VersionId marker = store.files().delete(LAB, first.key()).id();
     assertThatThrownBy(
             () -> store.call(DESTROY_OLD_VERSION, new OldVersion(LAB, first.key(), marker, marker)))
-        .hasMessageContaining("current one");
+        .hasMessageContaining("the current version");
     assertThatThrownBy(() ->
             store.call(
                 DESTROY_OLD_VERSION, new OldVersion(LAB, first.key(), first.id(), second.id())))

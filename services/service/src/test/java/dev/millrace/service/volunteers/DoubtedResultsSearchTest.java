@@ -98,7 +98,7 @@ final class DoubtedResultsSearchTest {
         .containsExactly(
             "lab/it's may be wrong: job "
                 + job
-                + " took unchecked pieces from the suspended volunteer 'liar'");
+                + " used unverified output from the suspended volunteer 'liar'");
     assertThat(doubts.addTo(Map.of(), Map.of()).get("results-unchecked/liar"))
         .contains("millrace verify --replace 'lab/it'\\''s'");
 
@@ -116,7 +116,7 @@ final class DoubtedResultsSearchTest {
       publish("out", liar);
     }
     suspend();
-    assertThat(problems()).singleElement().asString().contains("has not ended");
+    assertThat(problems()).singleElement().asString().contains("still searching");
     Map<String, String> told = Map.of("results-unchecked/liar", "told");
     assertThat(doubts.addTo(Map.of(), told)).isEqualTo(told);
     doubts.step();
@@ -139,7 +139,10 @@ final class DoubtedResultsSearchTest {
     publish("sound", honest);
     suspend();
     store.call(VolunteerOperations.REVOKE_VOLUNTEER, new Name("liar"));
-    assertThat(problems()).singleElement().asString().contains("lab/old", "perhaps from", "'liar'");
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .contains("lab/old", "possibly from", "'liar'");
   }
 
   @Test

@@ -134,7 +134,7 @@ final class Decider {
     if (rows.bucket(name).isPresent()) {
       throw new MillraceException(
           ErrorCode.BUCKET_EXISTS,
-          "bucket '" + name + "': it exists already: use it or choose another name");
+          "bucket '" + name + "': it already exists: use it or choose another name");
     }
     Bucket bucket =
         new Bucket(rows.last(Rows.Counter.BUCKET) + 1, name, policy, timeMillis, false, settings);
@@ -181,7 +181,7 @@ final class Decider {
         if (current(bucket, key).isPresent()) {
           throw new MillraceException(
               ErrorCode.PRECONDITION_FAILED,
-              bucket.name() + "/" + key + ": it exists already: nothing was changed");
+              bucket.name() + "/" + key + ": it already exists: nothing was changed");
         }
       }
       case Precondition.Matches matches -> {
@@ -189,7 +189,7 @@ final class Decider {
         if (!etag.equals(matches.etag())) {
           throw new MillraceException(
               ErrorCode.PRECONDITION_FAILED,
-              "%s/%s: its etag is %s, not %s: nothing was changed; look at it again"
+              "%s/%s: its etag is %s, not %s: nothing was changed; check its current state and try again"
                   .formatted(bucket.name(), key, etag, matches.etag()));
         }
       }
@@ -407,7 +407,7 @@ final class Decider {
     if (rows.volume(next.id()).filter(row -> row.epoch() + 1 == next.epoch()).isEmpty()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "volume " + next.id() + ": it was changed meanwhile: list the volumes again");
+          "volume " + next.id() + ": it was changed in the meantime: list the volumes again");
     }
     records.add(new CatalogRecord.VolumeSet(next));
     return Done.DONE;

@@ -49,7 +49,7 @@ public record EntryTime(long millis, OptionalLong earliestMillis) {
             && millis - lockMillis() > Clock.TOLERANCE.toMillis()
         ? new CatalogCore.Outcome.Refused(
             code,
-            "%s (the clock has jumped or the machine was off, so locks go by %s until the new time has lasted)"
+            "%s (the clock has jumped or the machine was off, so locks use %s until the new time is accepted)"
                 .formatted(message, Instant.ofEpochMilli(lockMillis())))
         : outcome;
   }

@@ -158,7 +158,7 @@ record ImportRules(ObjectState state, long lockMillis) {
   private static MillraceException changedHere(ObjectVersion version) {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,
-        "version %s: it was written, tagged or locked in Millrace, so it stays as it is: to get that of the source, remove it with 'millrace rm --version'"
+        "version %s: it was written, tagged or locked in Millrace, so it was left unchanged: to import the source's version, first remove this one with 'millrace rm --version'"
             .formatted(version.id()));
   }
 }

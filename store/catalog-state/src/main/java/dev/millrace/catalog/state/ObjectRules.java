@@ -62,13 +62,13 @@ final class ObjectRules {
     if (!before.equals(command.expected())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "bucket '" + bucket.name() + "': its settings were changed meanwhile: try again");
+          "bucket '" + bucket.name() + "': its settings were changed in the meantime: try again");
     }
     if ((before.objectLock() && !next.objectLock())
         || (before.versioning() != BucketSettings.Versioning.OFF
             && next.versioning() == BucketSettings.Versioning.OFF)) {
       throw MillraceException.invalid(
-          "bucket '%s': object lock and versioning can't be turned off: make another bucket"
+          "bucket '%s': object lock and versioning can't be turned off: create another bucket"
               .formatted(bucket.name()));
     }
     state.replace(bucket.with(next));
@@ -82,7 +82,7 @@ final class ObjectRules {
         && copy.content() instanceof Content.Chunked(Manifest read)
         && !now.extents().equals(read.extents())) {
       throw new MillraceException(
-          ErrorCode.CHUNK_GONE, "copy: its source was converted meanwhile: try again");
+          ErrorCode.CHUNK_GONE, "copy: its source was converted in the meantime: try again");
     }
   }
 
@@ -172,7 +172,7 @@ final class ObjectRules {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           Text.printable(version.bucket() + "/" + version.key())
-              + ": a condition does not hold: nothing was changed; look at it again");
+              + ": a precondition failed: nothing was changed; check its current state and try again");
     }
   }
 }

@@ -103,7 +103,7 @@ final class CommandBatcher {
     if (encoded.length > RaftSettings.ENTRY_MAX_BYTES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "catalog: a command of %s bytes is larger than the limit of %s bytes: divide it"
+          "catalog: a command of %s bytes is larger than the limit of %s bytes: split it up"
               .formatted(encoded.length, RaftSettings.ENTRY_MAX_BYTES));
     }
     PendingCommand pending = new PendingCommand(id, command, encoded, term);
@@ -129,7 +129,7 @@ final class CommandBatcher {
     if (format < EntryCodec.FORMAT && format < EntryCodec.formatOf(command)) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
-          "catalog: this change needs format %s, and the cluster writes format %s: upgrade all nodes, then run 'millrace upgrade finish'"
+          "catalog: this change needs format %s, but the cluster uses format %s: upgrade all nodes, then run 'millrace upgrade finish'"
               .formatted(EntryCodec.formatOf(command), format));
     }
   }

@@ -27,7 +27,7 @@ final class Disk {
     if (cause instanceof AccessDeniedException denied) {
       return new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "catalog %s: permission denied: give its files to the user of the home ('chown -R')"
+          "catalog %s: permission denied: change the owner of its files to the user that runs the node ('chown -R')"
               .formatted(denied.getFile()),
           cause);
     }

@@ -62,7 +62,7 @@ final class DivergedCopy {
 
   Problem problem() {
     return new Problem(
-        "the cluster has lost acknowledged changes, because a master was set back to an earlier state; master %s has kept its catalog aside, and %s"
+        "the cluster has lost acknowledged changes, because a master was rolled back to an earlier state; master %s has saved its own copy of the catalog, and %s"
             .formatted(node.brief(), progress),
         remedy,
         false);
@@ -74,7 +74,7 @@ final class DivergedCopy {
   /// @return whether nothing is left to try again
   boolean recover(RaftCatalog present, BiConsumer<StoredVersion, BucketName> store) {
     String clear =
-        "repeat other changes of that time, such as removals and revocations; then delete %s on that master, which ends this report"
+        "redo any other changes from that period, such as deletions and revocations; then delete %s on that master to clear this problem"
             .formatted(folder);
     try (RocksTables tables = open()) {
       List<ObjectRef> lost = lost(tables, present);

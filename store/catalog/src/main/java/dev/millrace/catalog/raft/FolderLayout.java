@@ -118,7 +118,7 @@ final class FolderLayout {
   private static MillraceException missing(Path what) {
     return new MillraceException(
         ErrorCode.CORRUPT_CATALOG,
-        "catalog %s: it is missing, and a catalog was here: put it back, or restore the catalog with 'millrace catalog restore' or 'millrace catalog rebuild'"
+        "catalog %s: it is missing, although this home used to have one: put it back, or restore the catalog with 'millrace catalog restore' or 'millrace catalog rebuild'"
             .formatted(what));
   }
 

@@ -187,7 +187,7 @@ final class LeaderTerm implements Term, CatalogMaster {
     requireLasting();
     if (!voters.isMajority(agreeing)) {
       throw MasterPeers.unavailable(
-          "no majority confirms the leader (missing: "
+          "no quorum of masters has confirmed the leader (missing: "
               + voters.ids().stream()
                   .filter(id -> !agreeing.contains(id))
                   .map(id -> id.node().brief())

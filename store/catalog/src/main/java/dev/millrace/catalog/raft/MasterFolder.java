@@ -37,7 +37,7 @@ final class MasterFolder {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.CORRUPT_CATALOG,
-                "catalog %s: it is empty: let the other masters run, which fill it; only if no master has a copy, see 'millrace catalog restore'"
+                "catalog %s: it is empty: start the other masters so that it can be copied from them; only if no master has a copy, see 'millrace catalog restore'"
                     .formatted(folder)));
   }
 

@@ -100,7 +100,7 @@ final class MasterPeers {
       throw unavailable(
           what + " failed (" + Objects.requireNonNullElse(e.getCause(), e).getMessage() + ")");
     } catch (TimeoutException e) {
-      throw unavailable(what + " is still under way");
+      throw unavailable(what + " is still in progress");
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -113,7 +113,7 @@ final class MasterPeers {
 
   static MillraceException notLeader() {
     return new MillraceException(
-        ErrorCode.NOT_LEADER, "masters: this one does not lead: try again in a moment");
+        ErrorCode.NOT_LEADER, "masters: this node is not the leader: try again in a moment");
   }
 
   static MillraceException interrupted(InterruptedException cause) {

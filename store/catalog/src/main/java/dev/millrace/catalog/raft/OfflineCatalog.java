@@ -34,7 +34,7 @@ final class OfflineCatalog implements AutoCloseable {
     FolderLayout layout = new FolderLayout(config);
     if (Files.exists(FolderIdentity.file(folder)) || Files.exists(layout.raft())) {
       throw MillraceException.invalid(
-          "catalog " + folder + ": it exists already: name a new folder, or move it away");
+          "catalog " + folder + ": it already exists: specify a new folder, or move it away");
     }
     try {
       Files.createDirectories(folder);
@@ -44,7 +44,7 @@ final class OfflineCatalog implements AutoCloseable {
       if (checkpoint.isPresent()) {
         if (!Files.exists(checkpoint.get().resolve("CURRENT"))) {
           throw MillraceException.invalid(
-              "checkpoint " + checkpoint.get() + ": it has no CURRENT: name a whole checkpoint");
+              "checkpoint " + checkpoint.get() + ": it has no CURRENT: specify a whole checkpoint");
         }
         Disk.copyFolder(checkpoint.get(), layout.database());
       }

@@ -326,7 +326,7 @@ final class OwnMembership implements AutoCloseable {
       for (NodeId other : masterPeers.others()) {
         try {
           if (!masterPeers.ask(other, MasterCalls.CLAIM_SEAT, claim)) {
-            retire("its seat was taken away");
+            retire("it was removed as a voter");
           }
           return;
         } catch (MillraceException e) {

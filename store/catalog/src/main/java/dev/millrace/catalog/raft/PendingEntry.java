@@ -98,7 +98,7 @@ final class PendingEntry {
         if (!answered.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
           throw new MillraceException(
               ErrorCode.TIMEOUT,
-              "catalog: no answer in time: check whether the change was made, then try again");
+              "catalog: the request timed out: check whether the change was made, then try again");
         }
       } catch (InterruptedException e) {
         throw Waits.interrupted(

@@ -184,8 +184,8 @@ final class RaftVoters implements Voters {
       throw e.code() == ErrorCode.UNAVAILABLE
           ? refused(
               node,
-              "the others that answer would be no majority",
-              "start or remove the silent ones first")
+              "the remaining reachable masters would not form a quorum",
+              "start or remove the unresponsive masters first")
           : e;
     }
     if (node.equals(self)) {
@@ -222,7 +222,7 @@ final class RaftVoters implements Voters {
     if (inFlight) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "masters: another change is under way: wait until 'millrace masters' shows it");
+          "masters: another change is in progress: wait until 'millrace masters' shows it");
     }
   }
 
@@ -299,7 +299,7 @@ final class RaftVoters implements Voters {
   @Override
   public synchronized void raiseFormat(int next) {
     if (next > EntryCodec.FORMAT) {
-      throw refused(self, "it does not know format " + next, "upgrade it first");
+      throw refused(self, "it does not support format " + next, "upgrade it first");
     }
     if (next > format()) {
       replica.catalog().writeIn(next);
@@ -333,8 +333,8 @@ final class RaftVoters implements Voters {
     if (voters.size() == 2 && masters.size() <= 2) {
       problems.add(
           new Problem(
-              "two masters are worse than one: the cluster stops when either fails",
-              "add a third with 'millrace masters add NODE', or go down to one with 'millrace masters remove NODE' while both run",
+              "two masters are less reliable than one: the cluster stops if either fails",
+              "add a third with 'millrace masters add NODE', or remove one with 'millrace masters remove NODE' while both are running",
               false));
     }
     return problems;
@@ -354,9 +354,9 @@ final class RaftVoters implements Voters {
       return Optional.of(
           new Problem(
               master
-                  + (voter.isEmpty() ? " does not vote yet" : " does not answer")
+                  + (voter.isEmpty() ? " does not vote yet" : " is not responding")
                   + trouble.map(text -> " (" + text + ")").orElse(""),
-              (state.isPresent() ? "give it time to catch up; if this stays," : "start it and")
+              (state.isPresent() ? "give it time to catch up; if this persists," : "start it and")
                   + " check its Raft port, or run 'millrace masters remove "
                   + node.brief()
                   + "'",

@@ -25,7 +25,7 @@ final class RocksErrors {
     if (SystemError.of(failure) == SystemError.PERMISSION_DENIED) {
       return new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "catalog %s: %s: give its files to the user of the home ('chown -R')"
+          "catalog %s: %s: change the owner of its files to the user that runs the node ('chown -R')"
               .formatted(folder, message),
           failure);
     }

@@ -97,7 +97,7 @@ final class CheckpointTransferTest {
       assertThat(names(leader.path("checkpoints"))).containsAll(sent);
       assertFails(
           ErrorCode.PRECONDITION_FAILED,
-          "another change is under way",
+          "another change is in progress",
           () -> leader.catalog().voters().remove(leader.id));
     } finally {
       resume.complete(null);

@@ -135,8 +135,7 @@ final class IncarnationTest {
         at ->
             peers.call(
                 masters.leader().id, MasterCalls.NEW_INCARNATION, at.raft(), Duration.ofMinutes(1));
-    await(
-        () -> assertFails(ErrorCode.UNAVAILABLE, "no majority", () -> ask.accept(node.addresses)));
+    await(() -> assertFails(ErrorCode.UNAVAILABLE, "no quorum", () -> ask.accept(node.addresses)));
     await(() ->
         assertFails(
             ErrorCode.PRECONDITION_FAILED,

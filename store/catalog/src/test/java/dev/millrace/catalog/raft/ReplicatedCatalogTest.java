@@ -114,19 +114,20 @@ final class ReplicatedCatalogTest {
     assertThat(bucketsByRatis(old)).contains("files").doesNotContain("newer");
     assertFails(ErrorCode.UNAVAILABLE, others.getFirst().id.brief(), old::buckets);
     masters.cluster.heal(old.id); // now the others answer its questions, with a higher term
-    assertFails(ErrorCode.UNAVAILABLE, "no majority", old::buckets);
+    assertFails(ErrorCode.UNAVAILABLE, "quorum", old::buckets);
 
     Replica moved = others.getFirst().replica();
     var later =
         new MasterCalls.State(
             Optional.of(moved.seat()), moved.term(), true, "", List.of(), Duration.ZERO);
-    assertFails(ErrorCode.NOT_LEADER, "does not lead", () -> ((LeaderTerm) term).readIndex(later));
+    assertFails(
+        ErrorCode.NOT_LEADER, "is not the leader", () -> ((LeaderTerm) term).readIndex(later));
 
     old.heal();
     assertThat(TestMasters.eventually(old::buckets)).contains("newer");
     await(() -> assertThat(old.endedTerms).containsExactly(term));
     assertFails(
-        ErrorCode.NOT_LEADER, "does not lead", () -> term.catalog().execute(bucket("late")));
+        ErrorCode.NOT_LEADER, "is not the leader", () -> term.catalog().execute(bucket("late")));
   }
 
   @Test
@@ -180,7 +181,7 @@ final class ReplicatedCatalogTest {
     assertThat(term.readIndex(state)).isPositive();
 
     followers.subList(1, 3).forEach(node -> masters.cluster.cut(node.id));
-    assertFails(ErrorCode.UNAVAILABLE, "no majority", () -> term.readIndex(state));
+    assertFails(ErrorCode.UNAVAILABLE, "quorum", () -> term.readIndex(state));
   }
 
   /// Ratis asks the followers only at the first read after a commit.
@@ -255,7 +256,7 @@ final class ReplicatedCatalogTest {
     CommandId id = new CommandId(new Id128(0, 7), 1, 1);
     assertFails(
         ErrorCode.NOT_LEADER,
-        "does not lead",
+        "is not the leader",
         () -> masters.followers().getFirst().catalog().execute(id, bucket("late"), LONG));
 
     first.stop();
@@ -291,11 +292,11 @@ final class ReplicatedCatalogTest {
     Node silent = masters.followers().getFirst();
     silent.kill();
     Node needed = masters.running().getLast();
-    await(() -> assertFails(ErrorCode.PRECONDITION_FAILED, "no majority", () -> remove(needed)));
-    masters.awaitProblem(silent.id.brief() + " does not answer");
+    await(() -> assertFails(ErrorCode.PRECONDITION_FAILED, "quorum", () -> remove(needed)));
+    masters.awaitProblem(silent.id.brief() + " is not responding");
 
     silent.enter(Role.STORAGE);
-    masters.awaitProblem("two masters are worse than one");
+    masters.awaitProblem("two masters are less reliable than one");
 
     Node leader = masters.leader();
     await(() -> remove(leader));

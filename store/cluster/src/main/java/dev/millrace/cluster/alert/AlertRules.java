@@ -66,7 +66,7 @@ public final class AlertRules {
     for (NodeInfo node : nodes) {
       String machine = "machine " + Text.printable(node.host());
       if (node.damagedChunks() > 0) {
-        alerts.putIfAbsent(FILES, "files are endangered: " + machine + " has damaged chunks");
+        alerts.putIfAbsent(FILES, "files are at risk: " + machine + " has damaged chunks");
       }
       addDisks(node.id().brief(), machine, node.disks(), before, alerts);
       addAbsent(node.id().brief(), machine, node.disks(), alerts);
@@ -80,7 +80,7 @@ public final class AlertRules {
     if (ledger.lost() > 0 || (!ledger.counting() && ledger.atRisk() > 0)) {
       alerts.put(
           FILES,
-          "files are endangered: " + ledger.lost() + " lost, " + ledger.atRisk() + " at risk");
+          "files need attention: " + ledger.lost() + " lost, " + ledger.atRisk() + " at risk");
     } else if (ledger.counting()) {
       keep(before, FILES, alerts);
     }

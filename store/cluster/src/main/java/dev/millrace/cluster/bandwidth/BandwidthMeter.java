@@ -70,7 +70,10 @@ public final class BandwidthMeter {
   /// Makes one member send to another. Fails as [Peers#call], also for a node of release 0.3.
   public Measurement measure(NodeId from, NodeId to) {
     if (from.equals(to)) {
-      throw MillraceException.invalid("node " + to.brief() + ": a line has two ends: name another");
+      throw MillraceException.invalid(
+          "node "
+              + to.brief()
+              + ": it can't measure a network link to itself: choose another node");
     }
     return peers.call(from, MEASURE, to, ALL_WITHIN);
   }

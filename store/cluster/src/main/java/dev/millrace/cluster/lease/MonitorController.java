@@ -157,7 +157,7 @@ public final class MonitorController implements Registration {
         case SILENT, RESTARTING ->
             problems.add(
                 new Problem(
-                    "the monitor of " + monitor.machine() + " is silent",
+                    "the monitor on " + monitor.machine() + " is not responding",
                     "run 'millrace monitor' on " + monitor.host(),
                     true));
         case RUNNING ->

@@ -65,7 +65,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
     if (hello.lowestVersion() > Call.VERSION || hello.highestVersion() < Call.VERSION) {
       throw refusal(
           ErrorCode.UNSUPPORTED,
-          "it speaks versions %d to %d of the protocol, and the cluster version %d: update the older one"
+          "it supports protocol versions %d to %d, but the cluster uses version %d: upgrade whichever is older"
               .formatted(hello.lowestVersion(), hello.highestVersion(), Call.VERSION));
     }
     if (hello.claim() instanceof Hello.Rejoin member && member.lineage() > registry.lineage()) {
@@ -176,7 +176,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
     if (hello.format() < format) {
       throw refusal(
           ErrorCode.UNSUPPORTED,
-          "it knows formats up to %d, and the cluster writes format %d: start it with the version of the other nodes"
+          "it supports formats up to %d, but the cluster uses format %d: run the same Millrace version as the other nodes"
               .formatted(hello.format(), format));
     }
   }
@@ -187,7 +187,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
     if (ahead.abs().compareTo(Clock.TOLERANCE) > 0) {
       throw refusal(
           ErrorCode.CONFIGURATION,
-          "its clock differs from the leading master's by %s s: set the clocks of both machines, preferably with NTP"
+          "its clock differs from the leading master's by %s s: synchronise the clocks on both machines, preferably with NTP"
               .formatted(ahead.abs().toSeconds()));
     }
   }
@@ -206,7 +206,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
             .noneMatch(other -> other.has(Role.MASTER) && isLoopback(other.addresses()))) {
       throw refusal(
           ErrorCode.CONFIGURATION,
-          "other machines can't reach it at %s: give --listen its address in the network"
+          "other machines can't reach it at %s: specify its network address with --listen"
               .formatted(hello.addresses().host()));
     }
   }

@@ -27,13 +27,16 @@ final class ClientKeyRules {
           "client key: the cluster uses the formats of an older version: run 'millrace upgrade finish' first");
     } else if (!NAME.matcher(key.name()).matches()) {
       throw invalid(
-          key.name(), "not a name: use up to 32 of a-z, 0-9 and '-', beginning with a letter");
+          key.name(),
+          "invalid name: use up to 32 lowercase letters, digits and hyphens, starting with a letter");
     } else if (key.rights().isEmpty()) {
-      throw invalid(key.name(), "it has no right: choose from read, write, work");
+      throw invalid(key.name(), "it has no permissions: choose from read, write, work");
     } else if (registry.clients().size() >= KEYS) {
       throw new MillraceException(
           ErrorCode.LIMIT_HIT,
-          "client key: there are " + KEYS + " already: revoke some with 'millrace clients revoke'");
+          "client key: the limit of "
+              + KEYS
+              + " keys has been reached: revoke some with 'millrace clients revoke'");
     }
     return registry.withClients(
         Stream.concat(registry.clients().stream(), Stream.of(key)).toList());

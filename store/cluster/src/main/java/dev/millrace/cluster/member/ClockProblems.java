@@ -35,7 +35,7 @@ public final class ClockProblems {
             new Problem(
                 "the clock of %s differs from those of the other nodes by %s s"
                     .formatted(NodeProblems.describe(member), own.minus(usual).abs().toSeconds()),
-                "set that clock, preferably with NTP, and check its battery; the node keeps working meanwhile",
+                "correct that clock, preferably with NTP, and check its battery; the node keeps working in the meantime",
                 false));
       }
     });
@@ -56,15 +56,15 @@ public final class ClockProblems {
           new Problem(
               "the clock was set back: it shows %s, and new files are dated %s"
                   .formatted(text(now), text(latest)),
-              "if the clock is wrong, set it and check its battery; if it is right, the dates follow it within a day",
+              "if the clock is wrong, correct it and check its battery; if it is right, file dates will match it within a day",
               latest - now < NOTABLE_MILLIS));
     }
     if (now - earliest > NOTABLE_MILLIS) {
       problems.add(
           new Problem(
-              "the clock has jumped ahead, or the machine was off: it shows %s, and locks and expiry go by %s"
+              "the clock has jumped ahead, or the machine was off: it shows %s, but locks and expiry still use %s"
                   .formatted(text(now), text(earliest)),
-              "if the clock is wrong, set it today: it is believed when it has lasted for a day",
+              "if the clock is wrong, correct it now: Millrace accepts the new time after at most a day",
               true));
     }
     if (peakMillis - latest > Clock.TOLERANCE.toMillis()) {
@@ -74,7 +74,7 @@ public final class ClockProblems {
                   .formatted(text(peakMillis)),
               datesGoBack
                   ? "those versions keep their dates, and new ones get the right date"
-                  : "run 'millrace upgrade finish': until then, new files get that date, and locks that end before it protect nothing",
+                  : "run 'millrace upgrade finish': until then, new files get that date, and locks that expire before it have no effect",
               datesGoBack));
     }
     return problems;

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 final class NodeProblems {
   static final Problem NETWORK_FAULT =
       new Problem(
-          "more than half of the storage nodes vanished at once, so no repair starts",
-          "check the network and the power; remove nodes that are gone for good with 'millrace remove NODE --lost'",
+          "more than half of the storage nodes stopped responding at the same time, so repairs are on hold",
+          "check the network and the power; remove nodes that are permanently lost with 'millrace remove NODE --lost'",
           false);
 
   /// A node that joins starts within this time.
@@ -31,7 +31,7 @@ final class NodeProblems {
     Member member = status.member();
     String node = describe(member);
     String startOrRemove =
-        "start it or check the network; if it is gone for good, run 'millrace remove %s --lost'"
+        "start it or check the network; if it is permanently lost, run 'millrace remove %s --lost'"
             .formatted(member.id().brief());
     List<Problem> problems = new ArrayList<>();
     switch (member.liveness()) {
@@ -47,7 +47,7 @@ final class NodeProblems {
       case SUSPECT ->
           problems.add(
               new Problem(
-                  node + " does not answer",
+                  node + " is not responding",
                   "wait a few seconds, then see 'millrace nodes'",
                   false));
       case JOINING -> {
@@ -60,8 +60,8 @@ final class NodeProblems {
         if (!status.contact().byPulse()) {
           problems.add(
               new Problem(
-                  "the heartbeats of " + node + " do not arrive",
-                  "let UDP pass between the nodes",
+                  "heartbeats from " + node + " are not arriving",
+                  "allow UDP traffic between the nodes",
                   true));
         }
         new TreeMap<>(local.slowDisks())
@@ -103,8 +103,8 @@ final class NodeProblems {
             .formatted(node, bytesPerSecond * Byte.SIZE / 1000),
         "check that machine's cable or Wi-Fi; until then, "
             + (crawls
-                ? "writes leave it out where they can, and its copies are made later"
-                : "it holds back the writes that it takes part in"),
+                ? "writes avoid it where possible, and its copies are added later"
+                : "it slows down every write that involves it"),
         !crawls);
   }
 
@@ -120,7 +120,7 @@ final class NodeProblems {
             new Problem(
                 describe(member)
                     + " sends heartbeats, but its network link accepts no data from the others",
-                "check that machine's cable or Wi-Fi, its MTU and its firewall; until then, writes leave it out and files may get fewer copies",
+                "check that machine's cable or Wi-Fi, its MTU and its firewall; until then, writes skip it and files may get fewer copies",
                 false));
       } else {
         members.add(member);

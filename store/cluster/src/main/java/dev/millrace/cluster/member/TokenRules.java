@@ -31,7 +31,7 @@ final class TokenRules {
   static Registry add(Registry registry, TokenInfo info, Bytes secret, long nowMillis) {
     if (info.roles().isEmpty() || info.usesLeft() < 1 || info.expiresMillis() <= nowMillis) {
       throw MillraceException.invalid(
-          "join token: no node could use it: give it a role, a use and some time");
+          "join token: no node could use it: specify at least one role, at least one use and a lifetime");
     }
     List<StoredToken> tokens = new ArrayList<>(registry.tokens());
     boolean full = tokens.size() >= MAX_TOKENS;
@@ -42,9 +42,9 @@ final class TokenRules {
     if (tokens.size() >= MAX_TOKENS) {
       throw new MillraceException(
           ErrorCode.LIMIT_HIT,
-          "join token: there are "
+          "join token: the limit of "
               + MAX_TOKENS
-              + " already: revoke some with 'millrace token revoke'");
+              + " tokens has been reached: revoke some with 'millrace token revoke'");
     }
     tokens.add(new StoredToken(info, JoinToken.hash(secret), false));
     return registry.withTokens(tokens);
@@ -104,7 +104,7 @@ final class TokenRules {
     StoredToken token =
         find(registry, join.tokenId())
             .filter(known -> MessageDigest.isEqual(known.secretHash().toArray(), hash))
-            .orElseThrow(() -> refusal("the cluster does not know it"));
+            .orElseThrow(() -> refusal("the cluster doesn't recognise it"));
     Optional<String> flaw = flaw(token, nowMillis);
     if (flaw.isPresent()) {
       throw refusal(flaw.get());
@@ -117,7 +117,7 @@ final class TokenRules {
               .collect(Collectors.joining(","));
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "join token: it is only for the roles %s: ask for these, or make another with 'millrace token --roles'"
+          "join token: it is only for the roles %s: use those roles, or create another with 'millrace token --roles'"
               .formatted(roles));
     }
     return token;
@@ -146,6 +146,6 @@ final class TokenRules {
 
   private static MillraceException refusal(String why) {
     return new MillraceException(
-        ErrorCode.UNAUTHENTICATED, "join token: " + why + ": make another with 'millrace token'");
+        ErrorCode.UNAUTHENTICATED, "join token: " + why + ": create another with 'millrace token'");
   }
 }

@@ -40,7 +40,7 @@ final class Advice {
     if (chunked > 0 && !repairing && !reading.counting() && !explained) {
       problems.add(
           new Problem(
-              "copies of " + versions(chunked) + " are missing, and no repair runs now",
+              "copies of " + versions(chunked) + " are missing, and no repair is running",
               hosts.where(StorageHost::lost).isEmpty()
                   ? "if this persists, free space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
                   : "start the lost nodes; otherwise their copies are rebuilt after cluster.repair-after, if other machines have the space",
@@ -49,7 +49,7 @@ final class Advice {
     if (figures.inlineShort() > 0 && !hasEnoughMasters(hosts, masters)) {
       problems.add(
           new Problem(
-              "the catalog has too few copies, and it holds the bytes of %s of small files"
+              "the catalog has too few copies, and it holds the contents of small files (%s)"
                   .formatted(versions(figures.inlineShort())),
               moreMasters(hosts, masters),
               false));
@@ -86,8 +86,8 @@ final class Advice {
         if (!disk.absent() && (!disk.writable() || disk.freeBytes() <= disk.headRoomBytes())) {
           problems.add(
               new Problem(
-                  "disk " + disk.path() + " takes no writes",
-                  "check the disk, make room, or run 'millrace disks add PATH'",
+                  "disk " + disk.path() + " is not accepting writes",
+                  "check the disk, free up space, or run 'millrace disks add PATH'",
                   false));
         }
       }
@@ -102,7 +102,7 @@ final class Advice {
             new Problem(
                 "master key %s is missing or is a different one, so its files can't be decrypted, such as %s"
                     .formatted(key.number(), reading.figures().masterKeys().get(key)),
-                "keep these files: put the right key file back, or correct MILLRACE_MASTER_KEYS, and restart the node if it runs",
+                "don't delete these files: restore the correct key file or fix MILLRACE_MASTER_KEYS, then restart the node if it is running",
                 false))
         .toList();
   }
@@ -126,23 +126,23 @@ final class Advice {
   /// Deleting is advised only when no disk that is known could bring the versions back.
   private static String remedyForLosses(Ledger.Reading reading, StorageHosts hosts) {
     if (hosts.lackDisks()) {
-      return "mount the absent disks first: these versions may be intact on them, so keep them";
+      return "mount the absent disks first: these versions may be intact on them, so don't delete them";
     }
     if (!hosts.where(StorageHost::lost).isEmpty()) {
-      return "start the lost nodes with their disks first: these versions may be intact there, so keep them. If a node is gone for good, 'millrace remove NODE --force' gives its copies up";
+      return "start the lost nodes with their disks first: these versions may be intact there, so don't delete them. If a node is permanently lost, abandon its copies with 'millrace remove NODE --force'";
     }
     if (reading.counting()) {
-      return "the count is not final: keep these versions, and see 'millrace health' again";
+      return "the count is not final: don't delete these versions yet, and run 'millrace health' again later";
     }
-    return "if a disk or a backup of one still has them, stop its node, put the disk back, start the node, and run 'millrace scrub'; a disk that was given up also needs 'millrace disks add PATH'. A restored cluster gets them with 'millrace backup fill'. Only if they are still lost then, store the files again from their originals or from 'millrace backup get', and delete the versions that 'millrace health --lost' lists with 'millrace rm --version'";
+    return "if a disk or a disk backup still has them, stop its node, put the disk back, start the node and run 'millrace scrub'. If you had removed that disk, also run 'millrace disks add PATH'. In a restored cluster, run 'millrace backup fill'. If they are still lost after that, upload the originals again or use 'millrace backup get', then list the lost versions with 'millrace health --lost' and delete them with 'millrace rm --version'";
   }
 
   /// A damaged chunk counts until it is freed, which is later than the end of its version.
   private static String remedyForDamage(Ledger.Reading reading) {
-    return "check the disk that 'millrace scrub' names. "
+    return "check the disk that 'millrace scrub' reports. "
         + (reading.figures().lost() > 0 || reading.counting()
-            ? "This problem ends when the lost versions are put back, or are deleted and their space is freed"
-            : "No version is lost, so wait: this problem ends when the unused chunks are freed. That takes about a minute after 'millrace rm --version', and up to three days for what an unfinished write has left");
+            ? "This problem clears once the lost versions are restored, or are deleted and their space is freed"
+            : "No version is lost. This problem clears once the unused chunks are freed, which takes about a minute after 'millrace rm --version', or up to three days after an interrupted write");
   }
 
   /// @param whose follows the path of a disk
@@ -152,7 +152,7 @@ final class Advice {
         .map(disk ->
             new Problem(
                 "disk " + disk.path() + whose + " is absent",
-                "mount it or put it back, and restart the node if it runs, also when the folder is there already; if it is gone for good, run 'millrace disks remove %s'%s"
+                "mount or reconnect it, then restart the node if it is running, even if the folder is already visible; if it is permanently lost, run 'millrace disks remove %s'%s"
                     .formatted(disk.path(), where),
                 false))
         .toList();
@@ -165,7 +165,7 @@ final class Advice {
         .filter(percent -> percent >= HEAP_REMINDER_PERCENT)
         .map(percent ->
             new Problem(
-                "the volumes of %s take %s %% of the heap that they may take, and new ones are refused at 100 %%"
+                "the volumes on %s use %s %% of their heap allowance, and no new volumes can be created at 100 %%"
                     .formatted(node, percent),
                 "restart the node with a larger heap (-Xmx in MILLRACE_JAVA_OPTS)",
                 percent < 100));
@@ -181,8 +181,8 @@ final class Advice {
     return any
         ? Optional.of(
             new Problem(
-                "some stored data has not been verified lately, so it does not count as safe",
-                "run 'millrace scrub', or wait until a running node has done that by itself",
+                "some stored data has not been verified recently, so it may have undetected damage",
+                "run 'millrace scrub', or wait for a running node to verify it automatically",
                 false))
         : Optional.empty();
   }
@@ -195,7 +195,8 @@ final class Advice {
     if (figures.unconverted() == 0) {
       return Optional.empty();
     }
-    String what = "not stored as the bucket's policy asks: " + versions(figures.unconverted());
+    String what =
+        "not yet stored according to the bucket's policy: " + versions(figures.unconverted());
     if (volumes == 0) {
       return Optional.of(
           new Problem(
@@ -222,8 +223,8 @@ final class Advice {
     return Optional.of(
         new Problem(
             copies == 1
-                ? "all storage is on one machine, so the policy auto keeps only 1 copy of each file"
-                : "all storage is on two machines, so the policy auto keeps only 2 copies of each file",
+                ? "all storage is on one machine, so the auto policy keeps only 1 copy of each file"
+                : "all storage is on two machines, so the auto policy keeps only 2 copies of each file",
             "for 3 copies, join storage nodes until there are three machines: see 'millrace token'",
             true));
   }
@@ -246,7 +247,7 @@ final class Advice {
       }
     }
     if (domains.size() < WANTED_MASTERS) {
-      return "have nodes on three machines running, then make them masters with 'millrace masters add'";
+      return "run nodes on three machines, then make them masters with 'millrace masters add'";
     }
     return "millrace masters add " + String.join(" ", added);
   }
@@ -258,7 +259,7 @@ final class Advice {
           ? Optional.empty()
           : Optional.of(
               new Problem(
-                  node + " does not report its volumes",
+                  node + " is not reporting its volumes",
                   "check its log, and that the masters can reach its data port",
                   false));
     }
@@ -268,7 +269,7 @@ final class Advice {
       return Optional.of(
           new Problem(
               node + " has a disk that failed",
-              "check the disk that its log names, then restart the node",
+              "check the disk mentioned in its log, then restart the node",
               false));
     }
     return host.serving() && host.roomBytes() == 0 && host.absentDisks().isEmpty()

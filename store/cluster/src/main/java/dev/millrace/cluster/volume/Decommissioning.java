@@ -60,7 +60,7 @@ final class Decommissioning {
       if (obstacle.isPresent()) {
         throw refusal(
             node,
-            "its data fits nowhere else (%s): add a node or a disk first%s"
+            "the other nodes can't hold its data (%s): add a node or a disk first%s"
                 .formatted(obstacle.get(), withFewerCopies(host.get().member(), hosts)));
       }
       memberRegistry.setStanding(node, Standing.DRAINING);
@@ -79,7 +79,7 @@ final class Decommissioning {
       return "";
     }
     String id = leaving.id().brief();
-    return "; or, to continue with fewer copies, give all buckets the policy auto, wait until 'millrace health' misses no copy, %sthen stop the node, and run 'millrace remove %s --lost' on another one"
+    return "; or, to continue with fewer copies, set all buckets to the auto policy, wait until 'millrace health' reports no missing copies, %sthen stop the node, and run 'millrace remove %s --lost' on another one"
         .formatted(
             leaving.has(Role.MASTER) ? "run 'millrace masters remove " + id + "', only " : "", id);
   }
@@ -178,8 +178,8 @@ final class Decommissioning {
         host.id(),
         "it may hold the last copy of some files: start it and drain it, or "
             + (storage.hosts().lackDisks()
-                ? "mount the absent disks that 'millrace health' names"
-                : "add --force to 'millrace remove' if it is gone for good"));
+                ? "mount the absent disks that 'millrace health' lists"
+                : "add --force to 'millrace remove' if it is permanently lost"));
   }
 
   private static MillraceException refusal(NodeId node, String rest) {
@@ -236,7 +236,7 @@ final class Decommissioning {
             obstacle(host.id(), hosts).stream()
                 .map(why ->
                     new Problem(
-                        "the drain of node " + host.id().brief() + " can't end: " + why,
+                        "node " + host.id().brief() + " can't finish draining: " + why,
                         "start the missing nodes, or add a node or a disk",
                         false)))
         .toList();

@@ -279,7 +279,7 @@ final class Ledger {
     do {
       if (Thread.currentThread().isInterrupted()) {
         throw new MillraceException(
-            ErrorCode.INTERRUPTED, "ledger: its count was interrupted: ask again");
+            ErrorCode.INTERRUPTED, "ledger: its count was interrupted: try again");
       }
       Page<StoredVersion> page = versionsAfter(after);
       for (StoredVersion version : page.entries()) {

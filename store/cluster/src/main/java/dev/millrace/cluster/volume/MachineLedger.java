@@ -166,7 +166,7 @@ public final class MachineLedger {
       }
       return ledger.isQuick() && counting.tryLock(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
-      throw Waits.interrupted("ledger: interrupted while waiting for its count: ask again", e);
+      throw Waits.interrupted("ledger: interrupted while waiting for its count: try again", e);
     }
   }
 

@@ -213,7 +213,7 @@ final class Repairs {
         .map(retry ->
             new Problem(
                 "a repair has failed " + retry.count() + " times (" + retry.reason() + ")",
-                "check the disks and the logs of the nodes; the repair is tried again",
+                "check the nodes' disks and logs; the repair will be retried",
                 false));
   }
 }

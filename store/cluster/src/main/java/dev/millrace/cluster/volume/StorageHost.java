@@ -122,7 +122,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
         + (!open
             ? " is " + member.state()
             : !ready()
-                ? " does not answer"
+                ? " is not responding"
                 : absentDisks().isEmpty() ? " is full" : " lacks a disk");
   }
 }

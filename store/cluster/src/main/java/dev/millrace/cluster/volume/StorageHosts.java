@@ -220,10 +220,10 @@ final class StorageHosts {
   private String obstacle(StorageHost host) {
     String node = "node " + host.id().brief();
     if (partitions.hung().contains(host.id())) {
-      return node + " has a disk that hangs";
+      return node + " has an unresponsive disk";
     }
     return partitions.crawling().contains(host.id()) && !host.ready()
-        ? node + " has too slow a line"
+        ? node + " has a network link that is too slow"
         : host.obstacle();
   }
 

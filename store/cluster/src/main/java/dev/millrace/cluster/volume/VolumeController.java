@@ -270,7 +270,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
     if (policy instanceof StoragePolicy.Erasure && policy.members() > domains) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "policy %s: each of its %s shards needs a machine of its own, and data is kept on %s: join %s more, or choose %s"
+          "policy %s: each of its %s shards needs a separate machine, but the store has only %s: add %s more, or choose %s"
               .formatted(
                   policy,
                   policy.members(),

@@ -118,7 +118,7 @@ final class AlertsTest {
     atRisk = 3;
     assertThat(told(newLeader()))
         .containsExactly(
-            "Millrace: files are endangered: 0 lost, 3 at risk: see 'millrace health'",
+            "Millrace: files need attention: 0 lost, 3 at risk: see 'millrace health'",
             "Millrace: machine beta (node 00000001) is lost: see 'millrace health'");
 
     liveness = Liveness.SUSPECT;

@@ -124,7 +124,7 @@ final class MonitorControllerTest {
     clock.advanceMillis(MonitorController.REPORT_TIMEOUT.toMillis());
     assertThat(controller.problems())
         .extracting(Problem::what)
-        .containsExactly("the monitor of m2 is silent");
+        .containsExactly("the monitor on m2 is not responding");
     cluster.remove(second.self());
     assertThat(controller.problems()).isEmpty();
   }

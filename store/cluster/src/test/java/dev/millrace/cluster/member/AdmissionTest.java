@@ -114,8 +114,8 @@ final class AdmissionTest {
     now = 0;
     registry = TokenRules.revoke(registry, "t");
     assertRefused(JOIN, "revoked");
-    assertRefused(new Hello.Join("t", JoinToken.hash(SECRET), Set.of()), "does not know it");
-    assertRefused(new Hello.Join("u", SECRET, Set.of()), "does not know it");
+    assertRefused(new Hello.Join("t", JoinToken.hash(SECRET), Set.of()), "doesn't recognise it");
+    assertRefused(new Hello.Join("u", SECRET, Set.of()), "doesn't recognise it");
     assertThatThrownBy(() -> TokenRules.revoke(registry, "u"))
         .hasMessageContaining("no such token");
   }
@@ -127,7 +127,7 @@ final class AdmissionTest {
     admit(start(1));
 
     formatInForce = 8;
-    assertRefused(start(2), "formats up to 7, and the cluster writes format 8");
+    assertRefused(start(2), "formats up to 7, but the cluster uses format 8");
     from = identity(2);
     assertRefused(JOIN, "formats up to 7");
   }
@@ -153,7 +153,7 @@ final class AdmissionTest {
   void anOlderOrNewerProtocolIsRefused() {
     for (int other : List.of(Call.VERSION - 1, Call.VERSION + 1)) {
       version = other;
-      assertRefused(JOIN, "update the older one");
+      assertRefused(JOIN, "upgrade whichever is older");
     }
   }
 

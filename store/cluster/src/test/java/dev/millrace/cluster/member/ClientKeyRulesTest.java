@@ -27,8 +27,8 @@ final class ClientKeyRulesTest {
 
   @Test
   void aKeyNeedsANameARightAPlaceAndTheFormat() {
-    assertThatThrownBy(() -> add("--exec", ClientRight.WORK)).hasMessageContaining("not a name");
-    assertThatThrownBy(() -> add("camera")).hasMessageContaining("no right");
+    assertThatThrownBy(() -> add("--exec", ClientRight.WORK)).hasMessageContaining("invalid name");
+    assertThatThrownBy(() -> add("camera")).hasMessageContaining("no permissions");
     ClientKey first = add("camera", ClientRight.READ);
     assertThatThrownBy(() -> ClientKeyRules.add(registry, first, FeatureFormat.CLUSTER))
         .hasMessageContaining("upgrade finish");

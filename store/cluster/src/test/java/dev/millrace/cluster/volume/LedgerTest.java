@@ -144,7 +144,7 @@ final class LedgerTest {
     world.run(10);
     assertThat(world.controller.redundancy().counting()).isTrue();
     assertThat(world.controller.problems())
-        .anyMatch(problem -> problem.what().contains("does not report"));
+        .anyMatch(problem -> problem.what().contains("is not reporting"));
     world.run(60);
     assertThat(belowAtRiskLost()).containsExactly(1L, 0L, 0L);
   }

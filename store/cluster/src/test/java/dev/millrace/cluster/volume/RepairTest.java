@@ -252,12 +252,12 @@ final class RepairTest {
     ChunkId chunk = world.put();
     NodeId node = World.id(1);
     assertRefused(
-        ErrorCode.PRECONDITION_FAILED, "fits nowhere", () -> world.controller.drain(node));
+        ErrorCode.PRECONDITION_FAILED, "can't hold its data", () -> world.controller.drain(node));
     world.join('d');
     world.nodes.node(4).full(true);
     world.run(2);
     assertRefused(
-        ErrorCode.PRECONDITION_FAILED, "fits nowhere", () -> world.controller.drain(node));
+        ErrorCode.PRECONDITION_FAILED, "can't hold its data", () -> world.controller.drain(node));
     assertRefused(
         ErrorCode.PRECONDITION_FAILED,
         "millrace drain",
@@ -268,7 +268,9 @@ final class RepairTest {
     world.run(2);
     world.controller.drain(node);
     assertRefused(
-        ErrorCode.PRECONDITION_FAILED, "fits nowhere", () -> world.controller.drain(World.id(2)));
+        ErrorCode.PRECONDITION_FAILED,
+        "can't hold its data",
+        () -> world.controller.drain(World.id(2)));
     world.run(5);
     assertThat(world.holders(chunk)).containsExactly(2, 3, 4);
     assertThat(world.member(1).standing()).isEqualTo(Standing.DRAINED);

@@ -307,8 +307,10 @@ final class Simulation implements World.Wire {
         .filter(member -> member.standing() == Standing.DRAINING)
         .forEach(member ->
             assertThat(world.controller.problems())
-                .anyMatch(
-                    problem -> problem.what().contains("drain of node " + member.id().brief())));
+                .anyMatch(problem ->
+                    problem
+                        .what()
+                        .contains("node " + member.id().brief() + " can't finish draining")));
     long domains =
         world.nodes().stream()
             .map(NodeStatus::member)

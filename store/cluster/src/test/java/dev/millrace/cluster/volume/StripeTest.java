@@ -65,7 +65,7 @@ final class StripeTest {
     world.controller.admit(StoragePolicy.parse("erasure(3,1)"));
     assertRefused(
         ErrorCode.PRECONDITION_FAILED,
-        "kept on 4: join 2 more, or choose erasure(2,2)",
+        "has only 4: add 2 more, or choose erasure(2,2)",
         () -> world.controller.admit(StoragePolicy.parse("erasure(4,2)")));
   }
 

@@ -101,7 +101,7 @@ final class VolumeAllocatorTest {
     world.partitions = new Partitions(Map.of(), Set.of(), Set.of(World.id(3)));
     VolumeLease lease = world.controller.openFor(World.id(3), StoragePolicy.AUTO, Set.of());
     assertThat(lease.volume().members()).containsExactlyInAnyOrder(World.id(1), World.id(2));
-    assertThat(lease.shortfall().orElseThrow().reason()).contains("a disk that hangs");
+    assertThat(lease.shortfall().orElseThrow().reason()).contains("an unresponsive disk");
   }
 
   @Test
@@ -112,7 +112,7 @@ final class VolumeAllocatorTest {
     ChunkId chunk = world.write(lease);
     world.commit(chunk);
     assertThat(lease.shortfall().orElseThrow().reason())
-        .contains(World.id(3).brief(), "too slow a line");
+        .contains(World.id(3).brief(), "a network link that is too slow");
     world.run(10);
     assertThat(world.holders(chunk)).containsExactly(1, 2);
 

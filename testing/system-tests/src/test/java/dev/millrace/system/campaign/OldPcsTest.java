@@ -169,7 +169,8 @@ final class OldPcsTest {
       awaitProblem(slow, "kbit/s");
       Await.until("another leader", machines::leader, it -> !it.equals(slow));
       put(writer, 1_200_000);
-      assertThat(writer.node().output()).containsPattern("write-degraded.*too slow a line");
+      assertThat(writer.node().output())
+          .containsPattern("write-degraded.*network link that is too slow");
     } finally {
       machines.network().unlimit(slow.number());
     }

@@ -37,7 +37,7 @@ final class BirthTest {
     Path files = Homes.sampleFiles(work);
     Cluster.ends(cli, 0, "mb", "lab");
     Cluster.ends(cli, 0, "put", files + "/", "lab/");
-    assertThat(Cluster.ends(cli, 1, "up", "--join", "mrj1:x")).contains("store of its own");
+    assertThat(Cluster.ends(cli, 1, "up", "--join", "mrj1:x")).contains("already contains a store");
     assertThat(Cluster.ends(cli, 1, "up", "--cluster", "--roles", "storage"))
         .contains("needs the roles");
 

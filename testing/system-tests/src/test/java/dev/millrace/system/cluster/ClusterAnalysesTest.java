@@ -58,7 +58,7 @@ final class ClusterAnalysesTest {
       local.killChild(killed.pid());
 
       Cli.Result result = command.get();
-      String lostAnswer = ":" + killed.member().addresses().apiPort() + ": the connection broke";
+      String lostAnswer = ":" + killed.member().addresses().apiPort() + ": the connection was lost";
       if (result.err().contains(lostAnswer)) {
         // The worker was also the command's gateway. A job whose answer was lost is not submitted
         // again, and the message asks for another run.

@@ -206,7 +206,7 @@ final class ClusterFaultsTest {
       Future<Optional<ErrorCode>> write = thread.submit(() -> refusalAt(survivor));
       assertUnavailable(survivor, "files/small");
       assertThat(write.get()).contains(ErrorCode.UNAVAILABLE);
-      assertThat(health.get()).contains("no majority", "masters recover");
+      assertThat(health.get()).contains("no quorum", "masters recover");
     }
     recover();
     assertThat(statAt(survivor, "files/small").sizeBytes())
@@ -241,7 +241,7 @@ final class ClusterFaultsTest {
     cluster.await("counted", status -> status.redundancy().belowTarget() > 0);
     assertThat(cluster.refused("health")).contains(" 0 lost", gone.id().brief());
     assertThat(cluster.refused("masters", "remove", others.getFirst().id().brief()))
-        .contains("majority");
+        .contains("quorum");
 
     recover();
     assertThat(cluster.ok("put", "--require-full", small, "lab/three")).doesNotContain("copies");

@@ -58,7 +58,7 @@ final class GrowingHomeTest {
       // The machine that had the only copy is not needed any more.
       String id = first.id().brief();
       assertThat(cluster.refused("remove", id)).contains("masters remove " + id);
-      assertThat(cluster.ok("masters", "remove", id)).contains("two are worse than one");
+      assertThat(cluster.ok("masters", "remove", id)).contains("two are less reliable than one");
       first.kill();
       assertThat(Cluster.ends(first.cli(), 1, "masters", "recover", "--only-me"))
           .contains("would split");
@@ -76,7 +76,7 @@ final class GrowingHomeTest {
       assertThat(Cluster.ends(second, 0, "remove", id, "--force")).contains("key rotate");
       first.node().awaitOutput("it was removed from the cluster");
       assertThat(Cluster.ends(second, 0, "key", "rotate"))
-          .contains("waiting until", "the API has a new token");
+          .contains("waiting for every master", "the API has a new token");
       Cluster.assertStored(second, "lab/", files);
       assertThat(cluster.refused("ls")).contains("token");
 

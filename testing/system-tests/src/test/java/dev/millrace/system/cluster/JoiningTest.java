@@ -36,7 +36,7 @@ final class JoiningTest {
               Cluster.ends(
                   second, 1, up("--join", token, "--roles", "master").toArray(String[]::new)))
           .contains("only for the roles storage");
-      assertThat(Cluster.ends(second, 1, "ls")).contains("began to enter a cluster");
+      assertThat(Cluster.ends(second, 1, "ls")).contains("didn't finish joining a cluster");
 
       try (Server joiner = new Server("joining-second", second, up("--join", token))) {
         joiner.awaitOutput("event=session-opened");

@@ -76,7 +76,7 @@ final class MaintenanceTest {
       awaitBack(cluster, machine);
     }
     assertThat(cluster.refused("upgrade", "finish"))
-        .contains(leader.id().brief(), "knows format " + NextVersion.FORMAT);
+        .contains(leader.id().brief(), "supports format " + NextVersion.FORMAT);
 
     // A master of the old version can still start, and follow a leader of the new one.
     leader.node().stop();

@@ -64,15 +64,15 @@ final class RealFilesTest {
       assertThat(same(cli, lengths, "table", "--header 1 --keep-header")).contains("rows of CSV");
       assertThat(same(cli, lengths, "table", "--split csv --header 1 --keep-header")).isEmpty();
       assertThat(same(cli, LENGTHS.formatted("utf-16"), "wide", "--header 1"))
-          .contains("UTF-16", "not cut");
-      assertThat(same(cli, reverse, "reads", "")).contains("FASTQ, cut between reads");
+          .contains("UTF-16", "not split");
+      assertThat(same(cli, reverse, "reads", "")).contains("FASTQ, split between reads");
       assertThat(same(cli, reverse, "reads", "--record-lines 4")).isEmpty();
       assertThat(same(cli, reverse, "genes", "--split fasta")).isEmpty();
       String good = "bcftools view --no-version -i 'QUAL>30'";
       assertThat(same(cli, good, "calls", "--header-prefix '#'")).contains("VCF");
-      assertThat(same(cli, good, "calls", "")).contains("VCF", "runs of the command");
-      assertThat(same(cli, good, "calls", "")).contains("reused", "runs of the command");
-      assertThat(same(cli, "zcat", "reads.gz", "")).contains("compressed, not cut");
+      assertThat(same(cli, good, "calls", "")).contains("VCF", "each time on only a piece");
+      assertThat(same(cli, good, "calls", "")).contains("reused", "each time on only a piece");
+      assertThat(same(cli, "zcat", "reads.gz", "")).contains("compressed, not split");
       assertThat(same(cli, reverse, "reads.gz", "--unpack")).isEmpty();
       assertThat(same(cli, reverse, "reads.gz", "--unpack")).contains("reused", "--fresh");
       assertThat(done(cli.run("run", "count", "-l", "--unpack", "mr://lab/reads.gz")).out())

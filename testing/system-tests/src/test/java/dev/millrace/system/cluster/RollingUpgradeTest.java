@@ -131,7 +131,7 @@ final class RollingUpgradeTest {
         .contains(
             finish.status() == 0
                 ? "format " + ReleasedBuild.FORMAT
-                : "knows format " + FeatureFormat.newest());
+                : "supports format " + FeatureFormat.newest());
   }
 
   private static Cli.Result reduceByKey(Cli cli) throws Exception {

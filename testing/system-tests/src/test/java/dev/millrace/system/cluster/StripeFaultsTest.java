@@ -157,6 +157,7 @@ final class StripeFaultsTest {
 
   private static boolean converts(ClusterStatus status) {
     return status.problems().stream()
-        .anyMatch(problem -> problem.what().contains("not stored as the bucket's policy asks"));
+        .anyMatch(
+            problem -> problem.what().contains("not yet stored according to the bucket's policy"));
   }
 }

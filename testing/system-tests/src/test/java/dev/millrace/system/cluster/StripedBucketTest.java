@@ -77,8 +77,8 @@ final class StripedBucketTest {
     try (Server local = new Server("striped", cli.withShortGrace(), LOCAL);
         Cluster cluster = Cluster.ofLocal(local, cli)) {
       assertThat(cluster.ok("mb", "cold", "--policy", "erasure(2,1)"))
-          .contains("1.5 times", "loss of 1 machine", "only while all 3 machines are on");
-      assertThat(cluster.refused("mb", "wide", "--policy", "erasure(4,2)")).contains("join 3 more");
+          .contains("1.5 times", "loss of 1 machine", "only while all 3 machines are running");
+      assertThat(cluster.refused("mb", "wide", "--policy", "erasure(4,2)")).contains("add 3 more");
       cluster.ok("mb", "hot", "other");
       for (String bucket : List.of("cold", "hot", "other")) {
         cluster.ok("put", "in/", bucket + "/in/");
@@ -110,7 +110,9 @@ final class StripedBucketTest {
     Await.until("rewritten", this::logs, log -> log.contains("event=version-rewritten"));
     cluster.await(
         "converted",
-        status -> status.problems().stream().noneMatch(it -> it.what().contains("not stored as")));
+        status ->
+            status.problems().stream()
+                .noneMatch(it -> it.what().contains("not yet stored according to")));
     Cluster.assertStored(cli, "hot/in/", work.resolve("in"));
   }
 

@@ -52,7 +52,7 @@ final class SupervisionTest {
   void everythingComesBack() throws Exception {
     try (Server local = new Server("supervision", cli, LOCAL);
         Cluster cluster = connect(local)) {
-      assertThat(cluster.refused("local", "2")).contains("runs on it already");
+      assertThat(cluster.refused("local", "2")).contains("is already running on it");
       cluster.ok("mb", "lab");
       cluster.ok("put", files + "/", "lab/");
       cluster.awaitCopyOfCatalog();

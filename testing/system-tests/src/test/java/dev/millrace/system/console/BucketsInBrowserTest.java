@@ -87,7 +87,7 @@ final class BucketsInBrowserTest {
     window.find(AriaRole.CELL, "Not kept").waitFor();
     window.press("Copies of photos");
     window.find(AriaRole.COMBOBOX, "Store each file as").selectOption("erasure(2,1)");
-    window.see("it takes writes only while all 3 machines are on");
+    window.see("it accepts writes only while all 3 machines are running");
     window.check("erasure");
     window.press("Save");
     window.see(

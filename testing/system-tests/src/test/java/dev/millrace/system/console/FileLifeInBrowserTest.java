@@ -53,8 +53,8 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     window.fill("New name", "feb");
     window.find(AriaRole.CHECKBOX, "Merge if a folder with this name exists").check();
     window.press("Rename");
-    window.see("archive gains the right to read.");
-    window.see("The right of doctor to read in ward/jan/meier/ follows.");
+    window.see("archive gains permission to read.");
+    window.see("The permission for doctor to read in ward/jan/meier/ will move with the files.");
     window.checkBothWidths("move-question");
     window.press("Rename");
     window.see("Renamed 1 file. 1 file was not moved");

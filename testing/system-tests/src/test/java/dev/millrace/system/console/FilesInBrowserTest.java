@@ -110,7 +110,7 @@ final class FilesInBrowserTest extends AbstractConsoleTest {
     window.press("Rename");
     window.fill("New name", "scan.png");
     window.press("Rename");
-    window.see("it exists already");
+    window.see("it already exists");
     window.check("rename");
     window.fill("New name", "pulse.csv");
     window.page().context().clearCookies();

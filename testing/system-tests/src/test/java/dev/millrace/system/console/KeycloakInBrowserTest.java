@@ -63,7 +63,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
         anna.checkBothWidths("account-company");
         guest.open("/");
         atProvider(guest, "guest");
-        guest.see("you are in no group that may use this Millrace");
+        guest.see("you aren't in a group that is allowed to sign in");
         admin.open("/people/users/anna");
         admin.see("nurses");
         admin.checkBothWidths("person-company");
@@ -107,7 +107,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
       assertThat(run(cli, 1, "$MILLRACE sign-in check")).contains("no connection");
       assertThat(run(pc, 0, "$MILLRACE ls")).contains("anna");
       guest.follow("Sign in with your company account");
-      guest.see("does not work at the moment");
+      guest.see("is currently unavailable");
       guest.signIn(ADMINISTRATOR, PASSWORD);
       guest.open("/people/sign-in");
       guest.see("People who have left may keep their access");

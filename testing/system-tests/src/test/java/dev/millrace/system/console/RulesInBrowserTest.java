@@ -29,7 +29,7 @@ final class RulesInBrowserTest extends AbstractConsoleTest {
       window.see("1 waiting, 0 running, 1 done, 1 failed");
       window.checkBothWidths("folder-with-rule");
       window.follow("ward-in");
-      window.see("it waits for wave.dat");
+      window.see("it is waiting for wave.dat");
       window.press("Pause");
       window.see("Paused");
       window.checkBothWidths("rule");

@@ -30,7 +30,7 @@ final class SharePageTest extends AbstractConsoleTest {
       window.open(url);
       window.fill("Password", "wrong");
       window.press("Open");
-      window.see("it is wrong");
+      window.see("it is incorrect");
       window.check("share-locked");
       window.fill("Password", PASSWORD);
       window.press("Open");

@@ -57,7 +57,7 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
       anna.press("Sign in");
       anna.fill("Code", "12345");
       anna.press("Sign in");
-      anna.see("it is wrong");
+      anna.see("it is incorrect");
       anna.checkBothWidths("session-code");
       anna.fill("Code", recovery);
       anna.press("Sign in");
@@ -156,7 +156,7 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
     admin.checkBothWidths("sign-in-test");
     admin.press("Close");
     admin.page().selectOption("#sign-in-second-factor", "everyone");
-    admin.fill("Idle limit in minutes", "1");
+    admin.fill("Idle timeout in minutes", "1");
     admin.press("Save");
     admin.see("Saved the sign-in settings");
   }

@@ -58,7 +58,7 @@ final class WardInBrowserTest extends AbstractConsoleTest {
             """
                 .formatted(PASSWORD));
     // One file has an open question.
-    assertThat(made.err()).contains("not all is done");
+    assertThat(made.err()).contains("some files have not been processed");
   }
 
   private static String linkOfTheMessage(FakeWebhook chat) throws Exception {

@@ -147,7 +147,7 @@ final class PluginTest {
       assertThat(broken.status()).isEqualTo(1);
       assertThat(broken.errorLine())
           .contains(
-              "plug-in tally-1.0.jar", "NumberFormatException", "report it to the plug-in's maker")
+              "plug-in tally-1.0.jar", "NumberFormatException", "report it to the plug-in's author")
           .hasLineCount(1);
       assertThat(cli.call("run", "count", "-w", file.toString()).out())
           .isEqualTo("2 " + file + "\n");

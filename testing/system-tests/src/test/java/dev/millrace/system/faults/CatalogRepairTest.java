@@ -124,10 +124,10 @@ final class CatalogRepairTest {
 
   @Test
   void withoutAReplacedCatalogThereIsNothingToPutBack() throws Exception {
-    assertThat(refused("catalog", "undo")).contains("there is nothing to put back");
+    assertThat(refused("catalog", "undo")).contains("there is nothing to undo");
     done("catalog", "rebuild", "--force");
     Cli.Result unknown = cli.call("catalog", "undo", "catalog.replaced-1");
     assertThat(unknown.status()).isEqualTo(1);
-    assertThat(unknown.errorLine()).contains("write one of " + replaced().getFirst().getFileName());
+    assertThat(unknown.errorLine()).contains("use one of " + replaced().getFirst().getFileName());
   }
 }

@@ -37,7 +37,7 @@ final class HomeFaultsTest {
     String text = Files.readString(identity);
     Files.writeString(identity, text.replaceFirst("home \\d+", "home 99"));
     assertThat(cli.call("ls").errorLine())
-        .contains("newer than this Millrace, which does not know its format 99");
+        .contains("format 99, which is newer than this Millrace supports");
     Files.writeString(identity, text);
     assertThat(cli.call("ls").out()).contains("lab");
   }

@@ -67,7 +67,7 @@ final class HomeRightsTest {
   @Test
   void aUserWithoutANameIsCalledByTheNumber() throws Exception {
     Cli unnamed = root.wrappedBy("setpriv", "--reuid", "4321", "--regid", "4321", "--clear-groups");
-    refused(unnamed.run("ls"), "and this is 4321: if the home is 4321's");
+    refused(unnamed.run("ls"), "but you are running as 4321: if the home should belong to 4321");
   }
 
   @Test
@@ -86,7 +86,9 @@ final class HomeRightsTest {
       assertThat(file).exists();
       LoopDisk.run("chown", "root:root", file.toString());
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-      refused(user.run("ls"), file + ": permission denied: it belongs to root, and this is nobody");
+      refused(
+          user.run("ls"),
+          file + ": permission denied: it belongs to root, but you are running as nobody");
       LoopDisk.run("chown", "nobody", file.toString());
     }
     Path folder = root.home().resolve("disk").resolve("volumes");

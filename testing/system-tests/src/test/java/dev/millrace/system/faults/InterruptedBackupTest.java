@@ -74,7 +74,7 @@ final class InterruptedBackupTest {
             .as("no pack was copied twice")
             .isLessThan(310_000_000);
         assertThat(ok(cli, "mv usb away; ! $MILLRACE backup run && ! $MILLRACE health"))
-            .contains("no backup is there", "not healthy");
+            .contains("no backup was found", "not healthy");
         restoreAfterAKill();
         Await.until(
             "the alert", alerts::toString, text -> text.contains("the last good backup in"));

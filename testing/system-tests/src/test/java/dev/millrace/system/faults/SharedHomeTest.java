@@ -57,7 +57,7 @@ final class SharedHomeTest {
     assertThat(refused.status()).isEqualTo(1);
     assertThat(refused.errorLine())
         .startsWith("millrace: home " + cli.home() + ": process " + holder.pid())
-        .contains("(millrace put - lab/slow) has it open")
+        .contains("it is in use by process ", "(millrace put - lab/slow)")
         .doesNotContain("\n");
     holder.getOutputStream().close();
     assertThat(holder.waitFor()).isZero();
@@ -68,7 +68,7 @@ final class SharedHomeTest {
     Process holder = holder();
     Process waiter = cli.start("ls", "lab", "--wait", "1h");
     try (BufferedReader said = waiter.errorReader(UTF_8)) {
-      assertThat(said.readLine()).contains("process " + holder.pid(), "waiting for it");
+      assertThat(said.readLine()).contains("process " + holder.pid(), "waiting up to");
       holder.toHandle().destroyForcibly();
       assertThat(waiter.waitFor()).as(said.readLine()).isZero();
     }
@@ -79,7 +79,7 @@ final class SharedHomeTest {
     Process holder = holder();
     Process up = cli.start("up", "--port", "0");
     try (BufferedReader said = up.errorReader(UTF_8)) {
-      assertThat(said.readLine()).contains("process " + holder.pid(), "waiting for it");
+      assertThat(said.readLine()).contains("process " + holder.pid(), "waiting up to");
       Process waiter = cli.start("put", "-", "lab/waited");
       waiter.getOutputStream().write("waited".getBytes(UTF_8));
       waiter.getOutputStream().close();
@@ -94,7 +94,7 @@ final class SharedHomeTest {
       Cli.Result second = cli.run("up", "--port", "0");
       assertThat(second.status()).isEqualTo(1);
       assertThat(second.errorLine())
-          .contains("a node runs on it, process " + up.pid())
+          .contains("a node is already running (process " + up.pid())
           .contains(line.substring(line.indexOf("http://")));
       assertThat(cli.run("get", "lab/waited").out()).isEqualTo("waited");
       assertThat(cli.run("nodes").out()).doesNotContain("embedded");

@@ -139,7 +139,7 @@ final class LauncherTest {
     Files.writeString(temp.resolve("home/millrace.toml"), "compute.slots = 64");
     Cli.Result refused = run("-Xmx256m", "up", "--port", "0");
     assertThat(refused.status()).isEqualTo(1);
-    assertThat(refused.errorLine()).contains("compute.slots = 64", "is enough for 4 slots");
+    assertThat(refused.errorLine()).contains("compute.slots = 64", "only supports 4 slots");
     Cli.Result advised = run("-Xmx4096m", "nodes", "--json");
     assertThat(new ObjectMapper().readTree(advised.out()).findValue("slots").asInt()).isEqualTo(64);
   }

@@ -108,7 +108,7 @@ final class SetupTest {
     try {
       succeed("HOOK=http://127.0.0.1:" + hook.getAddress().getPort() + "/\n" + PCS);
       String founded = succeed("./pc alpha setup --cluster --listen 127.0.0.1");
-      assertThat(founded).contains("/first-run?code=", "user 'anna' go to it");
+      assertThat(founded).contains("/first-run?code=", "user 'anna' now use this node");
       assertThat(founded).contains("systemctl stop millrace-node").doesNotContain("millrace down");
       String join = founded.substring(founded.indexOf("setup --join")).strip();
       succeed("./pc beta " + join + " --label machine=beta");

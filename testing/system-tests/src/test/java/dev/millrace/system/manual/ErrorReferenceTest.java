@@ -22,10 +22,10 @@ final class ErrorReferenceTest {
       """
       # Error codes
 
-      This page is generated from the code. A failure of [the API](../api.md#failures) has one of these \
-      codes, and a message that says what failed, why, and what to do. The numbers and names do not \
-      change. The command line prints the message. The last column has what an \
-      [S3](../s3.md) client gets, unless S3 has a more exact code for the case.
+      This page is generated from the code. Every [API error](../api.md#failures) includes one of these \
+      codes, and a message that says what failed, why, and what to do. The numbers and names never \
+      change. The command line prints only the message. The last column shows the error that an \
+      [S3](../s3.md) client receives, unless S3 defines a more specific one.
       """;
 
   @Test
@@ -53,11 +53,11 @@ final class ErrorReferenceTest {
 
   private static String title(ErrorCode.Kind kind) {
     return switch (kind) {
-      case USER -> "Wrong requests";
+      case USER -> "Invalid requests";
       case RETRYABLE -> "Temporary failures";
       case EXHAUSTED -> "Exhausted resources";
       case CORRUPT -> "Damaged data";
-      case INTERNAL -> "Internal faults";
+      case INTERNAL -> "Internal errors";
     };
   }
 

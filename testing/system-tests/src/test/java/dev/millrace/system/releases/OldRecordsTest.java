@@ -132,7 +132,8 @@ final class OldRecordsTest {
     OldLimitsTest.put(reader, "reader", "own", 1);
     var name = ObjectRef.current(new BucketName("reader"), new ObjectKey("own"));
     ObjectRef version = reader.files().stat(name).ref();
-    assertThatThrownBy(() -> reader.files().destroy(version)).hasMessageContaining("withheld");
+    assertThatThrownBy(() -> reader.files().destroy(version))
+        .hasMessageContaining("has been disabled");
   }
 
   private static void useMarks(Millrace node, Millrace reader, OldHome old) throws IOException {

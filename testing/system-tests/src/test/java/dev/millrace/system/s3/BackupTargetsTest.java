@@ -91,8 +91,8 @@ final class BackupTargetsTest {
         done
 
         $MILLRACE erase --yes lab/scan
-        $MILLRACE backup run | grep 'erasures wait'
-        $MILLRACE backup restore $target --snapshot $good --recovery-key-stdin --home new < key | grep 'erasures wait'
+        $MILLRACE backup run | grep 'erasures are delayed'
+        $MILLRACE backup restore $target --snapshot $good --recovery-key-stdin --home new < key | grep 'erasures are delayed'
         $MILLRACE cat lab/scan --home new | cmp - scan
 
         mc rm --recursive --force m/vault/ward > removed

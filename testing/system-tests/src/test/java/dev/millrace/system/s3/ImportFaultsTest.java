@@ -29,7 +29,7 @@ final class ImportFaultsTest {
       assertThat(result.out())
           .contains("4 versions", "6 failed", "6 differences", "not carried over");
       assertThat(result.err())
-          .containsPattern("faults/changes: the source sends bytes that differ")
+          .containsPattern("faults/changes: the data from the source doesn't match")
           .containsPattern("faults/denied: .*403 AccessDenied.*use a key")
           .containsPattern("faults/rotten: .*ETag.*--ignore-etags")
           .containsPattern("faults/rotten-parts: .*-2, not 0+-2")

@@ -73,7 +73,8 @@ final class ActiveDirectoryTest {
                   1,
                   "$MILLRACE sign-in test ldap.bind-password=@secret ldap.url=ldap://" + host))
           .contains("use ldaps://");
-      assertThat(run(cli, 1, "$MILLRACE sign-in test --user 'dc$'")).contains("no person");
+      assertThat(run(cli, 1, "$MILLRACE sign-in test --user 'dc$'"))
+          .contains("doesn't match exactly one user");
       assertThat(login(0, "Anna@lab.test")).contains(" as anna;");
       assertThat(login(0, "LAB\\bert")).contains(" as bert;");
       assertThat(run(cli, 0, "$MILLRACE users ls"))

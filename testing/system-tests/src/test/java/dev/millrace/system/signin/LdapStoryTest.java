@@ -104,7 +104,7 @@ final class LdapStoryTest {
         assertThat(run(cli, 1, "$MILLRACE sign-in test ldap.authority="))
             .contains("certificate is not accepted");
         assertThat(run(cli, 1, "$MILLRACE sign-in test ldap.url=ldap://localhost:" + ldapPort))
-            .contains("use a host name that the certificate has");
+            .contains("use a host name listed in the certificate");
         assertThatThrownBy(() ->
                 stranger.call(
                     AccountOperations.SIGN_IN,
@@ -123,7 +123,7 @@ final class LdapStoryTest {
                         + ldapPort
                         + " oidc.issuer=https://127.0.0.1:"
                         + port))
-            .contains(", encrypted", "is not one of OpenID Connect");
+            .contains(", encrypted", "a valid OpenID Connect response");
         String code = enrol(stranger, cli, "anna", "pässword");
         assertThat(run(pc, 0, "echo pässword" + login + "Anna@lab.example" + code))
             .contains(" as anna;");
