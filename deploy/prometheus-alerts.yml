@@ -26,7 +26,7 @@ groups:
         expr: max by (node, duty) (millrace_duty_failing) == 1
         for: 2m
         annotations:
-          summary: "Duty {{ $labels.duty }} of node {{ $labels.node }} keeps failing"
+          summary: "Duty {{ $labels.duty }} of node {{ $labels.node }} keeps failing or is overdue"
       - alert: MillraceDiskNearlyFull
         expr: min by (node, disk) (millrace_disk_free_bytes / millrace_disk_capacity_bytes) < 0.1
         for: 10m

@@ -260,7 +260,7 @@ final class ClusterNode implements AutoCloseable {
                 workers.proxyWorkers(context.clock())::host,
                 context.ids(),
                 context.clock()));
-    gateway.add(context.duties().start(Duty.CLIENT_KEYS, known::refresh));
+    gateway.add(context.duties().startOnMapChange(Duty.CLIENT_KEYS, membership(), known::refresh));
     gateway.add(context.duties().start(Duty.CLIENTS, endpoint::step));
     membership().serve(endpoint);
     clients = endpoint::usage;

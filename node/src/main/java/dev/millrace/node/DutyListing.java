@@ -36,7 +36,8 @@ final class DutyListing {
                 condition(state.status(), running),
                 Optional.of(state.lastSuccessMillis()).filter(millis -> millis > 0),
                 Optional.of(state.failures()),
-                Optional.of(state.lastError()).filter(error -> !error.isEmpty())));
+                Optional.of(state.lastError()).filter(error -> !error.isEmpty()),
+                Optional.of(state.status() == DutyState.Status.OVERDUE)));
       }
     }
     return new DutyList(duties);
@@ -48,7 +49,7 @@ final class DutyListing {
       case PENDING -> running ? DutyCondition.PENDING : DutyCondition.STOPPED;
       case PAUSED -> running ? DutyCondition.PAUSED : DutyCondition.STOPPED;
       case RETRYING -> DutyCondition.RETRYING;
-      case FAILING -> DutyCondition.FAILING;
+      case FAILING, OVERDUE -> DutyCondition.FAILING;
     };
   }
 }

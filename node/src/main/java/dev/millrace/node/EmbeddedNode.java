@@ -110,15 +110,18 @@ public final class EmbeddedNode implements Millrace {
     DiskSet diskSet = new DiskSet(home, config, ids, clock);
     Disks disks = closer.add(diskSet.openAlone());
     refuseLostCatalog(home, disks);
+    var background = new Duties(clock, LogSetup.file(home.folder()).resolveSibling("duties"));
     RaftCatalog raft =
         closer.add(
             RaftCatalog.open(
-                CatalogConfig.embedded(home.catalog(), home.node(), clock, ids), told));
+                CatalogConfig.embedded(home.catalog(), home.node(), clock, ids)
+                    .notifying(background.catalogWakeups()::signal),
+                told));
     home.raiseFormat(CatalogFolder.FORMAT);
     ids.startAfter(raft.lastId());
     CountedCatalog catalog = new CountedCatalog(raft);
-    this.duties =
-        new Duties(clock, LogSetup.file(home.folder()).resolveSibling("duties")).over(raft);
+    this.duties = background.over(raft);
+    closer.add(duties.catalogWakeups().enable());
     closer.add(duties::save);
     StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
     this.health =

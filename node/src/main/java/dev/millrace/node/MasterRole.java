@@ -130,10 +130,11 @@ final class MasterRole implements AutoCloseable {
 
     this.maintenance =
         Registration.of(
+            context.duties().catalogWakeups().enable(),
             serveBackups(),
             AlertProbe.serve(
                 network.procedures(), context.home().node(), context.config().alerts()),
-            context.duties().start(Duty.HOME_FORMAT, this::noteFormat),
+            context.duties().startOnCatalogChange(Duty.HOME_FORMAT, this::noteFormat),
             context.duties().start(Duty.HOME_TIME, context.clock().homeTime()::save),
             context.duties().start(Duty.LOST_FILES, () -> raft.recoverLost(holder::storeAgain)));
     raft.start(this::lead);

@@ -24,6 +24,7 @@ record NodeContext(
   }
 
   CatalogConfig catalog() {
-    return CatalogConfig.embedded(home.catalog(), home.node(), clock, ids);
+    return CatalogConfig.embedded(home.catalog(), home.node(), clock, ids)
+        .notifying(duties.catalogWakeups()::signal);
   }
 }

@@ -144,9 +144,10 @@ final class NodeMaintenance {
         duties.start(Duty.UPLOADS, () -> new UploadExpiry(catalog, time).step()),
         duties.start(
             Duty.LIFECYCLE, new LifecycleExpiry(catalog, time, ids, Duty.lifecycleDay())::step),
-        duties.start(Duty.JOB_INDEX, new Retention(catalog, time, config.keepResults())::indexJobs),
-        duties.start(Duty.AUDIT_CHAIN, new AuditChain(new Records(catalog))::extend),
-        duties.start(Duty.QUOTA_COUNT, new StoredQuotas(catalog)::finishCounting),
+        duties.startOnCatalogChange(
+            Duty.JOB_INDEX, new Retention(catalog, time, config.keepResults())::indexJobs),
+        duties.startOnCatalogChange(Duty.AUDIT_CHAIN, new AuditChain(new Records(catalog))::extend),
+        duties.startOnCatalogChange(Duty.QUOTA_COUNT, new StoredQuotas(catalog)::finishCounting),
         duties.start(Duty.EXPIRY, () -> expire(catalog, time, config, ids)),
         duties.start(
             Duty.RETENTION,

@@ -94,6 +94,7 @@ final class ClusterMetrics {
         "millrace.duty.failing",
         duties,
         duty -> duty.failures().map(_ -> duty.state() == DutyCondition.FAILING ? 1L : 0L));
+    showDuties("millrace.duty.overdue", duties, duty -> duty.overdue().map(it -> it ? 1L : 0L));
     showDuties(
         "millrace.duty.unknown",
         duties,

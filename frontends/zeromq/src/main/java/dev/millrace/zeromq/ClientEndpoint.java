@@ -8,6 +8,8 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.net.Registration;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.net.messenger.Clients;
 import dev.millrace.program.Instruction;
 import dev.millrace.rights.guard.ClientFiles;
@@ -36,6 +38,7 @@ public final class ClientEndpoint implements Clients, Registration {
   private final Function<Bytes, Optional<ClientKey>> keys;
   private final ClientHandler.Parts parts;
   private final Set<ClientHandler> visits = ConcurrentHashMap.newKeySet();
+  private final Wakeup connected = new Wakeup();
   private volatile boolean closed;
 
   /// Stopping a worker waits for its tasks, which must not delay the next revocation.
@@ -61,6 +64,7 @@ public final class ClientEndpoint implements Clients, Registration {
   public Clients.Handler begin(ClientKey key, Clients.Client client) {
     ClientHandler handler = new ClientHandler(key, client, parts);
     visits.add(handler);
+    connected.signal();
     if (closed) {
       handler.ended();
     }
@@ -70,6 +74,9 @@ public final class ClientEndpoint implements Clients, Registration {
   /// Gives up the clients that are silent or whose key was revoked, and stops the workers of those
   /// that have gone.
   public void step() {
+    if (visits.isEmpty()) {
+      DutyRun.idleUntil(connected);
+    }
     for (ClientHandler handler : List.copyOf(visits)) {
       if (withKey(handler.key().publicKey()).isEmpty()) {
         handler.giveUp(

@@ -16,6 +16,8 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.member.Registry;
@@ -101,6 +103,7 @@ public final class ClusterKeys {
 
   /// Follows the leading master's keys.
   public Registration follow(Procedures procedures, Duties duties) {
+    var mapChanged = new Wakeup();
     return Registration.of(
         procedures.serve(REFRESH, (_, _) -> refresh()),
         procedures.serve(
@@ -110,11 +113,14 @@ public final class ClusterKeys {
               return keys.exportInUse();
             }),
         duties.start(Duty.MASTER_KEYS, this::refresh),
+        view.onChange(mapChanged::signal),
         duties.start(
             Duty.MISSED_KEY,
             () -> {
               if (view.map().masterKey() > keys.current()) {
                 refresh();
+              } else {
+                DutyRun.idleUntil(mapChanged);
               }
             }));
   }

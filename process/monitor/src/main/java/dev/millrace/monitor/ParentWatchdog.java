@@ -11,7 +11,7 @@ public final class ParentWatchdog {
   /// The variable with the process id of `millrace local`.
   public static final String OWNER = "MILLRACE_OWNER_PID";
 
-  private static final Duration POLL = Duration.ofMillis(500);
+  private static final Duration POLL = Duration.ofSeconds(1);
 
   private ParentWatchdog() {}
 

@@ -12,6 +12,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.Row;
 import dev.millrace.service.backup.BackupRecords;
 import dev.millrace.service.backup.DiskRecords;
@@ -81,6 +82,8 @@ public final class BackupScheduler {
     var period = records.period();
     if (period.isPresent() && records.restored().isEmpty()) {
       startDue(period.get());
+    } else {
+      DutyRun.idleUntilCatalogChanges();
     }
   }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 /// @param checkpointEntries take a checkpoint after this many log entries
 /// @param checkpointBytes … or after this many bytes of them
 /// @param checkpointInterval … or after this time, when there was any entry
+/// @param onApplied called after the tables have changed; must not block
 public record CatalogConfig(
     Path folder,
     NodeId self,
@@ -29,7 +30,8 @@ public record CatalogConfig(
     long freeReserveBytes,
     long checkpointEntries,
     long checkpointBytes,
-    Duration checkpointInterval) {
+    Duration checkpointInterval,
+    Runnable onApplied) {
   /// Who votes on what is in the log.
   public enum Voters {
     /// This node votes alone, without a port. What Ratis recorded of voters is deleted at each
@@ -62,20 +64,31 @@ public record CatalogConfig(
         DEFAULT_FREE_RESERVE,
         DEFAULT_CHECKPOINT_ENTRIES,
         DEFAULT_CHECKPOINT_BYTES,
-        Duration.ofMinutes(10));
+        Duration.ofMinutes(10),
+        () -> {});
   }
 
   /// Returns this configuration for a master of a cluster.
   public CatalogConfig withRecordedVoters() {
+    return with(Voters.RECORDED, onApplied);
+  }
+
+  /// Returns this configuration with a listener for changes.
+  public CatalogConfig notifying(Runnable listener) {
+    return with(voters, listener);
+  }
+
+  private CatalogConfig with(Voters newVoters, Runnable listener) {
     return new CatalogConfig(
         folder,
         self,
-        Voters.RECORDED,
+        newVoters,
         clock,
         ids,
         freeReserveBytes,
         checkpointEntries,
         checkpointBytes,
-        checkpointInterval);
+        checkpointInterval,
+        listener);
   }
 }

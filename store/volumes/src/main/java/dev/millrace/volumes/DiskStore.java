@@ -399,10 +399,16 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public CompactionReport compact() {
+    return compact(() -> {});
+  }
+
+  /// Like [#compact()], and calls `progress` after each volume.
+  public CompactionReport compact(Runnable progress) {
     volumes.checkOpen();
     CompactionReport report = CompactionReport.NOTHING;
     for (DiskVolume volume : volumes.all()) {
       report = report.plus(new Compaction(volume).run());
+      progress.run();
       volumes.rebuildIfDamaged(volume);
     }
     context.unsaved().volumes().forEach(volume -> new Checkpoint(volume).saveIfIdle());

@@ -407,9 +407,14 @@ public final class Disks implements ChunkStore {
 
   @Override
   public CompactionReport compact() {
+    return compact(() -> {});
+  }
+
+  /// Like [#compact()], and calls `progress` after each volume.
+  public CompactionReport compact(Runnable progress) {
     CompactionReport report = CompactionReport.NOTHING;
     for (DiskStore disk : disks) {
-      report = report.plus(disk.compact());
+      report = report.plus(disk.compact(progress));
     }
     return report;
   }

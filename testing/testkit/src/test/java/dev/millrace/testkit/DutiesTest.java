@@ -12,15 +12,21 @@ import dev.millrace.net.StorePause;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.DutySchedule;
 import dev.millrace.net.duty.DutyState;
 import dev.millrace.net.duty.DutyState.Status;
+import dev.millrace.net.duty.Wakeup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +102,124 @@ final class DutiesTest {
     Runnable outage = throwing(ErrorCode.NOT_LEADER);
     assertThat(after(30, Duration.ofSeconds(10), outage)).isEqualTo(Status.RETRYING);
     assertThat(after(1, Duration.ofSeconds(10), outage)).isEqualTo(Status.FAILING);
+  }
+
+  @Test
+  void everyTaskRunsAlthoughNoProcessLastsForItsPeriod() {
+    var random = new Random(1);
+    for (Duty duty : EnumSet.complementOf(EnumSet.of(Duty.SANDBOX_TEST))) {
+      long now = Duration.ofDays(10).toMillis();
+      long period = duty.period().toMillis();
+      for (long last :
+          List.of(0L, now - period - random.nextLong(period), now + 1 + random.nextLong(period))) {
+        assertThat(DutySchedule.firstPause(duty, new DutyState("", Status.OK, last, 0, 0, ""), now))
+            .isPositive()
+            .isLessThanOrEqualTo(DutySchedule.CATCH_UP_DELAY)
+            .isLessThanOrEqualTo(duty.period());
+      }
+      assertThat(DutySchedule.aligned(duty.period(), random.nextLong()))
+          .isBetween(duty.period().dividedBy(2), duty.period());
+    }
+  }
+
+  @Test
+  void aRestartKeepsTheScheduleOfATaskThatIsNotDue() {
+    duties.runOnce(Duty.LIFECYCLE, () -> {});
+    duties.save();
+    clock.advanceMillis(Duration.ofMinutes(40).toMillis());
+    reopen();
+    assertThat(
+            DutySchedule.firstPause(Duty.LIFECYCLE, state(Duty.LIFECYCLE), clock.currentMillis()))
+        .hasMinutes(20);
+  }
+
+  @Test
+  @Tag("slow")
+  void anHourlyTaskRunsSoonAfterAnElection() throws Exception {
+    var ran = new CountDownLatch(1);
+    try (var _ = new Duties(clock).over(catalog).start(Duty.LIFECYCLE, ran::countDown)) {
+      ran.await();
+    }
+  }
+
+  private DutyState expiryAfter(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      clock.advanceMillis(1000);
+      duties.runOnce(Duty.CATALOG_COPY, () -> {});
+    }
+    return state(Duty.EXPIRY);
+  }
+
+  @Test
+  void aRunIsOverdueWhileItMakesNoProgressButNotAfterASuspend() {
+    List<DutyState> seen = new ArrayList<>();
+    after(1, Duration.ZERO, () -> {});
+    Status end =
+        after(
+            1,
+            Duration.ZERO,
+            () -> {
+              clock.advanceMillis(Duration.ofHours(8).toMillis());
+              seen.add(expiryAfter(100));
+              seen.add(expiryAfter(20));
+              DutyRun.progressed();
+              seen.add(expiryAfter(100));
+              seen.add(expiryAfter(30));
+            });
+    assertThat(seen)
+        .extracting(DutyState::status)
+        .containsExactly(Status.OK, Status.OVERDUE, Status.OK, Status.OVERDUE);
+    assertThat(end).isEqualTo(Status.OK);
+    assertThat(DutyState.read(DutyState.write(seen))).isEqualTo(seen);
+    assertThat(DutyState.write(seen.subList(1, 2)))
+        .as("what release 0.5 reads")
+        .startsWith("expiry\tFAILING\t");
+  }
+
+  @Test
+  void noWakeupIsLostWhenSignalsRaceWithTheCheckForWork() throws Exception {
+    var wakeup = new Wakeup();
+    var offered = new AtomicInteger();
+    var taken = new Semaphore(0);
+    int rounds = 2000;
+    Thread.ofVirtual()
+        .start(() -> {
+          for (int i = 0; i < rounds; i++) {
+            wakeup.signal();
+            offered.incrementAndGet();
+            wakeup.signal();
+            taken.acquireUninterruptibly();
+          }
+        });
+    for (int i = 0; i < rounds; i++) {
+      while (offered.get() == i) {
+        wakeup.await(Duration.ofDays(1));
+      }
+      taken.release();
+    }
+    assertThat(offered).hasValue(rounds);
+  }
+
+  /// The busy task has the same period, and serves as the clock.
+  @Test
+  @Tag("slow")
+  void anIdleTaskRunsOnlyAfterCatalogChangesIfItIsToldOfThem() throws Exception {
+    var runs = new AtomicInteger();
+    var ticks = new Semaphore(0);
+    try (var _ = duties.start(Duty.NODES, ticks::release);
+        var _ = duties.startOnCatalogChange(Duty.SESSIONS, runs::incrementAndGet)) {
+      try (var _ = duties.catalogWakeups().enable()) {
+        ticks.acquire(30);
+        assertThat(runs.getAndSet(0)).isBetween(1, 14);
+        for (int i = 0; i < 30; i++) {
+          duties.catalogWakeups().signal();
+          ticks.acquire();
+        }
+        assertThat(runs.getAndSet(0)).isGreaterThan(10);
+      }
+      ticks.acquire(30);
+      assertThat(runs).hasValueGreaterThan(10);
+    }
   }
 
   @Test

@@ -19,7 +19,7 @@ public final class DutyOperations {
     PAUSED,
     /// The duty's last run has failed, which is not a problem yet.
     RETRYING,
-    /// The duty keeps failing, and the store is not healthy.
+    /// The duty keeps failing or is overdue, and the store is not healthy.
     FAILING,
     /// The duty's node could not be asked.
     UNKNOWN
@@ -30,13 +30,27 @@ public final class DutyOperations {
   /// @param node its brief id
   /// @param failures since the last success; absent when that is unknown
   /// @param lastError the cause of the last of these failures, or why the state is unknown
+  /// @param overdue true if a run has stopped making progress. The state is then `FAILING`, which
+  ///   earlier clients understand. Nodes before release 0.6 omit it
   public record DutyStatus(
       String name,
       String node,
       DutyCondition state,
       Optional<Long> lastSuccessMillis,
       Optional<Long> failures,
-      Optional<String> lastError) {}
+      Optional<String> lastError,
+      Optional<Boolean> overdue) {
+    /// A status that doesn't say whether the duty is overdue.
+    public DutyStatus(
+        String name,
+        String node,
+        DutyCondition state,
+        Optional<Long> lastSuccessMillis,
+        Optional<Long> failures,
+        Optional<String> lastError) {
+      this(name, node, state, lastSuccessMillis, failures, lastError, Optional.empty());
+    }
+  }
 
   public record DutyList(List<DutyStatus> duties) {}
 

@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.StorePause;
 import java.nio.file.Path;
@@ -16,44 +17,56 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Runs the duties of one node, each on a thread of its own, and remembers how they went.
-/// Thread-safe. See decision 129.
+/// Thread-safe. See decisions 129 and 233.
 ///
 /// A step reports a failure by throwing anything, or through [DutyRun]. It is then tried again
 /// within a minute, whatever its period is. UNSUPPORTED is not a failure: such a step waits for the
 /// end of an upgrade.
 public final class Duties {
-  /// The pause after a failure grows by this much each time, up to [#MAX_RETRY_STEPS] times.
-  private static final Duration RETRY_STEP = Duration.ofSeconds(10);
-
-  private static final int MAX_RETRY_STEPS = 6;
 
   /// A gateway that is not preferred runs a duty once in this many periods.
   private static final int STANDBY_PERIODS = 60;
 
   private final Clock clock;
   private final DutyStates states;
+  private final CatalogWakeups catalogWakeups;
   private final Optional<Catalog> catalog;
   private final BooleanSupplier preferred;
 
   /// Runs the duties of a node of a cluster, which forgets a duty when it stops.
   public Duties(Clock clock) {
-    this(clock, new DutyStates(clock, Optional.empty()), Optional.empty(), () -> true);
+    this(
+        clock,
+        new DutyStates(clock, Optional.empty()),
+        new CatalogWakeups(),
+        Optional.empty(),
+        () -> true);
   }
 
   /// Runs the duties of a machine without a cluster, whose next process goes on from the states in
   /// a file.
   public Duties(Clock clock, Path file) {
-    this(clock, new DutyStates(clock, Optional.of(file)), Optional.empty(), () -> true);
+    this(
+        clock,
+        new DutyStates(clock, Optional.of(file)),
+        new CatalogWakeups(),
+        Optional.empty(),
+        () -> true);
   }
 
   private Duties(
-      Clock clock, DutyStates states, Optional<Catalog> catalog, BooleanSupplier preferred) {
+      Clock clock,
+      DutyStates states,
+      CatalogWakeups catalogWakeups,
+      Optional<Catalog> catalog,
+      BooleanSupplier preferred) {
     this.clock = clock;
     this.states = states;
+    this.catalogWakeups = catalogWakeups;
     this.catalog = catalog;
     this.preferred = preferred;
   }
@@ -61,7 +74,7 @@ public final class Duties {
   /// Returns a view of these duties that asks the catalog whether the store is paused. Only such a
   /// view can run a duty that waits in a pause.
   public Duties over(Catalog store) {
-    return new Duties(clock, states, Optional.of(store), preferred);
+    return new Duties(clock, states, catalogWakeups, Optional.of(store), preferred);
   }
 
   /// Returns a view of these duties for a gateway of a cluster.
@@ -69,7 +82,7 @@ public final class Duties {
   /// @param first whether this gateway does those of [DutyScope#ONE_GATEWAY]. A wrong answer only
   ///   costs time
   public Duties preferredWhile(BooleanSupplier first) {
-    return new Duties(clock, states, catalog, first);
+    return new Duties(clock, states, catalogWakeups, catalog, first);
   }
 
   /// The node's clock.
@@ -77,11 +90,38 @@ public final class Duties {
     return clock;
   }
 
-  /// Runs a step after each period.
+  public CatalogWakeups catalogWakeups() {
+    return catalogWakeups;
+  }
+
+  /// Runs a step repeatedly, as [DutySchedule] decides.
   ///
   /// @return interrupts the step, and waits for its end
   public Registration start(Duty duty, Runnable step) {
     return new Loop(duty).start(loop -> run(duty, "", step, loop::isClosed));
+  }
+
+  /// Like [#start], for a step that finishes all its work and gets more only from a catalog change.
+  public Registration startOnCatalogChange(Duty duty, Runnable step) {
+    return start(
+        duty,
+        () -> {
+          step.run();
+          DutyRun.idleUntilCatalogChanges();
+        });
+  }
+
+  /// Like [#start], for a step that has urgent work only after the cluster map has changed.
+  public Registration startOnMapChange(Duty duty, ClusterView view, Runnable step) {
+    var changed = new Wakeup();
+    return Registration.of(
+        view.onChange(changed::signal),
+        start(
+            duty,
+            () -> {
+              step.run();
+              DutyRun.idleUntil(changed);
+            }));
   }
 
   /// After each period, starts a step for each subject that has none under way. Each has its own
@@ -92,9 +132,19 @@ public final class Duties {
   public Registration startEach(Duty duty, Supplier<Map<String, Runnable>> steps) {
     return new Loop(duty)
         .start(loop -> {
-          Map<String, Runnable> present = steps.get();
-          states.listed(duty, present.keySet());
-          loop.fork(present);
+          DutyRun listing =
+              states
+                  .runs()
+                  .execute(
+                      duty,
+                      "",
+                      () -> {
+                        Map<String, Runnable> present = steps.get();
+                        states.listed(duty, present.keySet());
+                        loop.fork(present);
+                      });
+          listing.failure().filter(_ -> !loop.isClosed()).ifPresent(cause -> fail(duty, "", cause));
+          return listing;
         });
   }
 
@@ -102,7 +152,7 @@ public final class Duties {
   ///
   /// @return false when it has failed
   public boolean runOnce(Duty duty, Runnable step) {
-    return run(duty, "", step, () -> false);
+    return run(duty, "", step, () -> false).failure().isEmpty();
   }
 
   /// Runs the step of a subject in this thread, unless it has one under way.
@@ -135,16 +185,21 @@ public final class Duties {
     states.save();
   }
 
-  private boolean run(Duty duty, String subject, Runnable step, BooleanSupplier closed) {
+  private DutyRun run(Duty duty, String subject, Runnable step, BooleanSupplier closed) {
     DutyRun run =
-        DutyRun.of(() -> {
-          if (duty.waitsInPause() && StorePause.isOn(catalog.orElseThrow())) {
-            states.paused(duty);
-            DutyRun.skipped();
-          } else {
-            step.run();
-          }
-        });
+        states
+            .runs()
+            .execute(
+                duty,
+                subject,
+                () -> {
+                  if (duty.waitsInPause() && StorePause.isOn(catalog.orElseThrow())) {
+                    states.paused(duty);
+                    DutyRun.skipped();
+                  } else {
+                    step.run();
+                  }
+                });
     // What is interrupted may return early or throw anything.
     if (!closed.getAsBoolean()) {
       run.failure().ifPresent(cause -> fail(duty, subject, cause));
@@ -152,7 +207,7 @@ public final class Duties {
         states.succeeded(duty, subject);
       }
     }
-    return run.failure().isEmpty();
+    return run;
   }
 
   private void fail(Duty duty, String subject, Throwable cause) {
@@ -165,6 +220,7 @@ public final class Duties {
   private final class Loop {
     private final Duty duty;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final Wakeup catalogChanged = new Wakeup();
 
     /// This field is used by the timer's thread, and by the one that has joined it.
     private final List<Thread> forks = new ArrayList<>();
@@ -174,13 +230,14 @@ public final class Duties {
       this.duty = duty;
     }
 
-    Registration start(Consumer<Loop> turn) {
+    Registration start(Function<Loop, DutyRun> turn) {
       states.started(duty);
-      Thread timer = thread(() -> repeat(() -> turn.accept(this)));
+      Thread timer = thread(() -> repeat(() -> turn.apply(this)));
       return () -> {
         if (closed.compareAndSet(false, true)) {
           stop(List.of(timer));
           stop(forks);
+          catalogWakeups.remove(catalogChanged);
           states.stopped(duty);
         }
       };
@@ -190,13 +247,17 @@ public final class Duties {
       return closed.get();
     }
 
-    private void repeat(Runnable turn) {
+    private void repeat(Supplier<DutyRun> turn) {
+      Optional<Wakeup> event = Optional.empty();
       for (long count = 1; !isClosed(); count++) {
         try {
-          Thread.sleep(pause());
-          if (!isClosed() && isOwnTurn(count)) {
-            turn.run();
-          }
+          DutyState state = states.of(duty);
+          sleep(
+              count == 1
+                  ? DutySchedule.firstPause(duty, state, clock.currentMillis())
+                  : DutySchedule.pause(duty, state),
+              event);
+          event = !isClosed() && isOwnTurn(count) ? awaitedEvent(turn.get()) : Optional.empty();
         } catch (InterruptedException _) {
           // Only a close ends the duty.
         } catch (RuntimeException | Error e) {
@@ -207,10 +268,24 @@ public final class Duties {
       }
     }
 
-    private Duration pause() {
-      Duration retry =
-          RETRY_STEP.multipliedBy(Math.min(states.of(duty).failures(), MAX_RETRY_STEPS));
-      return retry.isPositive() && retry.compareTo(duty.period()) < 0 ? retry : duty.period();
+    private Optional<Wakeup> awaitedEvent(DutyRun run) {
+      if (run.failure().isPresent() || run.wasSkipped()) {
+        return Optional.empty();
+      }
+      return run.awaitsCatalog() && catalogWakeups.listen(catalogChanged)
+          ? Optional.of(catalogChanged)
+          : run.wakeup();
+    }
+
+    /// Returns when the pause is over and the event, if any, has happened or timed out.
+    private void sleep(Duration pause, Optional<Wakeup> event) throws InterruptedException {
+      long startNanos = Clock.system().nanoTime();
+      if (event.isPresent()) {
+        event.get().await(DutySchedule.aligned(DutySchedule.fallback(duty), startNanos));
+      }
+      Thread.sleep(
+          DutySchedule.aligned(pause, startNanos)
+              .minusNanos(Clock.system().nanoTime() - startNanos));
     }
 
     private boolean isOwnTurn(long count) {

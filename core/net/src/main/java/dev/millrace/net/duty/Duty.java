@@ -1,6 +1,8 @@
 package dev.millrace.net.duty;
 
 import static dev.millrace.net.duty.Duty.Trait.CALLS_DISKS;
+import static dev.millrace.net.duty.Duty.Trait.LONG_STEPS;
+import static dev.millrace.net.duty.Duty.Trait.STARTS_LATE;
 import static dev.millrace.net.duty.Duty.Trait.WAITS_IN_PAUSE;
 import static dev.millrace.net.duty.DutyScope.BACKUP_MASTER;
 import static dev.millrace.net.duty.DutyScope.BUSY_GATEWAY;
@@ -28,12 +30,13 @@ import java.util.Locale;
 /// All background tasks. The table in `docs/design/background-tasks.md` is generated from this
 /// enum.
 public enum Duty {
-  CATALOG_COPY(LEADER, ofSeconds(1), "copies the catalog into the volumes when that is due"),
+  CATALOG_COPY(
+      LEADER, ofSeconds(1), "copies the catalog into the volumes when that is due", LONG_STEPS),
   EXPIRY(LEADER, ofMinutes(1), "deletes files whose time is over", WAITS_IN_PAUSE),
   RETENTION(LEADER, ofHours(1), "deletes old jobs and audit entries", WAITS_IN_PAUSE),
   LIFECYCLE(LEADER, lifecyclePeriod(), "applies the lifecycle rules of S3", WAITS_IN_PAUSE),
   UPLOADS(LEADER, ofHours(1), "deletes abandoned uploads", WAITS_IN_PAUSE),
-  ERASURES(LEADER, ofSeconds(5), "finishes interrupted erasures"),
+  ERASURES(LEADER, ofSeconds(5), "finishes interrupted erasures", LONG_STEPS),
   AUDIT_CHAIN(LEADER, ofSeconds(10), "links audit entries into the hash chain"),
   JOB_INDEX(LEADER, ofSeconds(5), "indexes the jobs of earlier releases"),
   QUOTA_COUNT(LEADER, ofSeconds(5), "counts the files of earlier releases for quotas"),
@@ -43,10 +46,11 @@ public enum Duty {
   ALERTS(LEADER, ofSeconds(10), "sends alerts, and the findings of rules", WAITS_IN_PAUSE),
   BACKUPS(LEADER, ofSeconds(5), "takes over a silent backup, and starts due ones unless paused"),
 
-  RULES(ONE_GATEWAY, ofSeconds(1), "advances the rules", WAITS_IN_PAUSE),
+  RULES(ONE_GATEWAY, ofSeconds(1), "advances the rules", LONG_STEPS, WAITS_IN_PAUSE),
   MOVES(ONE_GATEWAY, ofSeconds(2), "finishes abandoned moves", WAITS_IN_PAUSE),
   FINDINGS(ONE_GATEWAY, ofSeconds(2), "records which analyses need attention"),
-  DEPARTURES(ONE_GATEWAY, ofSeconds(5), "suspends people who have left", WAITS_IN_PAUSE),
+  DEPARTURES(
+      ONE_GATEWAY, ofSeconds(5), "suspends people who have left", LONG_STEPS, WAITS_IN_PAUSE),
   SIGN_IN_SETTINGS(GATEWAY, ofSeconds(5), "stores the node's settings for signing in"),
   AUDIT(BUSY_GATEWAY, ofSeconds(1), "writes audit entries"),
   VOLUNTEERS(BUSY_GATEWAY, ofSeconds(1), "reviews the sessions of volunteers"),
@@ -56,8 +60,9 @@ public enum Duty {
       NODE,
       Limits.WORKER_COPIES_PERIOD,
       "removes unused copies of shipped files, of `--with` and of environments",
+      LONG_STEPS,
       CALLS_DISKS),
-  COMPACTION(NODE, ofMinutes(2), "removes garbage from volumes", CALLS_DISKS),
+  COMPACTION(NODE, ofMinutes(2), "removes garbage from volumes", LONG_STEPS, CALLS_DISKS),
 
   /// Garbage is freed after its grace, at the second or third run.
   MACHINE_GARBAGE(MACHINE, garbageGrace().dividedBy(2), "frees the chunks of deleted files"),
@@ -68,27 +73,34 @@ public enum Duty {
   NODES(CLUSTER_LEADER, ofMillis(100), "decides which nodes are alive"),
   REGISTRY(CLUSTER_LEADER, ofSeconds(1), "settles a change of members whose answer was lost"),
   /// Subscribers may miss a publication, and know by the repetition that they are connected.
-  MAP_VERSION(CLUSTER_LEADER, ofSeconds(1), "announces the version of the cluster map"),
+  MAP_VERSION(CLUSTER_LEADER, ofSeconds(2), "announces the version of the cluster map"),
   INVENTORIES(CLUSTER_LEADER, ofMillis(250), "asks the storage nodes what they hold"),
-  CENSUS(CLUSTER_LEADER, ofMillis(500), "compares their chunks with the catalog"),
+  CENSUS(CLUSTER_LEADER, ofMillis(500), "compares their chunks with the catalog", LONG_STEPS),
   LEDGER(CLUSTER_LEADER, ofSeconds(1), "counts the copies of versions"),
   REPAIRS(CLUSTER_LEADER, ofSeconds(1), "plans repairs"),
   DRAINS(CLUSTER_LEADER, ofSeconds(1), "tracks the nodes that are being drained"),
   GARBAGE(CLUSTER_LEADER, garbageGrace().dividedBy(6), "frees unreferenced chunks"),
-  REWRITES(CLUSTER_LEADER, ofSeconds(2), "writes chunks again after a change of policy"),
+  REWRITES(
+      CLUSTER_LEADER, ofSeconds(2), "writes chunks again after a change of policy", LONG_STEPS),
   POPULAR_FILES(CLUSTER_LEADER, ofMillis(250), "chooses the nodes that cache a shared file"),
   OPEN_JOBS(CLUSTER_LEADER, ofSeconds(5), "drops the cached records of jobs"),
-  DUTY_REPORTS(CLUSTER_LEADER, ofSeconds(2), "asks the nodes about their duties"),
+  DUTY_REPORTS(CLUSTER_LEADER, ofSeconds(5), "asks the nodes about their duties"),
 
   HOME_FORMAT(MASTER, ofMillis(500), "notes the catalog's format in the home", CALLS_DISKS),
-  LOST_FILES(MASTER, ofMillis(500), "stores the files of a diverged catalog again", CALLS_DISKS),
+  LOST_FILES(
+      MASTER,
+      ofMillis(500),
+      "stores the files of a diverged catalog again",
+      LONG_STEPS,
+      CALLS_DISKS),
   HOME_TIME(MASTER, ofSeconds(10), "notes the settled time in the home", CALLS_DISKS),
   MASTER_KEYS(KEY_HOLDER, ofSeconds(10), "fetches the master keys"),
   MISSED_KEY(KEY_HOLDER, ofMillis(250), "fetches them at once after a missed rotation"),
   CLIENT_KEYS(CLUSTER_GATEWAY, ofMillis(250), "reads the keys of ZeroMQ programs"),
   CLIENTS(CLUSTER_GATEWAY, ofMillis(250), "watches the sessions of these programs"),
   VOLUNTEER_GATEWAYS(CLUSTER_GATEWAY, ofSeconds(10), "lists this gateway for volunteers"),
-  SANDBOX_TEST(WORKER, ofMinutes(1), "tests the sandbox, unless a command has done so"),
+  SANDBOX_TEST(
+      WORKER, ofMinutes(1), "tests the sandbox, unless a command has done so", STARTS_LATE),
 
   SESSIONS(CLUSTER_NODE, ofMillis(100), "opens sessions with the masters"),
   MASTER_CERTIFICATE(CLUSTER_NODE, ofMillis(200), "renews or drops the certificate of a master"),
@@ -104,6 +116,12 @@ public enum Duty {
   PART_CACHE(CLUSTER_NODE, ofMillis(200), "caches the parts of popular files", CALLS_DISKS);
 
   enum Trait {
+    /// A single step may move a lot of data, or wait for another system, without reporting
+    /// progress.
+    LONG_STEPS,
+    /// The first run waits for a full period, because it is expensive and often unnecessary by
+    /// then.
+    STARTS_LATE,
     /// The duty deletes files, starts jobs or contacts another system, which a paused store must
     /// not do.
     WAITS_IN_PAUSE,
@@ -117,6 +135,8 @@ public enum Duty {
   private final String purpose;
   private final boolean waitsInPause;
   private final boolean callsDisks;
+  private final boolean longSteps;
+  private final boolean startsLate;
 
   Duty(DutyScope place, Duration period, String purpose, Trait... traits) {
     this.place = place;
@@ -124,6 +144,8 @@ public enum Duty {
     this.purpose = purpose;
     this.waitsInPause = List.of(traits).contains(WAITS_IN_PAUSE);
     this.callsDisks = List.of(traits).contains(CALLS_DISKS);
+    this.longSteps = List.of(traits).contains(LONG_STEPS);
+    this.startsLate = List.of(traits).contains(STARTS_LATE);
   }
 
   /// The day of lifecycle rules. Only tests set the property.
@@ -149,7 +171,7 @@ public enum Duty {
     return place;
   }
 
-  /// The pause before each run.
+  /// The pause between runs while the task has work.
   public Duration period() {
     return period;
   }
@@ -162,6 +184,15 @@ public enum Duty {
   /// Whether the duty does nothing while a restored store is paused.
   public boolean waitsInPause() {
     return waitsInPause;
+  }
+
+  /// How long a run may go without progress before it is reported as overdue.
+  public Duration progressTimeout() {
+    return longSteps ? ofHours(1) : ofMinutes(2);
+  }
+
+  boolean startsLate() {
+    return startsLate;
   }
 
   boolean callsDisks() {

@@ -11,7 +11,11 @@ public final class DutyRun {
   private @Nullable Throwable failure;
   private boolean skipped;
 
-  private DutyRun() {}
+  private @Nullable Wakeup wakeup;
+  private boolean awaitsCatalog;
+  private volatile boolean progressed;
+
+  DutyRun() {}
 
   /// Makes the run a failure, although the step catches the cause and goes on with other work.
   public static void failed(Throwable cause) {
@@ -33,14 +37,52 @@ public final class DutyRun {
     }
   }
 
-  static DutyRun of(Runnable step) {
-    var run = new DutyRun();
-    try {
-      ScopedValue.where(CURRENT, run).run(step);
-    } catch (RuntimeException | Error e) {
-      run.failure = e;
+  /// Reports that the task has nothing to do until `event` is signalled. Unless this run fails, the
+  /// task then polls only rarely. Signals never make it run more often than once per period.
+  public static void idleUntil(Wakeup event) {
+    if (CURRENT.isBound()) {
+      CURRENT.get().wakeup = event;
     }
-    return run;
+  }
+
+  /// Like [#idleUntil], for a task whose work always begins with a change in the catalog.
+  public static void idleUntilCatalogChanges() {
+    if (CURRENT.isBound()) {
+      CURRENT.get().awaitsCatalog = true;
+    }
+  }
+
+  /// Reports that a long run is making progress, so that it isn't considered overdue. Catalog
+  /// queries and commands do this automatically.
+  public static void progressed() {
+    if (CURRENT.isBound()) {
+      CURRENT.get().progressed = true;
+    }
+  }
+
+  void execute(Runnable step) {
+    try {
+      ScopedValue.where(CURRENT, this).run(step);
+    } catch (RuntimeException | Error e) {
+      failure = e;
+    }
+  }
+
+  /// Whether there was progress since the last call. Any thread may ask.
+  boolean takeProgress() {
+    boolean seen = progressed;
+    if (seen) {
+      progressed = false;
+    }
+    return seen;
+  }
+
+  Optional<Wakeup> wakeup() {
+    return Optional.ofNullable(wakeup);
+  }
+
+  boolean awaitsCatalog() {
+    return awaitsCatalog;
   }
 
   Optional<Throwable> failure() {

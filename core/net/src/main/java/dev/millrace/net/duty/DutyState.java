@@ -41,7 +41,10 @@ public record DutyState(
     /// The duty's last run failed, which is not a problem yet.
     RETRYING,
     /// The duty keeps failing. Only a success ends this.
-    FAILING
+    FAILING,
+    /// A run has stopped making progress. This is written as `FAILING` with an additional field,
+    /// because release 0.5 rejects unknown names.
+    OVERDUE
   }
 
   public boolean keepsFailing() {
@@ -56,6 +59,17 @@ public record DutyState(
     return new DutyState(name, Status.OK, nowMillis, 0, 0, "");
   }
 
+  DutyState overdue(String subject, Duration timeout) {
+    String reason = "it has made no progress for over " + timeout.toMinutes() + " minutes";
+    return new DutyState(
+        name,
+        Status.OVERDUE,
+        lastSuccessMillis,
+        failures,
+        firstFailureMillis,
+        error(subject, reason));
+  }
+
   DutyState paused() {
     return new DutyState(name, Status.PAUSED, lastSuccessMillis, 0, 0, "");
   }
@@ -66,14 +80,18 @@ public record DutyState(
     Duration tolerance = isOutage(cause) ? OUTAGE_TOLERANCE : TOLERANCE;
     boolean lasting =
         failures + 1 >= MIN_FAILURES && nowMillis - firstMillis >= tolerance.toMillis();
-    String reason = cause instanceof MillraceException ? cause.getMessage() : cause.toString();
+    String reason = cause instanceof MillraceException ? String.valueOf(cause.getMessage()) : cause.toString();
     return new DutyState(
         name,
         lasting || keepsFailing() ? Status.FAILING : Status.RETRYING,
         lastSuccessMillis,
         failures + 1,
         firstMillis,
-        Text.printable((subject.isEmpty() ? "" : subject + ": ") + reason, ERROR_CHARS));
+        error(subject, reason));
+  }
+
+  private static String error(String subject, String reason) {
+    return Text.printable((subject.isEmpty() ? "" : subject + ": ") + reason, ERROR_CHARS);
   }
 
   static boolean isOutage(Throwable cause) {
@@ -86,9 +104,11 @@ public record DutyState(
   public static String write(List<DutyState> states) {
     StringBuilder text = new StringBuilder();
     for (DutyState it : states) {
-      text.append(it.name).append('\t').append(it.status).append('\t');
+      boolean overdue = it.status == Status.OVERDUE;
+      text.append(it.name).append('\t').append(overdue ? Status.FAILING : it.status).append('\t');
       text.append(it.lastSuccessMillis).append('\t').append(it.failures).append('\t');
-      text.append(it.firstFailureMillis).append('\t').append(it.lastError).append('\n');
+      text.append(it.firstFailureMillis).append('\t').append(it.lastError);
+      text.append(overdue ? "\t" + Status.OVERDUE : "").append('\n');
     }
     return text.toString();
   }
@@ -104,7 +124,9 @@ public record DutyState(
         states.add(
             new DutyState(
                 fields[0],
-                Status.valueOf(fields[1]),
+                fields.length > 6 && fields[6].equals(Status.OVERDUE.name())
+                    ? Status.OVERDUE
+                    : Status.valueOf(fields[1]),
                 Long.parseLong(fields[2]),
                 Long.parseLong(fields[3]),
                 Long.parseLong(fields[4]),

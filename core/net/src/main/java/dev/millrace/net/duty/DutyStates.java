@@ -44,6 +44,7 @@ final class DutyStates {
   }
 
   private final Clock clock;
+  private final ActiveRuns runs;
   private final Optional<Path> file;
   private final ReentrantLock saving = new ReentrantLock();
 
@@ -52,6 +53,7 @@ final class DutyStates {
 
   DutyStates(Clock clock, Optional<Path> file) {
     this.clock = clock;
+    this.runs = new ActiveRuns(clock);
     this.file = file;
     List<DutyState> saved = file.map(DutyStates::load).orElse(List.of());
     for (Duty duty : Duty.values()) {
@@ -178,11 +180,21 @@ final class DutyStates {
     return entry(duty).state;
   }
 
-  synchronized List<DutyState> all() {
+  ActiveRuns runs() {
+    return runs;
+  }
+
+  List<DutyState> all() {
+    return all(runs.overdue());
+  }
+
+  private synchronized List<DutyState> all(Map<Duty, String> overdue) {
     List<DutyState> states = new ArrayList<>();
     for (Duty duty : Duty.values()) {
       if (entry(duty).started > 0 || isKept(duty)) {
-        states.add(entry(duty).state);
+        DutyState state = entry(duty).state;
+        String subject = overdue.get(duty);
+        states.add(subject == null ? state : state.overdue(subject, duty.progressTimeout()));
       }
     }
     return states;
@@ -193,7 +205,8 @@ final class DutyStates {
     if (file.isPresent()) {
       saving.lock();
       try {
-        Path fresh = Files.writeString(Path.of(file.get() + ".new"), DutyState.write(all()));
+        Path fresh =
+            Files.writeString(Path.of(file.get() + ".new"), DutyState.write(all(Map.of())));
         Files.move(fresh, file.get(), StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException e) {
         LOG.warn("event=duties-not-saved file={} reason=\"{}\"", file.get(), e.toString());

@@ -1,9 +1,9 @@
 package dev.millrace.net.member;
 
+import dev.millrace.base.Clock;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
-import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
@@ -37,7 +37,13 @@ public final class ConnectionChecks implements Registration {
   /// A member is unreachable after this many failures in a row.
   private static final int FAILURES = 2;
 
-  private final ClusterView view;
+  /// A member whose heartbeats arrive is checked only this often. A broken link stops the
+  /// heartbeats too, so this delays only the discovery of a wrong firewall rule or MTU.
+  private static final Duration RECHECK = Duration.ofSeconds(5);
+
+  private final Membership view;
+  private final Clock clock;
+  private final Map<Member, Long> passedNanos = new ConcurrentHashMap<>();
   private final PerNodeExecutor checks = new PerNodeExecutor("connection-check");
 
   /// A member that starts again, or changes its state, is another key.
@@ -47,7 +53,8 @@ public final class ConnectionChecks implements Registration {
   private int turn;
 
   /// Starts the checks.
-  public ConnectionChecks(ClusterView view, Duties duties) {
+  public ConnectionChecks(Membership view, Duties duties) {
+    this.clock = duties.clock();
     this.view = view;
     this.thread = duties.start(Duty.CONNECTION_CHECKS, this::step);
   }
@@ -56,19 +63,28 @@ public final class ConnectionChecks implements Registration {
     List<Member> open = new ArrayList<>(view.map().members());
     open.removeIf(member -> member.liveness() != Liveness.OPEN || member.id().equals(view.self()));
     failures.keySet().retainAll(open);
+    passedNanos.keySet().retainAll(open);
     Collections.rotate(open, turn);
     turn += MEMBERS_PER_STEP;
     for (int i = 0; i < open.size(); i++) {
       Member member = open.get(i);
-      if (i < MEMBERS_PER_STEP || failures.containsKey(member)) {
+      if ((i < MEMBERS_PER_STEP && isDue(member)) || failures.containsKey(member)) {
         checks.start(member.id(), () -> check(member));
       }
     }
   }
 
+  private boolean isDue(Member member) {
+    Long passed = passedNanos.get(member);
+    return passed == null
+        || !view.hears(member.id())
+        || clock.nanoTime() - passed >= RECHECK.toNanos();
+  }
+
   private void check(Member member) {
     if (takesData(member)) {
       failures.remove(member);
+      passedNanos.put(member, clock.nanoTime());
     } else {
       failures.merge(member, 1, Integer::sum);
     }

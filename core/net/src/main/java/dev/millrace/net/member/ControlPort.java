@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.Registration;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.net.messenger.LocalIdentity;
 import dev.millrace.net.messenger.Members;
 import dev.millrace.net.messenger.Receiver;
@@ -40,6 +41,7 @@ final class ControlPort implements Registration {
   }
 
   private final Identity self;
+  private final Wakeup changed = new Wakeup();
   private final Receiver receiver;
   private final ZmqMessenger messenger;
   private final Pulses pulses;
@@ -118,7 +120,14 @@ final class ControlPort implements Registration {
 
   /// Replaces the members for one purpose, from the next [#connect] on.
   void want(Purpose purpose, List<Member> members) {
-    wanted.put(purpose, members);
+    if (!members.equals(wanted.put(purpose, members))) {
+      changed.signal();
+    }
+  }
+
+  /// Signalled when the connections or their sessions need attention.
+  Wakeup changed() {
+    return changed;
   }
 
   /// Looks the wanted members up, which may block, and connects to them and to no others.

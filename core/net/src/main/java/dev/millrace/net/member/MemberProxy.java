@@ -23,6 +23,7 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   private final LeaderSearch search = new LeaderSearch(this);
 
   private volatile ClusterMap map;
+  private volatile List<Long> refreshedTimes = List.of();
 
   /// Connects at the first call.
   ///
@@ -102,8 +104,18 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
 
   /// Takes what the member has written since. Throws CORRUPT_DATA.
   public void refresh() {
-    map = new KnownMap(folder).map();
-    key.renew(credential(folder));
+    List<Long> times =
+        List.of(
+            modified(MemberFile.MAP), modified(MemberFile.KEYS), modified(MemberFile.CERTIFICATES));
+    if (!times.equals(refreshedTimes)) {
+      map = new KnownMap(folder).map();
+      key.renew(credential(folder));
+      refreshedTimes = times;
+    }
+  }
+
+  private long modified(MemberFile<?> file) {
+    return folder.resolve(file.name()).toFile().lastModified();
   }
 
   /// Calls a data port, even that of the member itself.

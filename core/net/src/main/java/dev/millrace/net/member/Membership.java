@@ -17,12 +17,14 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.net.messenger.Clients;
 import dev.millrace.net.messenger.Members;
 import dev.millrace.net.messenger.Messenger;
 import dev.millrace.net.messenger.Receiver;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.pulse.PulseListener;
+import dev.millrace.net.pulse.Pulses;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.NodeKeySelector;
@@ -41,9 +43,11 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -72,6 +76,8 @@ public final class Membership implements ClusterView, AutoCloseable {
   private final Clock clock;
   private final NodeCredentials credentials;
   private final KnownMap maps;
+  private final Wakeup rolesChanged = new Wakeup();
+  private final Map<NodeId, Long> lastPulseNanos = new ConcurrentHashMap<>();
   private final CountDownLatch decided = new CountDownLatch(1);
   private final CompletableFuture<MillraceException> refusal = new CompletableFuture<>();
   private final AtomicReference<Registration> parts = new AtomicReference<>(() -> {});
@@ -131,6 +137,8 @@ public final class Membership implements ClusterView, AutoCloseable {
             port,
             sessionClient,
             maps.onChange(this::mapChanged),
+            maps.onChange(port.changed()::signal),
+            maps.onChange(rolesChanged::signal),
             duties.start(Duty.DISK_USAGE, () -> usage = facts.usage().get()),
             duties.start(Duty.MASTER_CERTIFICATE, this::certifyIfMaster),
             duties.start(
@@ -165,6 +173,7 @@ public final class Membership implements ClusterView, AutoCloseable {
 
   private void mapChanged() {
     sessionListener().endRemoved();
+    lastPulseNanos.keySet().removeIf(node -> map().member(node).isEmpty());
     NodeStart start = credentials.start();
     Member own = map().member(self()).orElse(null);
     if (own == null || !start.granted()) {
@@ -194,6 +203,10 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
     if (!credentials.certificates().hasSecrets()
         || (credentials.hasAuthorities() && !credentials.isDue())) {
+      // A new master keeps polling until its secrets have arrived.
+      if (isMaster() || !maps.isMaster(self())) {
+        DutyRun.idleUntil(rolesChanged);
+      }
       return;
     }
     MasterKeys keys;
@@ -215,6 +228,12 @@ public final class Membership implements ClusterView, AutoCloseable {
   /// are told when that changes.
   public boolean isMaster() {
     return credentials.hasAuthorities() && maps.isMaster(self());
+  }
+
+  /// Whether a member's latest heartbeat arrived here on time. Only masters receive heartbeats.
+  boolean hears(NodeId node) {
+    Long last = lastPulseNanos.get(node);
+    return last != null && clock.nanoTime() - last < Pulses.PERIOD.toNanos() * 3 / 2;
   }
 
   /// This node's key for TLS. Its certificate is renewed while the node runs.
@@ -411,6 +430,7 @@ public final class Membership implements ClusterView, AutoCloseable {
 
     @Override
     public void pulsed(NodeId node, Heartbeat.Pulse pulse) {
+      lastPulseNanos.put(node, clock.nanoTime());
       sessionListener().registrar().ifPresent(leader -> leader.pulsed(node, pulse));
     }
 

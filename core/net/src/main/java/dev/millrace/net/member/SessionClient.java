@@ -11,6 +11,7 @@ import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.trust.Der;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.MapVersion;
@@ -133,6 +134,9 @@ final class SessionClient implements Registration {
       }
     }
     lastEchoNanos.keySet().stream().filter(node -> !maps.isMaster(node)).forEach(this::leave);
+    if (now - lastProbeNanos < ROUND_NANOS / 2 && masters.stream().allMatch(this::hasSession)) {
+      DutyRun.idleUntil(port.changed());
+    }
   }
 
   private boolean hasSession(Member master) {
@@ -236,6 +240,7 @@ final class SessionClient implements Registration {
       lastProbeNanos = clock.nanoTime();
       if (!probe.inSession()) {
         sessions.remove(sender.id());
+        port.changed().signal();
       }
       subscribeIfSilent(sender, probe.publisherPort());
     }

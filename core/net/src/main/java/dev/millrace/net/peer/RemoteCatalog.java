@@ -16,6 +16,7 @@ import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.CommandSender;
 import dev.millrace.net.Registration;
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
@@ -135,6 +136,7 @@ public final class RemoteCatalog implements Catalog {
   @Override
   @SuppressWarnings("unchecked") // each case gives what its query's type says
   public <R> R query(CatalogQuery<R> query) {
+    DutyRun.progressed();
     try {
       return Optional.ofNullable(own)
           .flatMap(master -> master.queryAsFollower(query))

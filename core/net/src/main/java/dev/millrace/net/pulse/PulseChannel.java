@@ -3,6 +3,7 @@ package dev.millrace.net.pulse;
 import dev.millrace.wire.message.Heartbeat;
 import dev.millrace.wire.message.HeartbeatCodec;
 import java.net.InetSocketAddress;
+import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// and measures. For the thread of [Pulses] alone.
 final class PulseChannel {
   private final InetSocketAddress address;
-  private final SecretKey key;
+  private final Mac key;
   private long sentCount;
   private long lastReceived;
   private long echoedPulse;
@@ -20,14 +21,14 @@ final class PulseChannel {
 
   PulseChannel(InetSocketAddress address, SecretKey key) {
     this.address = address;
-    this.key = key;
+    this.key = HeartbeatCodec.signer(key);
   }
 
   InetSocketAddress address() {
     return address;
   }
 
-  SecretKey key() {
+  Mac key() {
     return key;
   }
 

@@ -29,7 +29,16 @@ public final class HeartbeatCodec {
   /// @param sequence counts the heartbeats of one sender under one key, from 1
   public record Signed(NodeId sender, long sequence, Heartbeat beat) {}
 
+  /// Prepares a key for repeated use by one thread.
+  public static Mac signer(SecretKey key) {
+    return Digests.hmacSha256(key.getEncoded());
+  }
+
   public static byte[] write(Signed signed, SecretKey key) {
+    return write(signed, signer(key));
+  }
+
+  public static byte[] write(Signed signed, Mac key) {
     boolean pulse = signed.beat() instanceof Heartbeat.Pulse;
     int length = pulse ? PULSE_BYTES : ECHO_BYTES;
     byte[] datagram = new byte[length + MAC_BYTES];
@@ -70,6 +79,10 @@ public final class HeartbeatCodec {
   ///
   /// @return null unless it was written with this key
   public static @Nullable Signed read(byte[] bytes, SecretKey key) {
+    return read(bytes, signer(key));
+  }
+
+  public static @Nullable Signed read(byte[] bytes, Mac key) {
     int length = bytes.length - MAC_BYTES;
     byte[] mac = Arrays.copyOfRange(bytes, length, bytes.length);
     if (!MessageDigest.isEqual(mac(bytes, length, key), mac)) {
@@ -94,8 +107,7 @@ public final class HeartbeatCodec {
     return new NodeId(new Id128(in.position(Long.BYTES).getLong(), in.getLong()));
   }
 
-  private static byte[] mac(byte[] bytes, int length, SecretKey key) {
-    Mac mac = Digests.hmacSha256(key.getEncoded());
+  private static byte[] mac(byte[] bytes, int length, Mac mac) {
     mac.update(bytes, 0, length);
     return mac.doFinal();
   }

@@ -32,7 +32,7 @@ public final class DutiesCommand implements Command {
             List.of(
                 duty.node(),
                 duty.name(),
-                Printable.word(duty.state()),
+                state(duty),
                 duty.lastSuccessMillis().map(session::time).orElse("-"),
                 duty.failures().map(String::valueOf).orElse("-"),
                 duty.lastError().orElse("-")));
@@ -41,11 +41,15 @@ public final class DutiesCommand implements Command {
     }
   }
 
+  private static String state(DutyStatus duty) {
+    return duty.overdue().orElse(false) ? "overdue" : Printable.word(duty.state());
+  }
+
   private static Map<String, @Nullable Object> fields(DutyStatus duty) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("name", duty.name());
     fields.put("node", duty.node());
-    fields.put("state", Printable.word(duty.state()));
+    fields.put("state", state(duty));
     fields.put("last_success", duty.lastSuccessMillis().map(JsonViews::time).orElse(null));
     fields.put("failures", duty.failures().orElse(null));
     fields.put("last_error", duty.lastError().orElse(null));

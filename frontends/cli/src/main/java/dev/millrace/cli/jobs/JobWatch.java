@@ -1,5 +1,6 @@
 package dev.millrace.cli.jobs;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Session;
@@ -18,6 +19,9 @@ import java.util.List;
 final class JobWatch implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(250);
 
+  /// The poll timeout while the job doesn't change. Any change ends a poll early.
+  private static final Duration QUIET_POLL = Duration.ofSeconds(2);
+
   private final Jobs jobs;
   private final JobId id;
   private final Progress progress;
@@ -25,6 +29,9 @@ final class JobWatch implements AutoCloseable {
   private final Thread thread;
   private boolean toldOfWait;
   private volatile boolean closed;
+
+  @GuardedBy("this")
+  private boolean hidden;
 
   JobWatch(JobId id, Progress progress, Session session) {
     this.session = session;
@@ -55,8 +62,11 @@ final class JobWatch implements AutoCloseable {
     try {
       JobProgress now = jobs.progress(id);
       show(now);
+      Duration timeout = POLL;
       while (!closed && !now.job().state().ended()) {
-        now = jobs.await(id, now.revision(), POLL);
+        long revision = now.revision();
+        now = jobs.await(id, revision, timeout);
+        timeout = now.revision() == revision ? QUIET_POLL : POLL;
         show(now);
       }
     } catch (MillraceException e) {
@@ -65,7 +75,10 @@ final class JobWatch implements AutoCloseable {
     }
   }
 
-  private void show(JobProgress now) {
+  private synchronized void show(JobProgress now) {
+    if (hidden) {
+      return;
+    }
     progress.remaining(now.remaining().map(Remaining::millis));
     progress.facts(now.spread().map(spread -> JobText.facts(now, spread)).orElse(List.of()));
     now.spread().flatMap(JobSpread::waiting).ifPresent(this::tellOfWait);
@@ -87,7 +100,10 @@ final class JobWatch implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    Waits.uninterrupted(thread::join);
-    progress.close();
+    Waits.uninterrupted(() -> thread.join(POLL.multipliedBy(2)));
+    synchronized (this) {
+      hidden = true;
+      progress.close();
+    }
   }
 }

@@ -62,6 +62,7 @@ public final class Reviewer {
   /// One step of the duty `findings`.
   public void step() {
     if (!records.any(StoredAnalysis.KIND, "")) {
+      DutyRun.idleUntilCatalogChanges();
       return;
     }
     if (!records.any(StoredAnalysis.BY_FILE, COMPLETE) && records.inForce(FeatureFormat.MOVES)) {

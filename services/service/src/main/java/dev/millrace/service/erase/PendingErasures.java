@@ -1,5 +1,6 @@
 package dev.millrace.service.erase;
 
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import java.time.Duration;
@@ -31,6 +32,9 @@ public final class PendingErasures {
     dueNanos.keySet().retainAll(orders.stream().map(Row::key).toList());
     orders.forEach(order -> dueNanos.putIfAbsent(order.key(), first ? now : later));
     first = false;
+    if (orders.isEmpty()) {
+      DutyRun.idleUntilCatalogChanges();
+    }
     parts.listFile().update();
     for (Row<EraseOrder> order : orders) {
       if (dueNanos.getOrDefault(order.key(), now) - now <= 0) {

@@ -15,12 +15,14 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.Versions;
 import dev.millrace.records.feed.Feed;
 import dev.millrace.wire.seal.MasterKeys;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,9 +60,16 @@ public final class EventSender {
   public Registration start() {
     return Registration.of(
         duties.start(Duty.FEEDS, () -> Feed.expire(catalog, duties.clock().earliestMillis())),
-        duties.startEach(
-            Duty.EVENTS,
-            () -> subscriptions().collect(Collectors.toMap(key -> key, key -> () -> work(key)))));
+        duties.startEach(Duty.EVENTS, this::steps));
+  }
+
+  private Map<String, Runnable> steps() {
+    Map<String, Runnable> steps =
+        subscriptions().collect(Collectors.toMap(key -> key, key -> () -> work(key)));
+    if (steps.isEmpty()) {
+      DutyRun.idleUntilCatalogChanges();
+    }
+    return steps;
   }
 
   /// Sends what waits in this thread, up to the first failure of each subscription.

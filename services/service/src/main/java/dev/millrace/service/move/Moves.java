@@ -22,6 +22,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
@@ -313,6 +314,9 @@ public final class Moves {
   public Map<String, Runnable> stalled() {
     Set<Row<MoveState>> before = seen;
     seen = Set.copyOf(records.all(MoveState.KIND, ""));
+    if (seen.stream().allMatch(state -> state.value().endedMillis().isPresent())) {
+      DutyRun.idleUntilCatalogChanges();
+    }
     Map<String, Runnable> steps = new HashMap<>();
     for (Row<MoveState> state : seen) {
       Optional<Long> ended = state.value().endedMillis();

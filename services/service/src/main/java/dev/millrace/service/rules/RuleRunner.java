@@ -38,6 +38,9 @@ public final class RuleRunner {
         () -> {
           Map<String, Runnable> steps = new HashMap<>();
           parts.records().all(StoredRule.KIND, "").forEach(row -> steps.putAll(steps(row.value())));
+          if (steps.isEmpty()) {
+            DutyRun.idleUntilCatalogChanges();
+          }
           return steps;
         });
   }

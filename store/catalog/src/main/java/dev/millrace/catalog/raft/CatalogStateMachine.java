@@ -64,6 +64,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   private volatile Set<Thread> logWriters = Set.of();
   private final Object progress = new Object();
   private volatile Quorum quorum = Quorum.alone(_ -> {});
+  private volatile Runnable onApplied = () -> {};
   private volatile LongSupplier currentTerm = () -> PendingEntry.ANY_TERM;
   private volatile @Nullable Throwable failure;
   private volatile RocksTables tables;
@@ -91,8 +92,10 @@ final class CatalogStateMachine extends BaseStateMachine {
     this.onFailure = onFailure;
   }
 
-  /// Names who hears of changes of the leader and the voters. To be called before Ratis starts.
-  void reportTo(Quorum listener) {
+  /// Sets the listeners for changes of the leader, the voters and the tables. To be called before
+  /// Ratis starts.
+  void reportTo(Quorum listener, Runnable applied) {
+    onApplied = applied;
     quorum = listener;
   }
 
@@ -131,6 +134,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     synchronized (progress) {
       progress.notifyAll();
     }
+    onApplied.run();
   }
 
   RocksTables tables() {

@@ -5,6 +5,8 @@ import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.cluster.Problem;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ final class DivergedCopies {
   private final Map<Path, DivergedCopy> copies = new ConcurrentHashMap<>();
 
   private final Set<DivergedCopy> recovered = new HashSet<>();
+  private final Wakeup found = new Wakeup();
   private long lastTryNanos = clock.nanoTime();
   private long backOffNanos;
 
@@ -38,6 +41,7 @@ final class DivergedCopies {
     copies.keySet().retainAll(folders);
     folders.forEach(
         folder -> copies.computeIfAbsent(folder, _ -> new DivergedCopy(folder, config.self())));
+    found.signal();
   }
 
   boolean isEmpty() {
@@ -55,6 +59,7 @@ final class DivergedCopies {
     recovered.retainAll(copies.values());
     if (recovered.containsAll(copies.values())) {
       backOffNanos = 0;
+      DutyRun.idleUntil(found);
     } else if (clock.nanoTime() - lastTryNanos >= backOffNanos) {
       RaftCatalog catalog = present.get();
       for (DivergedCopy copy : copies.values()) {

@@ -84,7 +84,9 @@ final class FreeSpace {
   /// Measures the free space; to be called now and then.
   void measure() {
     try {
-      freeBytes.set(Files.getFileStore(folder).getUsableSpace());
+      // Finding the FileStore parses /proc/mounts, but only it can tell an error from a full disk.
+      long usable = folder.toFile().getUsableSpace();
+      freeBytes.set(usable > 0 ? usable : Files.getFileStore(folder).getUsableSpace());
     } catch (IOException e) {
       throw Disk.failure(folder, e);
     }

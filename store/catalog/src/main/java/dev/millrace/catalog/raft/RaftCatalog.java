@@ -17,6 +17,7 @@ import dev.millrace.model.catalog.CommandId;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.CommandSender;
+import dev.millrace.net.duty.DutyRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -201,6 +202,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   @Override
   public <R> R query(CatalogQuery<R> query) {
+    DutyRun.progressed();
     RaftDivision division = running().division();
     return division.tables().read(view -> new Queries(view).answer(query));
   }

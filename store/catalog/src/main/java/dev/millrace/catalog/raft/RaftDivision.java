@@ -118,7 +118,7 @@ final class RaftDivision implements AutoCloseable {
     group =
         RaftGroupId.valueOf(
             new UUID(prepared.identity().group().high(), prepared.identity().group().low()));
-    machine.reportTo(quorum);
+    machine.reportTo(quorum, config.onApplied());
     RaftPeer self = quorum.self(prepared.identity());
     peer = self.getId();
     boolean alone = quorum.beginsAlone(prepared.identity());

@@ -8,6 +8,7 @@ import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.wire.peer.MasterCalls.Run;
 import dev.millrace.wire.peer.MasterCalls.Seat;
 import java.io.IOException;
@@ -170,6 +171,7 @@ final class Replica implements AutoCloseable {
     } catch (InterruptedException e) {
       throw MasterPeers.interrupted(e);
     }
+    DutyRun.progressed();
     return division.tables().read(view -> new Queries(view).answer(query));
   }
 

@@ -45,6 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCatalog.class);
 
+  /// The start and the end of a term wake the thread that manages its duties. This is the fallback.
+  private static final Duration DUTIES_POLL = Duration.ofSeconds(2);
+
   private record Leading(LeaderTerm term, RaftVoters seats, Ticker maintenance) {}
 
   private final CatalogConfig config;
@@ -53,7 +56,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private final Ticker seatTicker;
   private final Ticker slownessTicker;
   private final Ticker termTicker = new Ticker("master-terms", this::followTerms);
-  private final Ticker dutyTicker = new Ticker("master-duties", this::keepDuties);
+  private final Ticker dutyTicker = new Ticker("master-duties", DUTIES_POLL, this::keepDuties);
   private final FollowerReads followerReads;
   private final Registration served;
   private final AtomicBoolean closed = new AtomicBoolean();

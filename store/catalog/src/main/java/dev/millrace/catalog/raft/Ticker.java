@@ -17,9 +17,16 @@ final class Ticker implements Registration {
 
   private final Semaphore woken = new Semaphore(0);
   private final Thread thread;
+  private final Duration pause;
   private volatile boolean closed;
 
   Ticker(String name, Runnable step) {
+    this(name, PAUSE, step);
+  }
+
+  /// @param pause after a step that succeeded. A failed step is retried after [#PAUSE]
+  Ticker(String name, Duration pause, Runnable step) {
+    this.pause = pause;
     thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> run(name, step));
   }
 
@@ -29,15 +36,18 @@ final class Ticker implements Registration {
 
   private void run(String name, Runnable step) {
     while (!closed) {
+      Duration next = PAUSE;
       try {
         step.run();
+        next = pause;
       } catch (MillraceException e) {
         LOG.info("event=master-step-failed task={} reason=\"{}\"", name, e.getMessage());
       } catch (RuntimeException e) {
         LOG.warn("event=master-step-failed task={} reason=\"{}\"", name, e.toString(), e);
       }
+      long millis = next.toMillis();
       Waits.uninterrupted(() -> {
-        if (woken.tryAcquire(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (woken.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
           woken.drainPermits();
         }
       });

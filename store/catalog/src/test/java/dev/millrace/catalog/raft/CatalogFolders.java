@@ -45,7 +45,8 @@ final class CatalogFolders {
         0,
         1_000_000,
         1L << 40,
-        Duration.ofDays(1000));
+        Duration.ofDays(1000),
+        config.onApplied());
   }
 
   static CatalogConfig withFreeReserve(CatalogConfig config, long bytes) {
@@ -58,7 +59,8 @@ final class CatalogFolders {
         bytes,
         config.checkpointEntries(),
         config.checkpointBytes(),
-        config.checkpointInterval());
+        config.checkpointInterval(),
+        config.onApplied());
   }
 
   static RaftCatalog open(Path folder) {

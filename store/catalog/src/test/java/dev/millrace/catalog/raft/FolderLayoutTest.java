@@ -31,7 +31,8 @@ final class FolderLayoutTest {
             usual.freeReserveBytes(),
             usual.checkpointEntries(),
             usual.checkpointBytes(),
-            usual.checkpointInterval());
+            usual.checkpointInterval(),
+            usual.onApplied());
     FolderLayout.Prepared prepared = new FolderLayout(config).prepare();
     prepared.tables().close();
     return prepared.logIsThere();

@@ -35,7 +35,7 @@ public final class ClusterDuties {
   private static final int CALLS_AT_ONCE = 64;
 
   /// An open node that has not answered this many times in a row gets a reminder.
-  static final int MISSED_ANSWERS = 15;
+  static final int MISSED_ANSWERS = 6;
 
   private record Heard(NodeDuties duties, int missed) {}
 

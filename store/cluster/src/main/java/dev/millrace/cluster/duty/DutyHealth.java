@@ -23,7 +23,13 @@ public record DutyHealth(List<NodeDuties> nodes) {
     List<Problem> problems = new ArrayList<>();
     for (NodeDuties node : nodes) {
       for (DutyState state : node.states()) {
-        if (state.keepsFailing()) {
+        if (state.status() == DutyState.Status.OVERDUE) {
+          problems.add(
+              new Problem(
+                  describe(node.node(), state),
+                  "check that node for a hung disk or network mount, and restart it if 'millrace duties' still shows the task as overdue",
+                  false));
+        } else if (state.keepsFailing()) {
           problems.add(
               new Problem(
                   describe(node.node(), state),
@@ -50,7 +56,7 @@ public record DutyHealth(List<NodeDuties> nodes) {
       for (DutyState state : node.states()) {
         String key = ALERT + state.name() + (followsLeader(state) ? "" : "/" + node.node().brief());
         switch (state.status()) {
-          case FAILING -> alerts.put(key, describe(node.node(), state));
+          case FAILING, OVERDUE -> alerts.put(key, describe(node.node(), state));
           case PENDING, RETRYING -> {
             if (told.containsKey(key)) {
               alerts.putIfAbsent(key, told.get(key));
@@ -71,7 +77,8 @@ public record DutyHealth(List<NodeDuties> nodes) {
   }
 
   private static String describe(NodeId node, DutyState state) {
-    return "duty %s of node %s keeps failing: %s"
-        .formatted(state.name(), node.brief(), state.lastError());
+    String problem = state.keepsFailing() ? "keeps failing" : "is overdue";
+    return "duty %s of node %s %s: %s"
+        .formatted(state.name(), node.brief(), problem, state.lastError());
   }
 }

@@ -29,6 +29,8 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.net.member.Entropy;
 import dev.millrace.net.member.Membership;
 import dev.millrace.net.member.Registrar;
@@ -72,6 +74,7 @@ public final class NodeController
   private final NodeId self;
   private final Clock clock;
   private final NodeWatch watch;
+  private final Wakeup written = new Wakeup();
   private final Registration parts;
 
   /// The registry as the map shows it. It is written under this object's lock.
@@ -151,6 +154,7 @@ public final class NodeController
       CatalogCommand.SetRegistry command =
           new CatalogCommand.SetRegistry(revision, write(changed, revision + 1));
       inDoubt = true;
+      written.signal();
       ask(() -> term.catalog().execute(command));
       inDoubt = false;
       show(command.next());
@@ -179,6 +183,7 @@ public final class NodeController
   }
 
   private synchronized void settle() {
+    DutyRun.idleUntil(written);
     if (inDoubt) {
       change(UnaryOperator.identity());
     }

@@ -20,6 +20,8 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.access.PartCalls;
@@ -87,6 +89,7 @@ public final class PopularFiles {
   /// Nodes that have failed. They are not asked again before the next renewal.
   private final Set<NodeId> resting = ConcurrentHashMap.newKeySet();
 
+  private final Wakeup becamePopular = new Wakeup();
   private long renewedNanos;
 
   public PopularFiles(Catalog catalog, ClusterView view, Peers peers, Clock clock) {
@@ -138,6 +141,7 @@ public final class PopularFiles {
       }
       if (requests == POPULAR_REQUESTS) {
         changed.set(true);
+        becamePopular.signal();
       }
     }
     return requests;
@@ -181,6 +185,9 @@ public final class PopularFiles {
             Gatherers.mapConcurrent(
                 ORDERS_AT_A_TIME, order -> order(order.getKey(), order.getValue())))
         .forEach(failed -> failed.ifPresent(resting::add));
+    if (placed.isEmpty() && wanted.isEmpty()) {
+      DutyRun.idleUntil(becamePopular);
+    }
   }
 
   private boolean isComplete(NodeId node, List<Located> wanted) {

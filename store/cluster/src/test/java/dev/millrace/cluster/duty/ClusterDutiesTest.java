@@ -110,6 +110,15 @@ final class ClusterDutiesTest {
     assertThat(expiry(storage.self(), Status.OK).alerts(told)).isEmpty();
   }
 
+  @Test
+  void anOverdueDutyIsAProblemAndAnAlert() {
+    DutyHealth health = expiry(leader.self(), Status.OVERDUE);
+    assertThat(health.problems())
+        .singleElement()
+        .matches(it -> !it.reminder() && it.what().contains("is overdue"));
+    assertThat(health.alerts(Map.of())).containsOnlyKeys("duty/expiry");
+  }
+
   private static DutyHealth expiry(NodeId node, Status status) {
     return new DutyHealth(
         List.of(NodeDuties.known(node, List.of(new DutyState("expiry", status, 0, 0, 0, "")))));

@@ -6,6 +6,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.wire.Crc;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.access.PartCalls;
@@ -66,6 +67,7 @@ public final class PartCache {
   private volatile Order order = new Order(Map.of(), 0);
   private volatile long pausedUntilNanos;
   private boolean cleaned;
+  private final Wakeup ordered = new Wakeup();
 
   public PartCache(Path folder, Supplier<Room> room, Clock clock) {
     this.folder = folder;
@@ -80,6 +82,7 @@ public final class PartCache {
     Map<Key, Located> wanted = new LinkedHashMap<>();
     parts.forEach(one -> wanted.put(new Key(one.part()), one));
     order = new Order(wanted, clock.nanoTime());
+    ordered.signal();
     return parts.stream()
         .filter(one -> held.containsKey(new Key(one.part())))
         .map(one -> new Located(one.part(), List.of()))
@@ -101,6 +104,9 @@ public final class PartCache {
         makeRoom();
       }
       fill(nodes, wanted, now);
+      if (wanted.isEmpty() && held.isEmpty()) {
+        DutyRun.idleUntil(ordered);
+      }
     } catch (IOException e) {
       LOG.warn("event=parts-not-cached folder={} reason=\"{}\"", folder, e.toString());
       DutyRun.failed(e);
@@ -133,6 +139,7 @@ public final class PartCache {
         return;
       }
       fetch(nodes, one, failed);
+      DutyRun.progressed();
     }
     if (!failed.isEmpty()) {
       pause();

@@ -5,7 +5,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
-import dev.millrace.volumes.ChunkStore;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.volumes.Disks;
 
 /// Starts the maintenance of a node's chunks. Closing a result waits for what is under way, so the
 /// store may be closed afterwards.
@@ -17,7 +18,7 @@ public final class Maintenance {
       GarbageCollector collector,
       OrphanSweep sweep,
       Scrubber scrubber,
-      ChunkStore store,
+      Disks store,
       Duties duties) {
     return Registration.of(
         duties.start(Duty.MACHINE_GARBAGE, collector::round),
@@ -26,11 +27,11 @@ public final class Maintenance {
         duties.startEach(Duty.MACHINE_SCRUB, scrubber::rounds));
   }
 
-  public static Registration startCompaction(ChunkStore store, Duties duties) {
+  public static Registration startCompaction(Disks store, Duties duties) {
     return duties.start(
         Duty.COMPACTION,
         () -> {
-          if (store.compact().skipped() > 0) {
+          if (store.compact(DutyRun::progressed).skipped() > 0) {
             throw new MillraceException(
                 ErrorCode.IO_ERROR,
                 "compaction: some files could not be rewritten: see 'compaction-skipped' in the node's log");

@@ -223,7 +223,14 @@ public final class Scrubber {
   }
 
   private ScrubReport scrub(VolumeId volume, ScrubThrottle throttle) {
-    ScrubReport report = store.scrub(volume, throttle, repair);
+    ScrubReport report =
+        store.scrub(
+            volume,
+            bytes -> {
+              DutyRun.progressed();
+              return throttle.proceed(bytes);
+            },
+            repair);
     long left = report.damagedCount() - report.repairedCount();
     if (left > 0) {
       LOG.error(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// The table in `docs/design/background-tasks.md` is generated from [Duty].
 final class DutyTableTest {
   private static final String HEAD =
-      "| duty | where | every | while paused | what it does |\n|---|---|---|---|---|\n";
+      "| duty | where | every | overdue after | while paused | what it does |\n|---|---|---|---|---|---|\n";
 
   @Test
   void theTableIsThatOfTheCode() throws IOException {
@@ -36,11 +36,12 @@ final class DutyTableTest {
   }
 
   private static String row(Duty duty) {
-    return "| `%s` | %s | %s | %s | %s |\n"
+    return "| `%s` | %s | %s | %s | %s | %s |\n"
         .formatted(
             duty.label(),
             duty.place().words(),
             words(duty.period()),
+            words(duty.progressTimeout()),
             duty.waitsInPause() ? "waits" : "runs",
             duty.purpose());
   }

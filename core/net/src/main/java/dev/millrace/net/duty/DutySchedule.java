@@ -1,0 +1,66 @@
+package dev.millrace.net.duty;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/// Decides how long a background task waits before its next run. Pure. See decision 233.
+public final class DutySchedule {
+  /// The delay before a task that is already due first runs. It leaves the CPU to start-up and
+  /// failover, and gives the nodes time to compare their clocks.
+  public static final Duration CATCH_UP_DELAY = Duration.ofSeconds(15);
+
+  /// The pause after a failure grows by this much each time, up to [#MAX_RETRY_STEPS] times.
+  private static final Duration RETRY_STEP = Duration.ofSeconds(10);
+
+  private static final int MAX_RETRY_STEPS = 6;
+  private static final Duration PAUSED_POLL = Duration.ofMinutes(1);
+  private static final int FALLBACK_PERIODS = 10;
+
+  private static final Duration MAX_FALLBACK = Duration.ofSeconds(30);
+  private static final Duration MAX_ALIGNMENT = Duration.ofSeconds(1);
+
+  private DutySchedule() {}
+
+  /// The pause after a start or an election. An hourly task that succeeded 40 minutes ago waits 20
+  /// minutes. If its last success is older than an hour, unknown or in the future, it is due.
+  public static Duration firstPause(Duty duty, DutyState state, long nowMillis) {
+    Duration age = Duration.ofMillis(nowMillis - state.lastSuccessMillis());
+    Duration left =
+        state.lastSuccessMillis() == 0 || age.isNegative()
+            ? Duration.ZERO
+            : duty.period().minus(age);
+    return duty.startsLate()
+        ? duty.period()
+        : min(pause(duty, state), Collections.max(List.of(left, CATCH_UP_DELAY)));
+  }
+
+  /// The pause after a run. A task that failed or found the store paused retries within a minute.
+  public static Duration pause(Duty duty, DutyState state) {
+    if (state.failures() > 0) {
+      return min(
+          duty.period(), RETRY_STEP.multipliedBy(Math.min(state.failures(), MAX_RETRY_STEPS)));
+    }
+    return state.status() == DutyState.Status.PAUSED
+        ? min(duty.period(), PAUSED_POLL)
+        : duty.period();
+  }
+
+  /// How long an idle task waits for its event before it checks for work anyway.
+  static Duration fallback(Duty duty) {
+    return min(duty.period().multipliedBy(FALLBACK_PERIODS), MAX_FALLBACK);
+  }
+
+  /// Shortens a pause so that it ends on a multiple of its length, or on a whole second. Tasks then
+  /// share their timer wake-ups, which cost more than most steps. At least half the pause remains,
+  /// so that a slow step doesn't run back to back.
+  public static Duration aligned(Duration pause, long nowNanos) {
+    long nanos = pause.toNanos();
+    long excess = Math.floorMod(nowNanos + nanos, min(pause, MAX_ALIGNMENT).toNanos());
+    return pause.minusNanos(Math.min(excess, nanos / 2));
+  }
+
+  private static Duration min(Duration one, Duration other) {
+    return one.compareTo(other) <= 0 ? one : other;
+  }
+}
