@@ -3,15 +3,16 @@
 # of find-jdk.sh and jvm.sh it needs:
 #
 #   program      the folder with lib/ and native/
-#   built        the folder that gets aot/. That has three caches for each JDK: one for a home by itself,
-#                one for commands that only talk to a node, and one for clusters. A file is empty when its
-#                training failed
+#   built        the folder that gets aot/. That has four caches for each JDK: one for a home by itself,
+#                one for commands that only talk to a node, one for clusters and one for monitors. A file is
+#                empty when its training failed
 #
 # They also define `caches_match_jars`, and `reset_caches`, which deletes caches that don't match.
 
 aot=$built/aot/$jdk_version.aot
 client_aot=$built/aot/$jdk_version-client.aot
 cluster_aot=$built/aot/$jdk_version-cluster.aot
+monitor_aot=$built/aot/$jdk_version-monitor.aot
 
 # is_due CACHE: true if the cache is missing, or if its training failed more than a day ago.
 is_due() {
@@ -21,7 +22,8 @@ is_due() {
 # needs_training single|cluster: true if a cache for this kind of use should be built.
 needs_training() {
   [ "${MILLRACE_TRAINING:-}" != off ] && [ -w "$built" ] || return 1
-  ! caches_match_jars || is_due "$aot" || is_due "$client_aot" || { [ "$1" = cluster ] && is_due "$cluster_aot"; }
+  ! caches_match_jars || is_due "$aot" || is_due "$client_aot" ||
+    { [ "$1" = cluster ] && { is_due "$cluster_aot" || is_due "$monitor_aot"; }; }
 }
 
 # request_training single|cluster: has deploy/prepare build the missing caches, normally in the background.
@@ -63,8 +65,10 @@ train() {
   mkdir -p "$training" "$built/aot"
   : > "$training/started"
   build_cache "$aot" 2000 run_training Training "$training/home" "$jvm_options" "$training/cache" || return 0
-  build_cache "$client_aot" 2000 train_client || return 0
-  [ "$1" != cluster ] || build_cache "$cluster_aot" 400 train_cluster || :
+  build_cache "$client_aot" 2000 train_beside_node Training "$training/up" || return 0
+  [ "$1" = cluster ] || return 0
+  build_cache "$cluster_aot" 400 train_cluster || return 0
+  build_cache "$monitor_aot" 0 train_monitor || :
 }
 
 # build_cache CACHE SAMPLE-SIZE COMMAND…: runs a training and publishes its cache. Millrace only starts more
@@ -81,20 +85,24 @@ build_cache() {
   mv -f "$training/cache" "$cache"
 }
 
-train_client() {
+# train_beside_node CLASS HOME [OPTION…]: runs a training while a node runs on HOME with the options.
+train_beside_node() {
+  training_class=$1
+  training_home=$2
+  shift 2
   (
-    export MILLRACE_HOME="$training/up"
+    export MILLRACE_HOME="$training_home"
     unset MILLRACE_JAVA_OPTS
-    exec_java 1000 "$jvm_options" dev.millrace.node.Main up --port 0
+    exec_java 1000 "$jvm_options" dev.millrace.node.Main up --port 0 "$@"
   ) &
   training_node=$!
   training_waited=0
-  until [ -e "$training/up/node" ] || [ "$training_waited" -ge 60 ] || ! kill -0 "$training_node"; do
+  until [ -e "$training_home/node" ] || [ "$training_waited" -ge 60 ] || ! kill -0 "$training_node"; do
     training_waited=$((training_waited + 1))
     sleep 1
   done
   training_status=0
-  run_training Training "$training/up" "$quick_options" "$training/cache" || training_status=1
+  run_training "$training_class" "$training_home" "$quick_options" "$training/cache" || training_status=1
   kill "$training_node" && wait "$training_node"
   return "$training_status"
 }
@@ -102,6 +110,12 @@ train_client() {
 train_cluster() (
   export MILLRACE_DIRECT=always
   run_training ClusterTraining "$training/first" "$jvm_options $cluster_options" "$training/cache"
+)
+
+train_monitor() (
+  export MILLRACE_LAUNCHER="$root/millrace"
+  train_beside_node MonitorTraining "$training/monitored" --cluster --listen=127.0.0.1 --set=s3.port=0 \
+    --set=cluster.control-port=0 --set=cluster.data-port=0 --set=cluster.raft-port=0
 )
 
 # training_sample N: a text of N times about 80 KB. 2,000 times is enough for the JVM to treat the inner

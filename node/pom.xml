@@ -168,6 +168,28 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
+                <!-- The JVM verifies a signed jar at every start, and leaves its classes out of the AOT
+                     cache. Bouncy Castle needs its signature only as a JCE provider, which we don't use. -->
+                <macrodef name="unsign">
+                  <attribute name="library"/>
+                  <sequential>
+                    <local name="signed"/>
+                    <pathconvert property="signed">
+                      <fileset dir="${millrace.lib}" includes="@{library}-*.jar"/>
+                    </pathconvert>
+                    <jar destfile="${signed}.new" modificationtime="${project.build.outputTimestamp}">
+                      <zipfileset src="${signed}" excludes="META-INF/*.SF META-INF/*.RSA META-INF/*.DSA"/>
+                      <manifest>
+                        <attribute name="Created-By" value="Millrace"/>
+                        <attribute name="Multi-Release" value="true"/>
+                      </manifest>
+                    </jar>
+                    <move file="${signed}.new" tofile="${signed}"/>
+                  </sequential>
+                </macrodef>
+                <unsign library="bcpkix"/>
+                <unsign library="bcprov"/>
+                <unsign library="bcutil"/>
                 <touch file="${project.build.directory}/millrace/stamp"/>
               </target>
             </configuration>

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.analysis.sample.Samples;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.client.ClusterAdmin;
@@ -11,6 +12,11 @@ import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.home.RunningNode;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.cluster.Role;
+import dev.millrace.tables.Source;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,11 +55,40 @@ public final class ClusterTraining {
       RunningNode second = addMaster(cluster, first, 2);
       var _ = addMaster(cluster, first, 3);
       int status = Training.run(sample);
+      runJobs(Path.of(sample).toAbsolutePath());
       var key = new AccessKeyOperations.CreateKey(Optional.of(Training.USER), "");
       new S3Training(client.call(AccessKeyOperations.CREATE, key))
           .run(List.of(founder.s3().orElseThrow(), second.s3().orElseThrow()));
       return status == ExitStatus.DONE ? getLink(client, first.resolveSibling("linked")) : status;
     }
+  }
+
+  /// Runs the kinds of job that [Training] leaves out to keep the other caches small. Failures are
+  /// ignored: a machine may lack a sandbox, and the cache is still useful without these jobs.
+  private static void runJobs(Path sample) {
+    Source vitals = Samples.vitalSigns();
+    Path recording = sample.resolveSibling(vitals.name());
+    try (InputStream content = vitals.stream(0)) {
+      Files.copy(content, recording);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Main.run("analyse", recording.toString(), "-o", "mr://training/analysis/");
+    Main.run(
+        "run",
+        "--unsandboxed",
+        "--exec=tr -cs A-Za-z '\\n'",
+        "--reduce=uniq -c",
+        "--by-key",
+        "mr://training/sample",
+        "-o",
+        "mr://training/words");
+    // Unlike the cluster's homes, this one is closed, which removes the sandbox's cgroups.
+    Main.run(
+        "run",
+        "--home=" + sample.resolveSibling("sandboxed"),
+        "--exec=wc -l",
+        recording.toString());
   }
 
   /// Starts a further master, and returns when it has its seat. Until then its Raft port is free,
@@ -99,7 +134,7 @@ public final class ClusterTraining {
     return await(() -> RunningNode.find(home));
   }
 
-  private static <T> T await(Supplier<Optional<T>> answer) {
+  static <T> T await(Supplier<Optional<T>> answer) {
     Optional<T> found = answer.get();
     for (int pauses = 0; found.isEmpty() && pauses < MAX_PAUSES; pauses++) {
       Waits.pause("training", PAUSE);

@@ -80,7 +80,8 @@ public record DutyState(
     Duration tolerance = isOutage(cause) ? OUTAGE_TOLERANCE : TOLERANCE;
     boolean lasting =
         failures + 1 >= MIN_FAILURES && nowMillis - firstMillis >= tolerance.toMillis();
-    String reason = cause instanceof MillraceException ? String.valueOf(cause.getMessage()) : cause.toString();
+    String reason =
+        cause instanceof MillraceException ? String.valueOf(cause.getMessage()) : cause.toString();
     return new DutyState(
         name,
         lasting || keepsFailing() ? Status.FAILING : Status.RETRYING,
