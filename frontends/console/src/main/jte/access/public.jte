@@ -2,7 +2,7 @@
 @param dev.millrace.client.operation.AccessOperations.AccessReport view
 !{var places = view.entries().stream().map(it -> it.place()).distinct().toList();}
 @if(!places.isEmpty())
-  <div class="page__body page__body--lead" id="public">
+  <div id="public">
     <div class="notice notice--warn">
       <span class="notice__mark">@template.frame.icon("warning")</span>
       <div class="notice__text job-text">

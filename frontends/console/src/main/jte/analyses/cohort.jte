@@ -33,8 +33,11 @@
         <tr class="cohort__row--${line.badge().tone()}">
           <td class="table__check"><label><input id="select-${line.elementId()}" type="checkbox" name="file" value="${recording.field()}" aria-label="Select ${name}" hx-preserve></label></td>
           <th class="cohort__name" scope="row">
-            @if(!line.personName().isEmpty())<b class="cohort__person">${formats.name(line.personName())}</b>@endif
-            @if(!parent.equals(view.folder()))<a class="cohort__folder" href="${ListPages.url(parent, "")}">${formats.name(view.folder().relative(parent.prefix()))}</a>@endif
+            @if(!line.personName().isEmpty())<a class="cohort__person" href="${line.url()}">${formats.name(line.personName())}</a>@endif
+            @if(!parent.equals(view.folder()))
+              !{var place = formats.name(view.folder().relative(parent.prefix()));}
+              <span class="cohort__place"><a class="cohort__folder" href="${line.url()}">${place}</a><a class="screen-only" href="${ListPages.url(parent, "")}" aria-label="Show only ${place}" title="Show only this folder">@template.frame.icon("folder")</a></span>
+            @endif
             <a class="file" id="open-${line.elementId()}" href="${line.url()}">${name}</a>
             <small>@if(line.start().isPresent())<span>${line.shownStart()}</span>@endif <span>${line.seconds().map(Wording::duration).orElse("")}</span></small>
           </th>

@@ -15,7 +15,8 @@
   <section class="browser__list" aria-labelledby="progress">
     <h2 class="status-line" id="progress">${view.summary(formats)}</h2>
     @if(view.roots().size() > 1)
-      <nav class="row small" aria-label="Buckets">
+      <nav class="tabs tabs--wrapped" aria-labelledby="buckets">
+          <span id="buckets">Bucket:</span>
         @for(var root : view.roots())
           <a href="${ListPages.url(root, "")}" aria-current="${root.equals(folder) ? "page" : null}">${formats.name(root.name())}</a>
         @endfor

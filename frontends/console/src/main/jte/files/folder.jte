@@ -14,7 +14,7 @@
 <div class="browser">
   <section class="browser__list" aria-labelledby="folder">
     <div class="browser__title">
-      <h2 class="status-line" id="folder">${view.deleted() ? "Trash in " : ""}${request.formats().name(folder.name())}</h2>
+      <h2 class="${view.deleted() ? "status-line" : "sr-only"}" id="folder">${view.deleted() ? "Trash in " : ""}${request.formats().name(folder.name())}</h2>
       <div class="row browser__tools">
         @if(view.deleted())
           <a class="button button--quiet" href="${folder.url()}">@template.frame.icon("left")Back to folder</a>

@@ -4,14 +4,15 @@
 @param AttentionPanel view
 !{var formats = request.formats();}
 !{var items = view.shown();}
-<section class="page__body page__body--lead attention" id="attention" aria-labelledby="attention-title">
+!{var analyses = view.items().filter(it -> it.hasAnalyses() || it.recordings() > 0).isPresent();}
+<section class="${view.items().isPresent() && items.isEmpty() && !analyses ? "sr-only" : "stack attention"}" id="attention" aria-labelledby="attention-title">
   <span hidden hx-get="/attention" hx-trigger="every 60s" hx-target="#attention" hx-swap="outerHTML"></span>
   @if(view.items().isEmpty())
     <h2 id="attention-title">Couldn’t load the items that need attention. Retrying…</h2>
   @elseif(items.isEmpty())
-    <h2 id="attention-title">No new items to review.</h2>
+    <h2 id="attention-title">No new items to review</h2>
   @else
-    <h2 class="status-line" id="attention-title">${view.summary(formats)}</h2>
+    <h2 id="attention-title">${view.summary(formats)}</h2>
     <form method="post" action="/attention/seen" data-toasts>
       <ul class="card">
         @for(var item : items)
@@ -32,7 +33,7 @@
       <p class="small">Showing the first ${items.size()}. Mark them as seen to show more. <a href="/analyses">Analyses</a> lists all recordings.</p>
     @endif
   @endif
-  @if(view.items().filter(it -> it.hasAnalyses() || it.recordings() > 0).isPresent())
+  @if(analyses)
     <p class="fine-print"><b>This is not an alarm system.</b> A recording is listed only after it has been uploaded and analysed.@if(!items.isEmpty()) If you have write access to its folder, marking it as seen removes it from everyone’s list.@endif</p>
   @endif
 </section>

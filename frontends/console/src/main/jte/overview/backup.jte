@@ -1,9 +1,9 @@
 @import dev.millrace.console.backup.BackupPages
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.BackupOperations.BackupStatus view
-<p class="last-backup"><a href="/backup">${BackupPages.summary(view, request)}</a></p>
+<a href="/backup">${BackupPages.summary(view, request)}</a>
 @if(view.paused().isPresent())
-  <div class="page__body page__body--lead" id="pause" hx-swap-oob="true">
+  <div id="pause" hx-swap-oob="true">
     <div class="notice notice--warn">
       <span class="notice__mark">@template.frame.icon("warning")</span>
       <div class="notice__text">

@@ -1,17 +1,15 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.overview.OverviewPage.Whole view
 @template.frame.layout(request = request, title = "Overview", actions = @`@template.live.state()`, content = @`
-  @template.overview.attention(request, view.attention())
-@if(request.caller().administrator())
-    <div hidden id="pause"></div>
-    <div hidden hx-get="/access/public" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
-  @endif
-  <div hidden hx-get="/quota-warnings" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
-  @if(view.steps().isPresent())
-    @template.overview.steps(view.steps().get())
-  @endif
-  @template.overview.state(request = request, view = view.figures())
-  @if(request.caller().administrator() && view.figures().jobs().isPresent())
-    <div hidden hx-get="/last-backup" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
-  @endif
+  @template.overview.state(request = request, view = view.figures(), notices = @`
+    @template.overview.attention(request, view.attention())
+    @if(request.caller().administrator())
+      <div hidden id="pause"></div>
+      <div hidden hx-get="/access/public" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
+    @endif
+    <div hidden hx-get="/quota-warnings" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
+    @if(view.steps().isPresent())
+      @template.overview.steps(view.steps().get())
+    @endif
+  `)
 `)

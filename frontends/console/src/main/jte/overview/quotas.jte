@@ -1,7 +1,7 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param java.util.List<String> view
 @if(!view.isEmpty())
-  <div class="page__body quota-warnings">
+  <div class="quota-warnings">
     <div class="notice notice--warn">
       <span class="notice__mark">@template.frame.icon("space")</span>
       <div class="notice__text">

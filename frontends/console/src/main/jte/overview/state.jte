@@ -2,16 +2,18 @@
 @import dev.millrace.console.overview.Safety
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.overview.OverviewPage.View view
+@param gg.jte.Content notices = null
 !{var safety = Safety.of(view.store());}
 !{var health = view.store().health();}
 !{var administrator = request.caller().administrator();}
 !{var concerns = view.concerns(false);}
+!{var backup = view.store().backupMillis().map(time -> "Last backup: " + request.formats().time(time) + ".");}
 !{var advice = view.concerns(true);}
 <div class="page__body" id="overview" data-live="/live/overview" data-topics="jobs store">
   <div class="status status--${safety.tone()}" id="safety">
     <span class="status__mark">@template.frame.icon(safety.icon())</span>
     <p class="status-line" role="status">${safety.sentence()} <span>${safety.rest()}</span></p>
-    <p class="status__detail">${safety.detail()}@if(view.store().backupMillis().isPresent()) Last backup: ${request.formats().time(view.store().backupMillis().get())}.@endif@if(health.nodes() > 1) ${health.nodesAnswering()} of ${health.nodes()} ${health.nodes() == health.domains() ? "machines" : "nodes"} online.@endif</p>
+    <p class="status__detail">${safety.detail()}@if(health.nodes() > 1) ${health.nodesAnswering()} of ${health.nodes()} ${health.nodes() == health.domains() ? "machines" : "nodes"} online.@endif @if(administrator && view.jobs().isPresent())<span id="last-backup" data-keep hx-get="/last-backup" hx-trigger="load" hx-target="this" hx-swap="innerHTML"></span>@else${backup.orElse("")}@endif</p>
   </div>
   @if(!concerns.isEmpty())
     <section id="concerns" aria-labelledby="concerns-title">
@@ -23,10 +25,12 @@
       </div>
     </section>
   @endif
-  <div class="${administrator ? "split" : "stack"}" id="work">
-    @if(administrator)
-      @template.overview.machines(request = request, view = view)
-    @endif
+  <div class="contents" id="notices" data-keep>${notices}</div>
+  <div class="split" id="work">
+    <section class="recent" id="recent" aria-labelledby="recent-title" data-keep>
+      <div class="section-head"><h2 id="recent-title">Recent files</h2><a href="/files">All files</a></div>
+      <div class="card empty" hx-get="/recent-files" hx-trigger="load" hx-target="this" hx-swap="outerHTML"><p>Loading…</p></div>
+    </section>
     <section class="jobs-section" id="jobs" aria-labelledby="jobs-title">
       <div class="section-head">
         <h2 id="jobs-title">${administrator ? "Jobs" : "Your jobs"}</h2>
@@ -38,7 +42,7 @@
         @template.jobs.none()
       @else
         <ul class="card jobs">
-          @for(var job : view.jobs().get().jobs().stream().limit(4).toList())
+          @for(var job : view.jobs().get().jobs().stream().limit(3).toList())
             @template.jobs.item(request = request, summary = new JobSummary(job, view.jobs().get().analyses().getOrDefault(job.job().id(), java.util.Optional.empty())), list = view.jobs().get())
           @endfor
         </ul>
@@ -46,11 +50,12 @@
     </section>
   </div>
   @if(administrator)
+    @template.overview.machines(request = request, view = view)
     @template.overview.figures(request = request, store = view.store())
   @endif
   @if(!advice.isEmpty())
-    <details class="advice" id="advice">
-      <summary>${request.formats().count(advice.size(), "reminder")}</summary>
+    <details class="card fold advice" id="advice">
+      <summary>@template.frame.icon("right")Recommendations <span class="badge">${advice.size()}</span></summary>
       <div class="columns">
         @for(var problem : advice)
           @template.overview.concern(problem)

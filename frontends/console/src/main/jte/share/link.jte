@@ -6,9 +6,11 @@
 !{var about = view.about();}
 @template.share.parcel(title = formats.name(view.name()), content = @`
   <div>
-    <p class="muted">${about.sharedBy().orElse("Someone")} shared a ${about.folder() ? "folder" : "file"} with you</p>
+    <p class="muted">${formats.name(view.sender())} shared a ${about.folder() ? "folder" : "file"} with you</p>
     <h1 class="voice">${formats.name(view.name())}</h1>
   </div>
+  !{var picture = view.file().flatMap(view::thumbnailOf);}
+  @if(picture.isPresent())<img class="thumbnail" src="${picture.get()}" alt="Preview">@endif
   <div class="row parcel__action">
     <a class="button button--primary button--large" href="${view.downloadOf(view.path())}">@template.frame.icon("download")${view.file().map(file -> "Download (" + formats.size(file.sizeBytes()) + ")").orElse("Download all as ZIP")}</a>
     @if(!view.path().isEmpty())
@@ -33,7 +35,7 @@
               <tr><th scope="row"><a class="file file--folder" href="${view.pageOf(folder)}">@template.frame.icon("folder")<span>${formats.name(Shared.nameOf(folder))}</span></a></th><td></td></tr>
             @endfor
             @for(var file : Names.sorted(listing.files(), it -> it.path()))
-              <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")<span>${formats.name(Shared.nameOf(file.path()))}</span></a></th><td class="num">${formats.size(file.sizeBytes())}</td></tr>
+              <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(Shared.nameOf(file.path()))}</span></a></th><td class="num">${formats.size(file.sizeBytes())}</td></tr>
             @endfor
           </tbody>
         </table>

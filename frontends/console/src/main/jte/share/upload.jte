@@ -6,7 +6,7 @@
 @template.share.parcel(title = "Upload files", content = @`
 <div>
   <h1 class="voice">Upload files</h1>
-  <p class="muted">${view.about().sharedBy().orElse("Someone")} has requested files from you. No one can see or download them through this link.</p>
+  <p class="muted">${formats.name(view.sender())} has requested files from you. No one can see or download them through this link.</p>
 </div>
 @template.frame.field(label = "Your name", name = "sender", autocomplete = "name", required = false, autofocus = true, hint = "Enter your name before you choose files. It is shown with your uploads.")
 <label class="dropzone dropzone--large">@template.frame.icon("upload")<span>Drop files or folders here, or <b>choose files</b></span><input class="sr-only" id="inbox" type="file" multiple data-url="${view.url()}" data-files="${files}" data-bytes="${bytes}"></label>

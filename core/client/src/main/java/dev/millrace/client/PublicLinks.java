@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -79,6 +80,9 @@ public interface PublicLinks {
   /// A file in a shared folder.
   record Entry(String path, long sizeBytes, long createdMillis) {}
 
+  /// A shared file version, and a reader that writes a range of it to a stream.
+  record PreviewSource(ObjectInfo file, BiConsumer<ByteRange, OutputStream> reader) {}
+
   /// A page of a shared folder.
   ///
   /// @param folders their paths, each with a `/` at its end
@@ -90,6 +94,17 @@ public interface PublicLinks {
   /// that is not there.
   interface OpenLink {
     About about();
+
+    /// Returns the full name of the link's creator, if their account has one.
+    default Optional<String> sharedByFullName() {
+      return Optional.empty();
+    }
+
+    /// Opens a shared file so that a thumbnail can be made of it. This is audited as a view and
+    /// doesn't count as a download, so a link with a download limit fails with ACCESS_DENIED.
+    default PreviewSource preview(String path) {
+      throw new MillraceException(ErrorCode.UNSUPPORTED, "preview: not supported here: download the file");
+    }
 
     /// The time at which the shared file expires, if that comes before the end of the link.
     default Optional<Long> fileEndMillis() {

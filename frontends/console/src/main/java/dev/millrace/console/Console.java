@@ -57,11 +57,11 @@ public final class Console {
     FilePages.addTo(routes);
     FileChanges.addTo(routes);
     Downloads.addTo(routes);
-    ImagePages.addTo(routes, sandbox, clock);
+    ImagePages images = ImagePages.addTo(routes, sandbox, clock);
     Picker.addTo(routes);
     FolderSize.addTo(routes);
     ListPages.addTo(routes);
-    SharePages.addTo(routes, access);
+    SharePages.addTo(routes, access, images);
     ShareDialog.addTo(routes);
     LinkPages.addTo(routes);
     ColleaguePages.addTo(routes, access);

@@ -204,6 +204,11 @@ public sealed interface Preview {
 
   /// Whether the name is that of an image which the server can decode.
   public static boolean converts(ObjectKey key) {
-    return key.value().matches("(?is).*\\.(?:png|jpe?g|gif|bmp|tiff?)");
+    return converts(key.value());
+  }
+
+  /// The same check for a plain file name.
+  public static boolean converts(String name) {
+    return name.matches("(?is).*\\.(?:png|jpe?g|gif|bmp|tiff?)");
   }
 }

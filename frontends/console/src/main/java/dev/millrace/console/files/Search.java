@@ -129,13 +129,18 @@ public record Search(
 
   /// Hands the matches of each step to `action`, and returns whether these were all.
   boolean walk(ConsoleRequest request, Consumer<List<Match>> action) {
+    return walk(request, LONGEST_WALK, action);
+  }
+
+  /// The same walk, which starts no further step after `timeLimit`.
+  boolean walk(ConsoleRequest request, Duration timeLimit, Consumer<List<Match>> action) {
     long startNanos = request.clock().nanoTime();
     Optional<String> after = Optional.empty();
     do {
       Found found = request.call(FindOperations.FIND, find(request).step(after, 0));
       action.accept(found.matches());
       after = found.next();
-    } while (after.isPresent() && request.clock().nanoTime() - startNanos < LONGEST_WALK.toNanos());
+    } while (after.isPresent() && request.clock().nanoTime() - startNanos < timeLimit.toNanos());
     return after.isEmpty();
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.console.images;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
+import dev.millrace.client.PublicLinks;
 import dev.millrace.console.files.FilePages;
 import dev.millrace.console.files.FileType;
 import dev.millrace.console.files.Folder;
@@ -58,7 +59,8 @@ public final class ImagePages {
     decoder = new DecoderProcess(sandbox, () -> clock.stretch(TIME_LIMIT));
   }
 
-  public static void addTo(Routes routes, Sandbox sandbox, Clock clock) {
+  /// Adds the routes, and returns the instance that serves them.
+  public static ImagePages addTo(Routes routes, Sandbox sandbox, Clock clock) {
     var pages = new ImagePages(sandbox, clock);
     routes.get(
         "/files/{bucket}/thumbnail",
@@ -66,6 +68,7 @@ public final class ImagePages {
     routes.get(
         "/files/{bucket}/picture", request -> pages.send(request, pages.previews, PREVIEW_PIXELS));
     routes.get("/files/{bucket}/picture-view", pages::view);
+    return pages;
   }
 
   /// The address of what a grid shows for a file. The browser reduces a WebP itself.
@@ -109,6 +112,18 @@ public final class ImagePages {
     } else {
       cache.put(secret(file, page), jpeg);
     }
+    request.exchange().respond(new Response(200, HEADERS, jpeg));
+  }
+
+  /// Sends the thumbnail of a file in a share link.
+  public void sendThumbnail(ConsoleRequest request, PublicLinks.PreviewSource source) {
+    String secret = secret(source.file(), 1);
+    var conversion = new DecoderProcess.Request(THUMBNAIL_PIXELS, 0, 0, source.file().sizeBytes());
+    byte[] jpeg = thumbnails.get(secret).orElseGet(() -> {
+ byte[] converted = decoder.convert(conversion, source.reader()).jpeg().toArray();
+ thumbnails.put(secret, converted);
+ return converted;
+});
     request.exchange().respond(new Response(200, HEADERS, jpeg));
   }
 

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The list of what needs a person, with which the first page begins.
+/// The Overview's list of items that need attention.
 ///
 /// @param items absent when they can't be read
 public record AttentionPanel(Optional<Items> items) {
@@ -81,7 +81,7 @@ public record AttentionPanel(Optional<Items> items) {
         .isPresent();
   }
 
-  /// Returns a sentence such as `2 recordings and 1 other thing need you.`
+  /// Returns a sentence such as `2 recordings and 1 other item need attention`.
   public String summary(Formats formats) {
     Items all = items.orElseThrow();
     long others = others();

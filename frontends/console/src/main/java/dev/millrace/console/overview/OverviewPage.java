@@ -2,6 +2,7 @@ package dev.millrace.console.overview;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.console.backup.BackupPages;
+import dev.millrace.console.files.RecentFiles;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.live.JobList;
@@ -71,6 +72,7 @@ public final class OverviewPage {
         .get(
             "/last-backup",
             request -> request.fragment("overview/backup", BackupPages.status(request)));
+    routes.get("/recent-files", request -> request.fragment("overview/recent", RecentFiles.of(request)));
     routes.get("/network", request -> request.page("overview/network", ""));
     routes.get(
         "/live/overview", request -> request.fragment("overview/state", view(request, live)));

@@ -18,6 +18,7 @@ import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Problem;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
+import dev.millrace.console.images.ImagePages;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
@@ -52,12 +53,13 @@ public final class SharePages {
     this.token = request.path("token");
   }
 
-  public static void addTo(Routes routes, Access access) {
+  public static void addTo(Routes routes, Access access, ImagePages images) {
     String template = PublicLinks.PATH + "{token}";
     routes.open(
         "GET", template, request -> new SharePages(access, request).answer(SharePages::get));
     routes.open(
         "POST", template, request -> new SharePages(access, request).answer(SharePages::unlock));
+    routes.open("GET", template + "/thumbnail", request -> new SharePages(access, request).answer(it -> it.thumbnail(images)));
     routes.open(
         "PUT",
         template + "/{name}",
@@ -94,7 +96,7 @@ public final class SharePages {
     Optional<Long> planFrom = request.query().number("plan");
     if (link.inbox().isPresent() && (acceptsHtml() || LinkPreviews.sent(exchange))) {
       request.page(
-          "share/upload", new Shared.Upload(url(), link.about(), link.inbox().get().allowance()));
+          "share/upload", new Shared.Upload(url(), sender(link), link.about(), link.inbox().get().allowance()));
     } else if (planFrom.isPresent()) {
       String name = Shared.name(link.about(), path);
       sendPlan(
@@ -107,6 +109,7 @@ public final class SharePages {
           folder
               ? new Shared(
                   url(),
+                  sender(link),
                   link.about(),
                   path,
                   Optional.empty(),
@@ -114,6 +117,7 @@ public final class SharePages {
                   Optional.empty())
               : new Shared(
                   url(),
+                  sender(link),
                   link.about(),
                   path,
                   Optional.of(link.stat(path)),
@@ -127,6 +131,14 @@ public final class SharePages {
           .withHeaders(_ -> BYTES_HEADERS)
           .send(choice -> link.open(path, choice));
     }
+  }
+
+  private void thumbnail(ImagePages images) {
+    images.sendThumbnail(request, open(basicPassword()).preview(request.query().text("path")));
+  }
+
+  private static String sender(OpenLink link) {
+    return link.sharedByFullName().or(link.about()::sharedBy).orElse("Someone");
   }
 
   private void upload(String name) {

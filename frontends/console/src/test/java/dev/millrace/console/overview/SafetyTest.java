@@ -54,7 +54,7 @@ class SafetyTest {
     assertThat(of(healthy, List.of(), Optional.empty()).sentence())
         .isEqualTo("Your files are safe.");
     assertThat(of(healthy, List.of("scratch"), Optional.empty()).detail())
-        .startsWith("keeps a single copy in scratch.");
+        .startsWith("The storage policy keeps a single copy in scratch.");
     assertThat(of(new Health(true, true, 3, 3, 1), List.of(), Optional.empty()).sentence())
         .contains("one machine");
     assertThat(of(new Health(false, true, 3, 2, 3), List.of(), Optional.empty()).tone())

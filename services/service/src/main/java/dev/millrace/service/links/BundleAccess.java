@@ -62,6 +62,16 @@ final class BundleAccess implements PublicLinks.OpenLink {
   }
 
   @Override
+  public Optional<String> sharedByFullName() {
+    return any.sharedByFullName();
+  }
+
+  @Override
+  public PublicLinks.PreviewSource preview(String path) {
+    return member(path).preview(below(path));
+  }
+
+  @Override
   public String pass() {
     return any.pass();
   }

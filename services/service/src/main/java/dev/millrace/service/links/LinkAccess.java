@@ -11,7 +11,9 @@ import dev.millrace.client.PublicLinks.Entry;
 import dev.millrace.client.PublicLinks.Listing;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.archive.FolderZip;
+import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.content.SharedReads;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.KeyScope;
@@ -85,6 +87,11 @@ final class LinkAccess implements PublicLinks.OpenLink {
   }
 
   @Override
+  public Optional<String> sharedByFullName() {
+    return about().sharedBy().map(name -> new AccountOperations.OfUser(Optional.of(name))).flatMap(user -> Refusals.hidingNames(() -> handlers.call(Caller.HOME, SignInOperations.GET_PROFILE, user)).fullName());
+  }
+
+  @Override
   public Optional<Long> fileEndMillis() {
     if (target.folder()) {
       return Optional.empty();
@@ -120,6 +127,17 @@ final class LinkAccess implements PublicLinks.OpenLink {
     ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
     audit("link-view", path);
     return new Entry(path, info.sizeBytes(), info.createdMillis());
+  }
+
+  @Override
+  public PublicLinks.PreviewSource preview(String path) {
+    if (link.terms().limit().isPresent()) {
+      throw new MillraceException(ErrorCode.ACCESS_DENIED, "preview: not available for a link with a download limit: download the file");
+    }
+    ObjectRef ref = ref(path);
+    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    audit("link-view", path);
+    return new PublicLinks.PreviewSource(info, (range, sink) -> write(out -> files.get(info.ref(), range, out), sink));
   }
 
   private ObjectRef ref(String path) {

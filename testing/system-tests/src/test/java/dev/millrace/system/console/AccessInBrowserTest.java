@@ -54,7 +54,7 @@ final class AccessInBrowserTest extends AbstractConsoleTest {
       window.checkBothWidths("file-links");
       window.open("/people/users/anna");
       window.see("the ACL of a version");
-      window.see("Limit: anna/bed-1/ (read)");
+      window.see("Restricted to: anna/bed-1/ (read)");
       window.checkBothWidths("person-access");
       window.press("Revoke permissions on anna");
       window.seePage("Access");

@@ -35,7 +35,7 @@ final class AdminInBrowserTest extends AbstractConsoleTest {
       window.follow("readonly");
       window.seePage("Policies");
       window.press("Edit readonly");
-      window.find(AriaRole.TEXTBOX, "Policy document (JSON").waitFor();
+      window.find(AriaRole.TEXTBOX, "Policy document (JSON)").waitFor();
       window.check("policy");
       window.press("Save policy");
       window.see("Saved the policy");
@@ -47,7 +47,7 @@ final class AdminInBrowserTest extends AbstractConsoleTest {
       window.press("Create group");
       window.find(AriaRole.COMBOBOX, "Account").selectOption("anna");
       window.press("Add to group");
-      window.see("has 1 member");
+      window.see("1 member.");
       window.check("group");
       window.follow("People");
       window.seePage("People");

@@ -110,7 +110,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.see("1 match.");
     window.press("Undo");
     window.see("2 matches.");
-    window.fill("Changed until", "2020-01-01");
+    window.fill("Modified until", "2020-01-01");
     window.see("The filters have changed");
     assertThat(window.page().locator("[data-select-all]").isVisible()).isFalse();
     window.check("filters-changed");
@@ -262,7 +262,7 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.press("Request files");
     window.press("Create upload link");
     visitor.open(window.page().locator("dialog .copy input").inputValue());
-    visitor.fill("Profile (optional)", "The imaging unit");
+    visitor.fill("Your name (optional)", "The imaging unit");
     Files.writeString(
         Files.createDirectories(folder.resolve("Scans/May")).resolve("scan.txt"), "scan");
     visitor.drop(folder.resolve("Scans"));

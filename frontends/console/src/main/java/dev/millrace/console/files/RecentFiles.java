@@ -1,0 +1,43 @@
+package dev.millrace.console.files;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.FindOperations.Match;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.model.AnalysisResults;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// The newest files that the caller can read, for the Overview. The catalog has no index by time,
+/// so they come from a search with a short time limit.
+///
+/// @param complete false if the search failed or ran out of time, so newer files may be missing
+public record RecentFiles(List<Match> files, boolean complete) {
+  private static final int MAX_FILES = 5;
+  private static final Duration SEARCH_TIME_LIMIT = Duration.ofSeconds(1);
+  private static final Search EVERYTHING = new Search("", "", "", "", "", "", "", false);
+
+  public static RecentFiles of(ConsoleRequest request) {
+    List<Match> newest = new ArrayList<>();
+    boolean complete;
+    try {
+      complete = EVERYTHING.walk(request, SEARCH_TIME_LIMIT, matches -> merge(matches, newest));
+    } catch (MillraceException _) {
+      complete = false; // The Overview's status line reports an unavailable store.
+    }
+    return new RecentFiles(List.copyOf(newest), complete);
+  }
+
+  private static void merge(List<Match> matches, List<Match> newest) {
+    matches.stream().filter(RecentFiles::isListed).forEach(newest::add);
+    newest.sort(Comparator.comparingLong(file -> -file.createdMillis().orElseThrow()));
+    newest.subList(Math.min(MAX_FILES, newest.size()), newest.size()).clear();
+  }
+
+  /// Leaves out folders, and analysis results because a single analysis would fill the list.
+  private static boolean isListed(Match match) {
+    return match.createdMillis().isPresent()
+        && !match.place().contains("/" + AnalysisResults.FOLDER);
+  }
+}
