@@ -3,7 +3,7 @@
 @param RulePages.RuleForm view
 <div class="stack" id="options">
   @if(view.present().isPresent() || request.query().optional("program").filter(RulePages.KEEP::equals).isPresent())
-    <p class="field__hint">To change a template or an option of the program, choose the program again.</p>
+    <p class="field__hint">To change the template or the program’s options, select the program again.</p>
   @elseif(view.program().isEmpty())
     <div class="field">
       <label for="template">Template</label>
@@ -20,8 +20,8 @@
       @template.jobs.option(option)
     @endfor
   @else
-    @template.frame.field(label = "Command", name = "command", hint = "It runs in a sandbox, once for each file. It reads standard input or the path {}, and writes to standard output.")
-    <label class="check"><input type="checkbox" name="files">The result is the files that the command writes</label>
+    @template.frame.field(label = "Command", name = "command", hint = "The command runs in a sandbox, once for each file. It reads standard input or the path {}, and writes to standard output.")
+    <label class="check"><input type="checkbox" name="files">Collect files from the output folder</label>
   @endif
   @if(view.program().isPresent())
     @template.frame.field(label = "Output extension", name = "output-extension", required = false, hint = "For example, bam turns liver.sam into liver.bam.")

@@ -103,7 +103,8 @@ public interface PublicLinks {
     /// Opens a shared file so that a thumbnail can be made of it. This is audited as a view and
     /// doesn't count as a download, so a link with a download limit fails with ACCESS_DENIED.
     default PreviewSource preview(String path) {
-      throw new MillraceException(ErrorCode.UNSUPPORTED, "preview: not supported here: download the file");
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED, "preview: not supported here: download the file");
     }
 
     /// The time at which the shared file expires, if that comes before the end of the link.

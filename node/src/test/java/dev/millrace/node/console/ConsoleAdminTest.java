@@ -157,7 +157,9 @@ final class ConsoleAdminTest {
         .allMatch(it -> it.status() == 404);
     anna.post(url, "limit", "5");
     assertThat(anna.get("/links").text()).contains("anna/report.txt", "0 of 5");
-    assertThat(admin.get("/links?all").one("main").text()).contains("by anna").doesNotContain("Manage");
+    assertThat(admin.get("/links?all").one("main").text())
+        .contains("by anna")
+        .doesNotContain("Manage");
     anna.post(url + "/revoke");
     assertThat(anna.get("/links").text()).contains("No links yet");
   }

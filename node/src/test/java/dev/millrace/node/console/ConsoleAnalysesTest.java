@@ -171,7 +171,8 @@ final class ConsoleAnalysesTest {
     console.put("cleo", "all.csv", "Patient,Time [s],HR\n<i>A,0,60\n<i>A,1,60\nB,0,80\nB,1,80\n");
     cleo.post("/analyses/cleo/start", "file", "all.csv");
     Answer list = finished(cleo, "cleo");
-    assertThat(list.html().select("a.cohort__person[href*=/result]").eachText()).containsExactly("<i>A", "B");
+    assertThat(list.html().select("a.cohort__person[href*=/result]").eachText())
+        .containsExactly("<i>A", "B");
     String page = list.one("a.file").attr("href");
     assertThat(cleo.get(page).one(".channel .figure").text()).startsWith("60");
     assertThat(cleo.get(page.replace("person=0", "person=1")).one(".channel .figure").text())
@@ -271,7 +272,8 @@ final class ConsoleAnalysesTest {
     assertThat(dora.post(delete, "file", "other.csv").text()).contains("Deleted other.csv");
 
     Answer warning = dora.post(delete, "file", "a.csv");
-    assertThat(warning.text()).contains("An analysis depends on", "dora/analyses/a.csv will be kept");
+    assertThat(warning.text())
+        .contains("An analysis depends on", "dora/analyses/a.csv will be kept");
     assertThat(dora.get("/files/dora/download?file=a.csv").status()).isEqualTo(200);
     dora.submit(warning.one("form"));
     assertThat(dora.get("/analyses/dora").text())

@@ -150,7 +150,7 @@ final class ConsoleAttentionTest {
     Answer list = doctor.get("/analyses/ben?folder=in/smith/");
     assertThat(list.one("tbody tr").text()).contains("Needs review", "lowest 61");
     Answer panel = doctor.get("/files/ben?folder=in/smith/&file=in/smith/night.csv");
-    Answer report = doctor.get(panel.one("a:contains(Open the report)").attr("href"));
+    Answer report = doctor.get(panel.one("a:contains(Open report)").attr("href"));
     assertThat(report.one(".status-line").text())
         .isEqualTo("SpO2 under 90 for 12 min; lowest 61 at 03:14.");
     String chart = report.one("[data-chart]").attr("data-chart") + "&from=0&to=3600";
@@ -352,7 +352,7 @@ final class ConsoleAttentionTest {
     String link = made.one(".copy input").val().replace("https://ward.example.org", "");
     assertThat(console.stranger().get(link, "Accept", "text/html").text())
         .contains("Link expires " + end);
-    assertThat(kim.get("/links").one("[data-label=Ends]").text()).isEqualTo(end);
+    assertThat(kim.get("/links").one("[data-label=Expires]").text()).isEqualTo(end);
   }
 
   private static ConsoleUser colleague(String name, String bucket, String folder, Right... rights) {

@@ -281,54 +281,66 @@ final class ConsoleEverydayTest {
 
   @Test
   void aSharePageShowsTheFullNameAndThumbnailsWithinTheTermsOfItsLink() throws IOException {
-ConsoleUser rosa = console.add("rosa", Role.USER);
-rosa.post("/account/name", "full-name", "Rosa <i>Lind");
-var bytes = new ByteArrayOutputStream();
-ImageIO.write(new BufferedImage(600, 300, BufferedImage.TYPE_INT_RGB), "png", bytes);
-for (String key : List.of("in/a.png", "b.png")) {
-console.node().files().put(Files.PutRequest.of(new BucketName("rosa"), new ObjectKey(key)), new ByteArrayInputStream(bytes.toByteArray()));
-}
-ConsoleUser visitor = console.stranger();
-String folder = link(rosa, "subfolder", "in/");
-for (String url : List.of(folder, link(rosa, "file", "b.png"), link(rosa, "file", "b.png", "subfolder", "in/"))) {
-var page = visitor.get(url, "Accept", "text/html");
-assertThat(page.text()).contains("Rosa <i>Lind shared");
-byte[] jpeg = visitor.get(page.one(".thumbnail").attr("src")).response().body();
-assertThat(ImageIO.read(new ByteArrayInputStream(jpeg)).getWidth()).isEqualTo(256);
-}
-assertThat(rosa.get("/links").html().select("td:matches(^0 downloads)")).hasSize(3);
-assertThat(visitor.get(folder + "/thumbnail?path=b.png").status()).isEqualTo(404);
+    ConsoleUser rosa = console.add("rosa", Role.USER);
+    rosa.post("/account/name", "full-name", "Rosa <i>Lind");
+    var bytes = new ByteArrayOutputStream();
+    ImageIO.write(new BufferedImage(600, 300, BufferedImage.TYPE_INT_RGB), "png", bytes);
+    for (String key : List.of("in/a.png", "b.png")) {
+      console
+          .node()
+          .files()
+          .put(
+              Files.PutRequest.of(new BucketName("rosa"), new ObjectKey(key)),
+              new ByteArrayInputStream(bytes.toByteArray()));
+    }
+    ConsoleUser visitor = console.stranger();
+    String folder = link(rosa, "subfolder", "in/");
+    for (String url :
+        List.of(
+            folder, link(rosa, "file", "b.png"), link(rosa, "file", "b.png", "subfolder", "in/"))) {
+      var page = visitor.get(url, "Accept", "text/html");
+      assertThat(page.text()).contains("Rosa <i>Lind shared");
+      byte[] jpeg = visitor.get(page.one(".thumbnail").attr("src")).response().body();
+      assertThat(ImageIO.read(new ByteArrayInputStream(jpeg)).getWidth()).isEqualTo(256);
+    }
+    assertThat(rosa.get("/links").html().select("td:matches(^0 downloads)")).hasSize(3);
+    assertThat(visitor.get(folder + "/thumbnail?path=b.png").status()).isEqualTo(404);
 
-String limited = link(rosa, "file", "b.png", "limit", "1");
-assertThat(visitor.get(limited, "Accept", "text/html").html().select(".thumbnail")).isEmpty();
-assertThat(visitor.get(limited + "/thumbnail").status()).isEqualTo(403);
-String locked = link(rosa, "file", "b.png", "password", ConsoleNode.PASSWORD);
-assertThat(visitor.get(locked + "/thumbnail").status()).isEqualTo(401);
-String inbox = rosa.post("/files/rosa/upload-link", "subfolder", "in/", "files", "1", "bytes", "10").one(".copy input").val();
-assertThat(visitor.get(URI.create(inbox).getPath() + "/thumbnail?path=a.png").status()).isEqualTo(404);
-}
+    String limited = link(rosa, "file", "b.png", "limit", "1");
+    assertThat(visitor.get(limited, "Accept", "text/html").html().select(".thumbnail")).isEmpty();
+    assertThat(visitor.get(limited + "/thumbnail").status()).isEqualTo(403);
+    String locked = link(rosa, "file", "b.png", "password", ConsoleNode.PASSWORD);
+    assertThat(visitor.get(locked + "/thumbnail").status()).isEqualTo(401);
+    String inbox =
+        rosa.post("/files/rosa/upload-link", "subfolder", "in/", "files", "1", "bytes", "10")
+            .one(".copy input")
+            .val();
+    assertThat(visitor.get(URI.create(inbox).getPath() + "/thumbnail?path=a.png").status())
+        .isEqualTo(404);
+  }
 
-private static String link(ConsoleUser rosa, String... fields) {
-return URI.create(rosa.post("/files/rosa/share", fields).one(".copy input").val()).getPath();
-}
+  private static String link(ConsoleUser rosa, String... fields) {
+    return URI.create(rosa.post("/files/rosa/share", fields).one(".copy input").val()).getPath();
+  }
 
-@Test
-void theOverviewListsTheNewestFilesThatTheUserCanRead() {
-ConsoleUser rita = console.add("rita", Role.USER);
-String url = rita.get("/").one("#recent [hx-get]").attr("hx-get");
-assertThat(rita.get(url).text()).contains("No files yet");
-long previous = 0;
-for (String key : List.of("m", "z", "in/<b>", "a", "y", "c", "in/analyses/c/report.json")) {
-long created;
-do {
-created = console.put("rita", key, "x").createdMillis();
-} while (created == previous);
-previous = created;
-}
-console.put("mark", "unrelated", "x");
-assertThat(rita.get(url).html().select(".file").eachText()).containsExactly("c", "y", "a", "<b>", "z");
-assertThat(rita.get("/").html().select(".status-line")).hasSize(1);
-}
+  @Test
+  void theOverviewListsTheNewestFilesThatTheUserCanRead() {
+    ConsoleUser rita = console.add("rita", Role.USER);
+    String url = rita.get("/").one("#recent [hx-get]").attr("hx-get");
+    assertThat(rita.get(url).text()).contains("No files yet");
+    long previous = 0;
+    for (String key : List.of("m", "z", "in/<b>", "a", "y", "c", "in/analyses/c/report.json")) {
+      long created;
+      do {
+        created = console.put("rita", key, "x").createdMillis();
+      } while (created == previous);
+      previous = created;
+    }
+    console.put("mark", "unrelated", "x");
+    assertThat(rita.get(url).html().select(".file").eachText())
+        .containsExactly("c", "y", "a", "<b>", "z");
+    assertThat(rita.get("/").html().select(".status-line")).hasSize(1);
+  }
 
   @Test
   void aTwelveBitPngIsStretchedAndSaysSo() throws IOException {

@@ -100,7 +100,7 @@ final class ConsoleFileLifeTest {
         .gather(Gatherers.mapConcurrent(32, i -> put("bed-1/" + i, "")))
         .forEach(_ -> {});
     assertThat(post("rename", "subfolder", "bed-1/", "name", "Meier").text())
-        .contains("Renamed 501 files. 3 links follow");
+        .contains("Renamed 501 files. 3 links now point to the new name");
     put("bed-1/z", "next patient");
     assertThat(List.of(visit(pinned), visit(newest), visit(folder + "?path=z")))
         .containsExactly("old", "new", "new");
@@ -116,7 +116,8 @@ final class ConsoleFileLifeTest {
     put("two/b", "private");
     String link = share("subfolder", "one/");
     Answer question = post("rename", "subfolder", "one/", "name", "two", "join", "on");
-    assertThat(question.text()).contains("will be suspended, because it would also expose the other");
+    assertThat(question.text())
+        .contains("will be suspended, because it would also expose the other");
     assertThat(visit(link + "?path=a")).isEqualTo("shared");
     assertThat(user.submit(question.one("form")).text()).contains("1 link is suspended");
     put("one/b", "next patient");
@@ -171,7 +172,7 @@ final class ConsoleFileLifeTest {
     assertThat(post("undelete", "subfolder", "d/").text())
         .contains("Restored 2 files. 2 files deleted earlier stay");
     assertThat(user.submit(post("purge-dialog", "file", "d/a", "file", "d/g").one("form")).text())
-        .contains("Deleted 1 file for good");
+        .contains("Permanently deleted 1 file");
     assertThat(
             console
                 .add(name + "-other", Role.USER)
@@ -180,7 +181,7 @@ final class ConsoleFileLifeTest {
         .isEqualTo(403);
     assertThat(post("erase", "subfolder", "d/").status()).isEqualTo(403);
     assertThat(user.submit(user.get("/files/" + name + "/empty-trash").one("form")).text())
-        .contains("Deleted 1 file for good");
+        .contains("Permanently deleted 1 file");
     assertThat(files.list(new ListRequest(bucket, "", "", true, Optional.empty(), 99)).entries())
         .map(it -> it.key().value())
         .containsExactly("d/e/f", "d/g");
@@ -211,7 +212,7 @@ final class ConsoleFileLifeTest {
     assertThat(question.html().select("li").eachText()).containsExactly(name + "/d/a");
     assertThat(question.text()).contains("Earlier versions of names in use", "Some programs save");
     post("delete", "file", "d/late");
-    assertThat(user.submit(question.one("form")).text()).contains("Deleted 1 file for good");
+    assertThat(user.submit(question.one("form")).text()).contains("Permanently deleted 1 file");
     assertThat(List.of("d/a", "d/back", "d/late"))
         .map(key -> files.versions(bucket, new ObjectKey(key)).size())
         .containsExactly(1, 3, 2);

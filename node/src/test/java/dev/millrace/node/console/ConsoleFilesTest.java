@@ -193,7 +193,7 @@ final class ConsoleFilesTest {
     assertThat(admin.get("/settings").text()).contains("Not kept");
 
     Answer asked = admin.post(new Folder(plain, "").url("/delete"), "file", "a");
-    assertThat(asked.text()).contains("Delete a for good?", "can’t be undone");
+    assertThat(asked.text()).contains("Delete a permanently?", "can’t be undone");
     assertThat(console.node().files().list(ListRequest.all(plain, "")).entries()).hasSize(1);
 
     assertThat(admin.submit(asked.one("form")).body()).doesNotContain("Undo");
@@ -208,7 +208,7 @@ final class ConsoleFilesTest {
     put("names/e/y", "");
     assertThat(rename("file", "names/a", "b").text()).contains("it already exists");
     assertThat(rename("subfolder", "names/d/", "e").text()).contains("it already exists");
-    assertThat(rename("subfolder", "names/d/", "d/inner").text()).contains("inside itself");
+    assertThat(rename("subfolder", "names/d/", "d/inner").text()).contains("into itself");
     assertThat(rename("file", "names/a", "../a").status()).isEqualTo(400);
     assertThat(rename("file", "names/a", "n".repeat(1024)).status()).isEqualTo(400);
 

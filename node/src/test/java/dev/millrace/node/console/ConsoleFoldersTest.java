@@ -212,8 +212,9 @@ final class ConsoleFoldersTest {
                 target);
 
     assertThat(move.apply("jane/full/").text()).contains("it already exists");
-    assertThat(move.apply("jane/from/in/x/").text()).contains("inside itself");
-    assertThat(move.apply("jane/to/").text()).contains("Moved 2 files to to", "1 link follows");
+    assertThat(move.apply("jane/from/in/x/").text()).contains("into itself");
+    assertThat(move.apply("jane/to/").text())
+        .contains("Moved 2 files to to", "1 link now points to the new name");
     assertThat(names(jane.get("/files/jane?folder=to/"))).containsExactly("in", "a");
     assertThat(names(jane.get("/files/jane?folder=from/"))).isEmpty();
     assertThat(names(jane.get("/files/jane"))).contains("from");

@@ -43,7 +43,7 @@ final class ConsoleRulesTest {
           "lines");
 
       assertThat(bob.get("/files/ada?folder=in/").one("[aria-label=Rule lines]").text())
-          .contains("of ada", "ada/out/")
+          .contains("owned by ada", "ada/out/")
           .doesNotContain("count");
       assertThat(admin.get("/people/users/ada/remove").html().text())
           .contains("Its rules stop", "lines");

@@ -18,12 +18,12 @@ import java.util.Set;
 public record ChangePlan(List<Item> items) {
   /// What happens to a file, a link or a person.
   public enum Consequence {
-    ADDED("Missing files that come back"),
+    ADDED("Missing files that are restored"),
     REPLACED("Files that differ, and become earlier versions"),
-    OVERWRITTEN("Files that differ, and are replaced for good"),
+    OVERWRITTEN("Files that differ, and are permanently replaced"),
     KEPT("Files that differ, and stay as they are"),
-    ADDED_BESIDE("Copies that are put beside the files that differ"),
-    MOVED_SKIPPED("Files that have moved, and are not put back"),
+    ADDED_BESIDE("Copies that are saved alongside the files that differ"),
+    MOVED_SKIPPED("Files that have moved, and are not restored"),
     MOVED_COPIED("Files that have moved, and get a copy as well"),
     REMOVED("Files that go to the trash"),
     DESTROYED("Deleted files that are destroyed"),
@@ -36,8 +36,8 @@ public record ChangePlan(List<Item> items) {
     VERSIONS_OVERDUE("Files with earlier versions that the bucket’s rules destroy at once"),
     VERSIONS_EXPIRE("Files with earlier versions that the bucket’s rules will destroy"),
     LOCKED("Files that are locked, so that they can’t be moved, erased or destroyed"),
-    GAINS("Links and people that get these files"),
-    LOSES("Links that lose files");
+    GAINS("Links and people that gain access"),
+    LOSES("Links that lose access");
 
     private final String heading;
 

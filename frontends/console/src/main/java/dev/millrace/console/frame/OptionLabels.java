@@ -15,21 +15,21 @@ public final class OptionLabels {
   static final Map<String, String> LABELS =
       Map.ofEntries(
           entry("as-file", "Run once for each file"),
-          entry("by-key", "Combine by key"),
+          entry("by-key", "Reduce by key"),
           entry("key-separator", "Key separator"),
           entry("each", "One result for each file"),
-          entry("files", "The result is the files in its output folder"),
-          entry("fresh", "Compute again"),
-          entry("header", "Lines of the header"),
-          entry("keep-header", "Each run prints a header"),
-          entry("ok-status", "Exit statuses that mean success"),
+          entry("files", "Collect files from the output folder"),
+          entry("fresh", "Ignore cached results"),
+          entry("header", "Header lines"),
+          entry("keep-header", "Keep only the first header"),
+          entry("ok-status", "Success exit codes"),
           entry("output-extension", "Output extension"),
-          entry("reduce", "Command that combines the outputs"),
-          entry("split lines", "Between lines"),
-          entry("split whole", "Don’t cut files into parts"),
+          entry("reduce", "Reduce command"),
+          entry("split lines", "By line"),
+          entry("split whole", "Don’t split files"),
           entry("unpack", "Decompress gzip and zstd inputs first"),
-          entry("volunteers", "Let volunteers help"),
-          entry("with", "Other files that it can read"));
+          entry("volunteers", "Use volunteer PCs"),
+          entry("with", "Additional files"));
 
   private static final Pattern OPTION =
       Pattern.compile(
@@ -51,9 +51,9 @@ public final class OptionLabels {
 
   private static final List<Phrase> ANSWERS =
       List.of(
-          new Phrase("add --answer ", "write under “Answers about the files”: "),
+          new Phrase("add --answer ", "enter under “File format answers”: "),
           new Phrase(" or --answer ", " or "),
-          new Phrase("--answer (\\S+) says", "$1 under “Answers about the files” says"));
+          new Phrase("--answer (\\S+) says", "$1 under “File format answers” says"));
 
   private record Phrase(Pattern pattern, String replacement) {
     Phrase(String pattern, String replacement) {
@@ -82,7 +82,7 @@ public final class OptionLabels {
     boolean advised = option.group(1) != null;
     return option.group(3) == null
         ? (advised ? "choose " : "") + label
-        : (advised ? "write " : "") + option.group(3) + " under " + label;
+        : (advised ? "enter " : "") + option.group(3) + " under " + label;
   }
 
   private static String replace(String message, List<Phrase> phrases) {

@@ -119,11 +119,14 @@ public final class ImagePages {
   public void sendThumbnail(ConsoleRequest request, PublicLinks.PreviewSource source) {
     String secret = secret(source.file(), 1);
     var conversion = new DecoderProcess.Request(THUMBNAIL_PIXELS, 0, 0, source.file().sizeBytes());
-    byte[] jpeg = thumbnails.get(secret).orElseGet(() -> {
- byte[] converted = decoder.convert(conversion, source.reader()).jpeg().toArray();
- thumbnails.put(secret, converted);
- return converted;
-});
+    byte[] jpeg =
+        thumbnails
+            .get(secret)
+            .orElseGet(() -> {
+              byte[] converted = decoder.convert(conversion, source.reader()).jpeg().toArray();
+              thumbnails.put(secret, converted);
+              return converted;
+            });
     request.exchange().respond(new Response(200, HEADERS, jpeg));
   }
 

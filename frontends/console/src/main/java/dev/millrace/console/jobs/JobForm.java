@@ -116,7 +116,7 @@ public final class JobForm {
     String split = form.optional("split").orElse("auto");
     if (form.checked("each") && !split.equals("auto") && !split.equals("whole")) {
       throw invalid(
-          "way to cut: with one output for each input no file is cut: choose the first way");
+          "Files aren’t split when each has its own result. Set “Split input” to “Automatically”");
     }
     Program.Cut cut =
         switch (form.checked("each") ? "whole" : split) {
@@ -162,14 +162,14 @@ public final class JobForm {
 
   private static Unit unit(String word, String record) {
     if (!record.isEmpty()) {
-      throw invalid(
-          "record: the input is not cut between records: choose that, or empty the field");
+      throw invalid("Choose a “By record” option under “Split input”, or clear the record marker");
     }
     return Stream.of(Unit.values())
         .filter(unit -> unit.name().equalsIgnoreCase(word))
         .findFirst()
         .orElseThrow(() ->
-            invalid("way to cut '" + Text.printable(word) + "': unknown: choose one of the list"));
+            invalid(
+                "split mode '" + Text.printable(word) + "': unknown: choose one from the list"));
   }
 
   /// Reads a number of lines from a field. An empty field means 0.
@@ -177,7 +177,10 @@ public final class JobForm {
     String text = form.optional(field).orElse("0").strip();
     if (!text.matches("\\d{1,9}")) {
       throw invalid(
-          field + " '" + Text.printable(text) + "': not a number of lines: write one, such as 4");
+          field
+              + " '"
+              + Text.printable(text)
+              + "': not a number of lines: enter a number, such as 4");
     }
     return Integer.parseInt(text);
   }
@@ -219,7 +222,7 @@ public final class JobForm {
             .map(Location::parse)
             .toList();
     if (inputs.isEmpty()) {
-      throw invalid("input: none given: select a file or a folder");
+      throw invalid("Select at least one input file or folder");
     }
     List<ObjectRef> files = new ArrayList<>();
     List<String> labels = new ArrayList<>();

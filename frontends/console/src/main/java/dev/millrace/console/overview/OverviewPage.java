@@ -72,7 +72,8 @@ public final class OverviewPage {
         .get(
             "/last-backup",
             request -> request.fragment("overview/backup", BackupPages.status(request)));
-    routes.get("/recent-files", request -> request.fragment("overview/recent", RecentFiles.of(request)));
+    routes.get(
+        "/recent-files", request -> request.fragment("overview/recent", RecentFiles.of(request)));
     routes.get("/network", request -> request.page("overview/network", ""));
     routes.get(
         "/live/overview", request -> request.fragment("overview/state", view(request, live)));

@@ -59,7 +59,10 @@ public final class SharePages {
         "GET", template, request -> new SharePages(access, request).answer(SharePages::get));
     routes.open(
         "POST", template, request -> new SharePages(access, request).answer(SharePages::unlock));
-    routes.open("GET", template + "/thumbnail", request -> new SharePages(access, request).answer(it -> it.thumbnail(images)));
+    routes.open(
+        "GET",
+        template + "/thumbnail",
+        request -> new SharePages(access, request).answer(it -> it.thumbnail(images)));
     routes.open(
         "PUT",
         template + "/{name}",
@@ -96,7 +99,8 @@ public final class SharePages {
     Optional<Long> planFrom = request.query().number("plan");
     if (link.inbox().isPresent() && (acceptsHtml() || LinkPreviews.sent(exchange))) {
       request.page(
-          "share/upload", new Shared.Upload(url(), sender(link), link.about(), link.inbox().get().allowance()));
+          "share/upload",
+          new Shared.Upload(url(), sender(link), link.about(), link.inbox().get().allowance()));
     } else if (planFrom.isPresent()) {
       String name = Shared.name(link.about(), path);
       sendPlan(

@@ -28,7 +28,8 @@ public record Shared(
   public record Locked(String url, String problem) {}
 
   /// The page of an upload link.
-  public record Upload(String url, String sender, PublicLinks.About about, LinkOperations.Allowance allowance) {}
+  public record Upload(
+      String url, String sender, PublicLinks.About about, LinkOperations.Allowance allowance) {}
 
   public String name() {
     return name(about, path);
@@ -54,8 +55,11 @@ public record Shared(
 
   /// Returns the URL of a file's thumbnail, if it is an image and the link has no download limit.
   public Optional<String> thumbnailOf(PublicLinks.Entry entry) {
-    return about.limit().isEmpty() && entry.sizeBytes() > 0 && Preview.converts(name(about, entry.path()))
- ? Optional.of(Url.of(url + "/thumbnail", "path", entry.path())) : Optional.empty();
+    return about.limit().isEmpty()
+            && entry.sizeBytes() > 0
+            && Preview.converts(name(about, entry.path()))
+        ? Optional.of(Url.of(url + "/thumbnail", "path", entry.path()))
+        : Optional.empty();
   }
 
   public String parentPage() {

@@ -45,11 +45,11 @@ final class OptionLabelsTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "a: it can't be cut: add --split whole|a: it can't be cut: choose “Don’t cut files into parts”",
-        "a: b: add --ok-status 0,1 if so|a: b: write 0,1 under “Exit statuses that mean success” if so",
+        "a: it can't be cut: add --split whole|a: it can't be cut: choose “Don’t split files”",
+        "a: b: add --ok-status 0,1 if so|a: b: enter 0,1 under “Success exit codes” if so",
         "sql: it is full: allow more with --scratch|sql: it is full: ask an administrator to run it with a higher limit",
         "a: b: check the name, or ship it with --ship FILE|a: b: check the name",
-        "a: add --answer x=1 (one) or --answer x=2|a: write under “Answers about the files”: x=1 (one) or x=2"
+        "a: add --answer x=1 (one) or --answer x=2|a: enter under “File format answers”: x=1 (one) or x=2"
       })
   void adviceNamesWhatThePageHas(String message, String expected) {
     assertThat(shown(message)).isEqualTo(expected);

@@ -20,7 +20,7 @@ class SafetyTest {
   @CsvSource({
     "3, 0, 0, 0, false, ok, Your files are safe",
     "1, 0, 0, 0, false, plain, on one machine",
-    "3, 0, 0, 0, true, plain, counting",
+    "3, 0, 0, 0, true, plain, Checking file copies",
     "3, 0, 0, 5, false, warn, some copies are missing",
     "3, 0, 2, 5, true, warn, at risk",
     "3, 1, 2, 5, true, bad, can’t be read"

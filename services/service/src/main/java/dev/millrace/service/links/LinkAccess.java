@@ -88,7 +88,13 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
   @Override
   public Optional<String> sharedByFullName() {
-    return about().sharedBy().map(name -> new AccountOperations.OfUser(Optional.of(name))).flatMap(user -> Refusals.hidingNames(() -> handlers.call(Caller.HOME, SignInOperations.GET_PROFILE, user)).fullName());
+    return about()
+        .sharedBy()
+        .map(name -> new AccountOperations.OfUser(Optional.of(name)))
+        .flatMap(user ->
+            Refusals.hidingNames(
+                    () -> handlers.call(Caller.HOME, SignInOperations.GET_PROFILE, user))
+                .fullName());
   }
 
   @Override
@@ -132,12 +138,15 @@ final class LinkAccess implements PublicLinks.OpenLink {
   @Override
   public PublicLinks.PreviewSource preview(String path) {
     if (link.terms().limit().isPresent()) {
-      throw new MillraceException(ErrorCode.ACCESS_DENIED, "preview: not available for a link with a download limit: download the file");
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "preview: not available for a link with a download limit: download the file");
     }
     ObjectRef ref = ref(path);
     ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
     audit("link-view", path);
-    return new PublicLinks.PreviewSource(info, (range, sink) -> write(out -> files.get(info.ref(), range, out), sink));
+    return new PublicLinks.PreviewSource(
+        info, (range, sink) -> write(out -> files.get(info.ref(), range, out), sink));
   }
 
   private ObjectRef ref(String path) {

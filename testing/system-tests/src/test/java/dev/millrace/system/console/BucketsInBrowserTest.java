@@ -76,7 +76,7 @@ final class BucketsInBrowserTest {
     window.open("/files/photos");
     window.select("cat.txt");
     window.press("Delete");
-    window.see("Delete cat.txt for good?");
+    window.see("Delete cat.txt permanently?");
     window.check("delete-for-good");
     window.press("Delete permanently");
     window.see("This folder is empty");

@@ -75,7 +75,7 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     window.press("Rename");
     window.fill("New name", "January");
     window.press("Rename");
-    window.see("1 link follows");
+    window.see("1 link now points to the new name");
     window.select("January");
     window.select("notes.txt");
     window.press("Delete");
@@ -99,7 +99,7 @@ final class FileLifeInBrowserTest extends AbstractConsoleTest {
     window.see("Files outside the trash aren’t affected");
     window.checkBothWidths("empty-trash");
     window.press("Empty trash");
-    window.see("Deleted 1 file for good");
+    window.see("Permanently deleted 1 file");
     window.see("The trash is empty");
   }
 
