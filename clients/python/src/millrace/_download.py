@@ -72,7 +72,7 @@ class Folder:
 
 
 def _refused(key: str, why: str) -> MillraceError:
-    return MillraceError("INVALID_KEY", f"{key!r}: {why}: get it by itself, under another name")
+    return MillraceError("INVALID_KEY", f"{key!r}: {why}: download it separately under another name")
 
 
 def open_part(part: Path, target: Path) -> BinaryIO:
@@ -82,7 +82,7 @@ def open_part(part: Path, target: Path) -> BinaryIO:
     except FileNotFoundError:
         return part.open("ab")
     if not stat.S_ISREG(mode):
-        raise MillraceError("INVALID_KEY", f"{target}: not an ordinary file, so it is not replaced: name another")
+        raise MillraceError("INVALID_KEY", f"{target}: not an ordinary file, so it is not replaced: use another path")
     mode = mode & 0o777 | stat.S_IRUSR | stat.S_IWUSR
     file = open(part, "ab", opener=lambda path, flags: os.open(path, flags, mode))  # noqa: SIM115 - it is returned
     with contextlib.suppress(OSError):  # some file systems have no modes
@@ -93,7 +93,7 @@ def open_part(part: Path, target: Path) -> BinaryIO:
 def download(http: Http, entry: Entry, target: Path, bar: Bar) -> None:
     """Replaces `target` when all bytes are there. A file with an MD5 continues where an earlier call ended."""
     if entry.is_link:
-        raise MillraceError("INVALID_KEY", f"{entry.name!r}: it is a symbolic link: get the file that it names")
+        raise MillraceError("INVALID_KEY", f"{entry.name!r}: it is a symbolic link: get the file it points to")
     identity = hashlib.sha256(f"{entry.name} {entry.version} {target.name}".encode(errors="replace")).hexdigest()
     part = target.with_name(f".millrace-{identity[:24]}.part")
     before = bar.done

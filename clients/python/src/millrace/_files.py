@@ -189,7 +189,7 @@ class Reader(io.RawIOBase):
             if response.headers.get("x-millrace-version") != self._entry.version:
                 raise _wrong_response(name)
             if part and not response.headers.get("Content-Range", "").startswith(f"bytes {start}-"):
-                raise MillraceError("CONFIGURATION", f"{name}: its range was ignored: check any proxy on the way")
+                raise MillraceError("CONFIGURATION", f"{name}: its range was ignored: check your HTTP proxies")
             # The last block waits for the end of the answer, which frees the connection for the next request.
             left, last = self._end - start, b""
             for block in response.iter_bytes():
@@ -199,7 +199,7 @@ class Reader(io.RawIOBase):
                 else:
                     last += block
         if left != 0:
-            raise MillraceError("INCOMPLETE_BODY", f"{name}: the answer and the file differ in length: try again")
+            raise MillraceError("INCOMPLETE_BODY", f"{name}: the response has the wrong length: try again")
         yield last
 
     def _disconnect(self) -> None:

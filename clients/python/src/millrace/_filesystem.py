@@ -128,7 +128,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
     def cp_file(self, path1: str, path2: str, **_: Any) -> None:
         source, target = self._name(path1), self._name(path2)
         if source == target:
-            raise shutil.SameFileError(f"{source}: it is its own target: name another")
+            raise shutil.SameFileError(f"{source}: the source and target are the same: choose another target")
         if self.info(path1)["type"] == "file":
             self._http.call("POST", "/copy", json={"source": source._asdict(), **target._asdict()})
 
@@ -139,7 +139,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
             plan.copy(path1, path2, recursive=recursive, maxdepth=maxdepth, on_error="raise")
             targets = set(plan.targets.values())
             if len(targets) < len(plan.targets) or targets & plan.targets.keys():
-                raise shutil.SameFileError(f"{path2}: one moved file would replace another: name another target")
+                raise shutil.SameFileError(f"{path2}: one moved file would replace another: choose another target")
             for source, target in plan.targets.items():
                 self.cp_file(source, target)
                 self.rm_file(source)
@@ -170,7 +170,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         if mode not in ("wb", "xb", "ab", "w+b", "wb+"):
             raise ValueError(f"mode {mode!r}: choose from r, w, x and a")
         if mode == "xb" and self.exists(path):
-            raise FileExistsError(errno.EEXIST, f"{name}: it exists: choose another name")
+            raise FileExistsError(errno.EEXIST, f"{name}: it already exists: choose another name")
         condition = {} if "w" in mode else _upload.ABSENT
         writer = Writer(self._http, name, condition)
         if mode == "ab":

@@ -38,7 +38,7 @@ def server_address(text: str) -> str:
     except ValueError:
         url, port = urllib.parse.urlsplit(""), None
     if not url.hostname or url.scheme not in ("", "http", "https") or url.query or url.username:
-        raise MillraceError("INVALID_ARGUMENT", "server address: not valid: write it as https://HOST:PORT")
+        raise MillraceError("INVALID_ARGUMENT", "server address: not valid: use the form https://HOST:PORT")
     scheme = "http" if url.scheme == "http" and _is_loopback(url.hostname) else "https"
     host = f"[{url.hostname}]" if ":" in url.hostname else url.hostname
     port = port or ({"http": 80, "https": 443}[scheme] if url.scheme else _USUAL_PORT)
@@ -163,7 +163,7 @@ class Http:
         except (ValueError, KeyError, TypeError):
             return MillraceError(
                 "UNAVAILABLE" if response.status_code in (502, 503, 504) else "CONFIGURATION",
-                f"server {self.server}: status {response.status_code} is not an answer from Millrace: "
+                f"server {self.server}: status {response.status_code} did not come from Millrace: "
                 "check the address, and any proxy on the way",
             )
         if code == "UNAUTHENTICATED" and not self.token and "/sign-in" not in response.request.url.path:

@@ -16,7 +16,7 @@ class Name(NamedTuple):
     def parse(cls, text: str) -> "Name":
         bucket, _, key = text.removeprefix("mr://").partition("/")
         if not re.fullmatch(r"\.?[A-Za-z0-9][A-Za-z0-9._-]*", bucket):
-            raise MillraceError("INVALID_BUCKET_NAME", f"{text!r}: it names no bucket: write mr://BUCKET/KEY")
+            raise MillraceError("INVALID_BUCKET_NAME", f"{text!r}: the bucket is missing: use mr://BUCKET/KEY")
         try:
             key.encode()
         except UnicodeEncodeError:

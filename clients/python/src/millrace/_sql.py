@@ -92,7 +92,7 @@ class Result:
 
     def _require(self, needed: str) -> None:
         if self.format != needed:
-            raise MillraceError("INVALID_ARGUMENT", f"result: it is {self.format}: ask with format={needed!r}")
+            raise MillraceError("INVALID_ARGUMENT", f"result: it is {self.format}: query with format={needed!r}")
 
 
 def _intervals(cells: list[bytes | None]) -> Any:
@@ -173,7 +173,7 @@ def _typed(value: Any) -> tuple[str, str | None]:
             return "UUID", str(value)
         case bytes():
             return "BLOB", "".join(f"\\x{byte:02x}" for byte in value)
-    raise TypeError(f"{value!r} can't be a parameter: give a text, a number, a date or a time, or a list of them")
+    raise TypeError(f"{value!r} can't be a parameter: use a string, a number, a date or a time, or a list of them")
 
 
 class Query:

@@ -56,7 +56,7 @@ class StoredMap:
     def load(self) -> tuple[Batch, list[CallJob]]:
         """Its calls, and the jobs that have results or still run, oldest first."""
         if (version := self.description["python"]).removesuffix(_FORMAT) != _calls._VERSION:
-            raise MillraceError("PRECONDITION_FAILED", f"map {self.id}: Python {version} began it: use that version")
+            raise MillraceError("PRECONDITION_FAILED", f"map {self.id}: Python {version} started it: use that version")
         shipped = {name: Payload(digest) for name, digest in self.description["shipped"].items()}
         batch = Batch.read(self.store.read(shipped["calls"].digest), shipped)
         if self.description["refused"]:

@@ -16,7 +16,7 @@ def size_bytes(name: str, size: float | str | None) -> int | None:
         return int(size)
     found = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGTP]?)I?B?", str(size).strip().upper())
     if not found or ("." in found[1] and not found[2]):
-        raise MillraceError("INVALID_ARGUMENT", f"{name}={size!r}: not a size: give bytes, or write '512M' or '2G'")
+        raise MillraceError("INVALID_ARGUMENT", f"{name}={size!r}: not a size: use a byte count, '512M' or '2G'")
     return int(decimal.Decimal(found[1]) * 1024 ** " KMGTP".index(found[2]))
 
 
@@ -25,5 +25,5 @@ def duration_millis(seconds: float | str | None) -> int | None:
         return None if seconds is None else round(seconds * 1000)
     found = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([a-z]*)", seconds.strip())
     if not found or found[2] not in _MILLIS:
-        raise MillraceError("INVALID_ARGUMENT", f"seconds={seconds!r}: not a duration: write 90, '10min' or '2h'")
+        raise MillraceError("INVALID_ARGUMENT", f"seconds={seconds!r}: not a duration: use 90, '10min' or '2h'")
     return round(float(found[1]) * _MILLIS[found[2]])

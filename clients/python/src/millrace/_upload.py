@@ -97,7 +97,7 @@ class _Source:
                 block = file.read(min(BLOCK_BYTES, self.size - offset))
                 offset += len(block)
                 if not block or (offset == self.size and self.has_changed()):
-                    raise MillraceError("INPUT_CHANGED", f"{self.path}: it changed while it was read: put it again")
+                    raise MillraceError("INPUT_CHANGED", f"{self.path}: it changed while being read: upload it again")
                 yield block
 
 

@@ -168,7 +168,7 @@ final class ClusterBootstrap {
       for (BucketName bucket : AutoPolicy.adopt(catalog)) {
         if (!BucketName.SYSTEM.contains(bucket)) {
           say.accept(
-              "bucket '%s' now has the policy auto: its files get up to three copies as machines join"
+              "bucket '%s' now has the auto policy: its files get up to three copies as machines join"
                   .formatted(bucket));
         }
       }

@@ -203,7 +203,7 @@ public final class HomeAccess implements NodeAccess {
       if (new GatewayDiscovery(folder, waiting.told()).hasLeader()) {
         throw new MillraceException(
             ErrorCode.PRECONDITION_FAILED,
-            "cluster: a majority of its masters works, and a recovery would split it: start this node with 'millrace up'");
+            "cluster: a quorum of masters is still running, so a recovery would split the cluster: start this node with 'millrace up'");
       }
       LogSetup.toFile(folder);
       IdSource ids = new IdSource(clock, new SecureRandom());

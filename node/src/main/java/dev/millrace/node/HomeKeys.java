@@ -40,7 +40,7 @@ public final class HomeKeys {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.KEY_MISSING,
-                "master key file %s: it is missing, and nothing in this home can be read without it: put it back, or set %s"
+                "master key file %s: it is missing, and nothing in this home can be read without it: restore it, or set %s"
                     .formatted(home.masterKeys(), VARIABLE)));
   }
 

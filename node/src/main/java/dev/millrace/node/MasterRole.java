@@ -53,8 +53,8 @@ final class MasterRole implements AutoCloseable {
 
   private static final Problem KEEP_KEYS =
       new Problem(
-          "no one can read the files without the master keys",
-          "keep a copy of the folders 'keys' and 'cluster' of a master's home in another place, and renew it after 'millrace key rotate'",
+          "the files can't be read without the master keys",
+          "back up the 'keys' and 'cluster' folders from a master's home, and update that backup after 'millrace key rotate'",
           true);
 
   private final NodeContext context;

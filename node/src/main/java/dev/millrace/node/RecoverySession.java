@@ -55,9 +55,9 @@ final class RecoverySession implements AutoCloseable {
     this.time = new HomeTime(home, clock);
     this.kept =
         (Files.exists(home.catalog())
-                ? "the replaced catalog is kept ('millrace catalog undo' puts it back); "
+                ? "the replaced catalog is kept (use 'millrace catalog undo' to return to it); "
                 : "")
-            + "chunks that the new one does not know are kept for a day";
+            + "chunks that aren't in the new catalog are kept for a day";
     MasterKeys keys = HomeKeys.existing(home, random);
     Disks disks =
         closer.add(

@@ -150,7 +150,7 @@ public final class HttpServer implements AutoCloseable {
       }
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "address %s:%s: can't be bound: %s: choose another port, or stop the program that uses it"
+          "address %s:%s: can't listen on it: %s: choose another port, or stop the program that uses it"
               .formatted(config.bind(), config.port(), cause.getMessage()),
           e);
     }

@@ -126,7 +126,7 @@ public final class Query {
   private static MillraceException notNumber(String name, String text, long least, long most) {
     return invalid(
         name,
-        "'%s' is not a whole number from %s to %s: write one"
+        "'%s' is not a whole number from %s to %s: use a number in that range"
             .formatted(Text.printable(text), least, most));
   }
 

@@ -100,7 +100,7 @@ public final class EachNames {
             : outputs.size() + " outputs whose inputs are gone";
     return removed
         ? "removed " + what + ": " + listed(outputs)
-        : "kept " + what + ": " + listed(outputs) + ": --prune removes such outputs";
+        : "kept " + what + ": " + listed(outputs) + ": use --prune to remove them";
   }
 
   /// The first paths, and the number of the others, for a message.

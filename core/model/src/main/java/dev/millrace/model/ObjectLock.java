@@ -50,7 +50,7 @@ public record ObjectLock(Optional<Retention> retention, boolean legalHold) {
     String why =
         legalHold || retention.isEmpty()
             ? "it is under a legal hold: nothing was changed; remove the hold with an S3 client"
-            : "it is locked until %s: nothing was changed; wait until then"
+            : "it is locked until %s: nothing was changed; try again after the lock expires"
                 .formatted(Instant.ofEpochMilli(retention.get().untilMillis()));
     return new MillraceException(
         ErrorCode.OBJECT_LOCKED, Text.printable(version.toString()) + ": " + why);

@@ -174,10 +174,11 @@ public record ProgramSettings(
   private static void checkVariable(String name, String value) {
     String what = "variable '" + Text.printable(name) + "'";
     if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
-      throw invalid(what + ": not a name: use letters, digits and _, and begin with no digit");
+      throw invalid(
+          what + ": invalid name: use letters, digits and _, and don't start with a digit");
     }
     if (name.startsWith("MILLRACE_")) {
-      throw invalid(what + ": Millrace sets the names that begin with MILLRACE_: choose another");
+      throw invalid(what + ": names that start with MILLRACE_ are reserved: choose another");
     }
     if (value.indexOf('\0') >= 0) {
       throw invalid(what + ": its value has a NUL character: remove it");
@@ -186,7 +187,7 @@ public record ProgramSettings(
 
   private static void checkStatus(int status) {
     if (status < 0 || status > MAX_STATUS) {
-      throw invalid("exit status " + status + ": no command ends with it: name one from 0 to 255");
+      throw invalid("exit status " + status + ": out of range: use a number from 0 to 255");
     }
   }
 
@@ -332,7 +333,7 @@ public record ProgramSettings(
       String[] parts = variable.split("=", 2);
       if (parts.length < 2) {
         throw invalid(
-            "variable '" + Text.printable(variable) + "': it has no value: write NAME=VALUE");
+            "variable '" + Text.printable(variable) + "': it has no value: use NAME=VALUE");
       }
       variables.put(parts[0], parts[1]);
     }
@@ -344,7 +345,7 @@ public record ProgramSettings(
     List<String> words = typed.map(list -> List.of(list.split(",", -1))).orElse(List.of());
     if (!words.stream().allMatch(word -> word.strip().matches("\\d{1,9}"))) {
       throw invalid(
-          "exit statuses '%s': not a list of numbers: write one such as 0,1"
+          "exit statuses '%s': not a list of numbers: use a value such as 0,1"
               .formatted(Text.printable(typed.orElse(""))));
     }
     return withOkStatuses(words.stream().map(String::strip).map(Integer::valueOf).toList());

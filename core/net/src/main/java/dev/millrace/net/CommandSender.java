@@ -122,7 +122,7 @@ public final class CommandSender {
         ? last
         : new MillraceException(
             ErrorCode.TIMEOUT,
-            "catalog: the answer to a change was lost (%s): check whether the change was made, then try again"
+            "catalog: the response to a change was lost (%s): check whether the change was made, then try again"
                 .formatted(last.getMessage()),
             last);
   }

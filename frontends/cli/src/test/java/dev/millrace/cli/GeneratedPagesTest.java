@@ -129,7 +129,7 @@ final class GeneratedPagesTest {
     assertThat(shell.run("completion", "names", "mr:").out()).isEqualTo("mr://lab/\nmr://logs/\n");
     assertThat(shell.run("completion", "jobs").out()).isEmpty();
     assertThat(shell.run("completion", "powershell").err())
-        .contains("unexpected argument 'powershell': write bash or zsh");
+        .contains("unexpected argument 'powershell': use bash or zsh");
   }
 
   @Test

@@ -419,7 +419,8 @@ public final class MemoryJobs implements Jobs {
     JobInfo job = progress(id).job();
     if (!repaired) {
       throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED, "job " + id + ": nothing of it was kept: run it again");
+          ErrorCode.PRECONDITION_FAILED,
+          "job " + id + ": none of its task results were kept: run it again");
     }
     JobProgress succeeded =
         progress(job.spec(), id, JobState.SUCCEEDED, Optional.empty(), Optional.empty(), 1);

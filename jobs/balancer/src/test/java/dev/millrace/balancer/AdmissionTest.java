@@ -56,7 +56,7 @@ final class AdmissionTest {
     assertRefused(
         request("count", List.of(), List.of(), "files"),
         ErrorCode.INVALID_ARGUMENT,
-        "none given: name at least one");
+        "none given: specify at least one");
     assertRefused(
         request("count", one, List.of(), "files"), ErrorCode.INVALID_ARGUMENT, "0 for 1 inputs");
     assertRefused(
@@ -71,7 +71,7 @@ final class AdmissionTest {
     assertRefused(
         request("count", one, List.of("in"), ".results"),
         ErrorCode.INVALID_BUCKET_NAME,
-        "belongs to Millrace");
+        "is reserved for Millrace");
     assertRefused(
         new JobRequest(
             new Program.Instruction("count", List.of()),

@@ -175,7 +175,7 @@ final class FilesJobsTest {
         .isInstanceOfSatisfying(
             MillraceException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
-        .hasMessageContaining("job: inputs: 2 are more than the 1 that 'split' takes");
+        .hasMessageContaining("job: inputs: 2 were given, but the limit is 1 for 'split'");
   }
 
   @Test
@@ -185,7 +185,7 @@ final class FilesJobsTest {
         .isInstanceOfSatisfying(
             MillraceException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
-        .hasMessageContaining("files need a prefix");
+        .hasMessageContaining("needs an output folder");
     fixture.awaitEnd(submit(split(), "a//", input));
     assertThat(published("a")).isEqualTo(Map.of("//xaa", "x"));
   }

@@ -101,13 +101,13 @@ final class GroupsFinder {
   /// The reason why a group can't be divided, if there is one.
   private Optional<String> rejection(Path part, boolean inLeaf) {
     if (CgroupsV2.available(part).isEmpty()) {
-      return Optional.of("the group " + part + " has no controllers");
+      return Optional.of("the cgroup " + part + " has no controllers");
     }
     if (!usable(part)) {
-      return Optional.of("the group " + part + " belongs to another user");
+      return Optional.of("the cgroup " + part + " belongs to another user");
     }
     return !inLeaf && facts.systemd() && !delegated(part)
-        ? Optional.of("the group " + part + " belongs to systemd and was not delegated")
+        ? Optional.of("the cgroup " + part + " belongs to systemd and was not delegated")
         : Optional.empty();
   }
 

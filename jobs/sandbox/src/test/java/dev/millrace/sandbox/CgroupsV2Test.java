@@ -191,7 +191,7 @@ final class CgroupsV2Test {
     ControlGroups groups = open(facts());
     assertThat(groups.controllers()).isEmpty();
     assertThat(groups.detail())
-        .isEqualTo("the group " + own + " belongs to systemd and was not delegated; no such luck");
+        .isEqualTo("the cgroup " + own + " belongs to systemd and was not delegated; no such luck");
     assertThat(groups.remedy()).contains("Delegate=yes");
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).isEmpty();
     assertThat(temp.resolve("noted")).doesNotExist();
@@ -256,7 +256,7 @@ final class CgroupsV2Test {
     write(own.resolve("cgroup.controllers"), "\n");
     ControlGroups none = open(facts());
     assertThat(none.controllers()).isEmpty();
-    assertThat(none.detail()).isEqualTo("the group " + own + " has no controllers; no such luck");
+    assertThat(none.detail()).isEqualTo("the cgroup " + own + " has no controllers; no such luck");
   }
 
   @Test

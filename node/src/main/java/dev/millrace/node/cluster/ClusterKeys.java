@@ -177,7 +177,7 @@ public final class ClusterKeys {
       if (!others.hasNext()) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
-            "master key %s: this master missed it, and no node that has it answers: start the other masters"
+            "master key %s: this master missed it, and none of the nodes that have it is responding: start the other masters"
                 .formatted(recorded.number()));
       }
       NodeId other = others.next().id();
@@ -201,7 +201,8 @@ public final class ClusterKeys {
       List<Member> masters = view.map().with(Role.MASTER);
       if (2 * masters.stream().map(Member::id).filter(reached::contains).count()
           <= masters.size()) {
-        throw refusal("no majority of the masters got the new key: start those that are lost");
+        throw refusal(
+            "the new key didn't reach a quorum of masters: start the masters that are down");
       }
       register.useKey(key);
       use(key);

@@ -88,7 +88,7 @@ final class UndoAccountTest extends AbstractS3LabTest {
     assertThat(run(0, undo + " --dry-run")).contains("would restore 5 objects");
     assertThat(text("anna/d/twice")).isEqualTo("bad");
     assertThat(run(0, undo))
-        .contains("restored 5 objects", "anna/d/new: it has no version", "left 2", "--delete")
+        .contains("restored 5 objects", "anna/d/new: it has no version", "kept 2", "--delete")
         .contains("anna/d/own: the audit log doesn't record");
     assertThat(List.of("twice", "deleted", "s3", "moved", "berts", "between", "own"))
         .map(name -> text("anna/d/" + name))

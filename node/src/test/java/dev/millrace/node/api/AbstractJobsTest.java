@@ -99,7 +99,7 @@ abstract class AbstractJobsTest {
         .extracting(e -> e.code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(failureOf(() -> jobs.submit(request("split", List.of(), "x/", "text", "small"))))
-        .hasMessageContaining("more than the 1 that 'split' takes");
+        .hasMessageContaining("the limit is 1 for 'split'");
   }
 
   @Test

@@ -32,7 +32,7 @@ final class BackupGetTest {
     assertThat(shell.ok("backup ls usb lab/ --at 2999-01-01T00:00:00 --json KEY"))
         .containsPattern("\"sizeBytes\": ?7");
     assertThat(shell.fails("backup ls usb lab/ --at 2001-01-01T00:00:00"))
-        .contains("no snapshot is that old");
+        .contains("there is no snapshot that old");
     shell.ok("quota lab --size 13B --files 1");
     assertThat(shell.fails("put pulse lab/more")).contains("quota");
     assertThat(shell.ok("backup get usb lab/d/ -o mr://lab/back --snapshot " + monday))

@@ -191,7 +191,7 @@ final class BackupRecoveryTest {
     Files.writeString(temp.resolve("short/millrace.toml"), "compute.keep-results = 7\n");
     assertThat(shell.ok("backup restore usb KEY --home short")).contains("the backup had 365");
     assertThat(shell.ok("backup resume --dry-run --home short"))
-        .contains("bucket 'lab': its keep rule ends 1 of its versions");
+        .contains("bucket 'lab': its keep rule expires 1 of its versions");
     assertThat(shell.ok("backup status --home short")).contains("paused");
   }
 
@@ -284,7 +284,7 @@ final class BackupRecoveryTest {
     shell.ok("backup verify");
     assertThat(shell.ok("backup status"))
         .contains("disk blue: the last good", "disk first: the last good");
-    assertThat(shell.ok("health")).contains("all data was last read back by");
+    assertThat(shell.ok("health")).contains("all data was last verified by");
 
     String newKey = shell.ok("backup new-key usb");
     assertThat(shell.ok("backup run")).contains("encrypted under the new recovery key");

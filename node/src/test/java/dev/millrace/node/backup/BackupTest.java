@@ -274,7 +274,7 @@ final class BackupTest {
     byte[] bytes = Files.readAllBytes(segment);
     bytes[4 << 20] ^= 1;
     Files.write(segment, bytes);
-    assertThat(shell.fails("backup run")).contains("it lacks 1 chunks");
+    assertThat(shell.fails("backup run")).contains("except for 1 chunks");
     assertThat(shell.ok("backup status")).contains("none has succeeded yet");
     assertThat(shell.fails("backup get usb lab/ -o out"))
         .contains("patients/large: the backup lacks", "got 3 files");

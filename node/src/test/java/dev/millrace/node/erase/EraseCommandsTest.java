@@ -60,7 +60,7 @@ final class EraseCommandsTest {
     assertThat(run(2, "erase ward/in/a.csv")).contains("--yes");
     assertThat(run(1, "erase --yes ward/in")).contains("end a folder with '/'");
     assertThat(run(0, "erase --dry-run ward/in/a.csv"))
-        .contains("a log of", "local input", "the analysis of", "--mixed destroys");
+        .contains("a log of", "local input", "the analysis of", "--mixed to destroy");
     assertThat(run(0, "erase --yes ward/in/a.csv"))
         .contains("ward/both/report.json", "can still be read", "audit log")
         .doesNotContain("erased");
@@ -152,15 +152,15 @@ final class EraseCommandsTest {
     run(0, "share ward/in/a.csv");
     assertThat(run(0, "mv ward/in/a.csv ward/a.csv"))
         .containsOnlyOnce("share revoke")
-        .contains("to ward/in/a.csv: it stays");
+        .contains("to ward/in/a.csv: it still points");
     assertThat(run(0, "rm -r ward/in"))
         .containsOnlyOnce("share revoke")
-        .contains("to ward/in/: it stays");
+        .contains("to ward/in/: it still points");
     assertThat(run(0, "share ls")).doesNotContain("active");
     run(0, "put b.csv ward/in/a.csv");
     assertThat(run(0, "share ls")).doesNotContain("suspended");
     assertThat(run(0, "mv -r ward/in ward/out"))
-        .contains("to ward/in/: it stays", "to ward/in/a.csv: it stays");
+        .contains("to ward/in/: it still points", "to ward/in/a.csv: it still points");
   }
 
   @Test

@@ -79,7 +79,7 @@ final class EraseInSnapshotsTest {
     String before = shell.snapshot();
     inNode(node -> node.files().destroy(node.files().stat(Lab.ref("lab/both")).ref()));
     assertThat(shell.ok("erase --yes lab/adams"))
-        .contains("--mixed destroys", "result lab/both: only in backups")
+        .contains("--mixed to destroy", "result lab/both: only in backups")
         .doesNotContain("erased lab/adams");
     shell.snapshot();
     assertThat(contents(before)).containsExactlyInAnyOrder("baker", "adams\nbaker");

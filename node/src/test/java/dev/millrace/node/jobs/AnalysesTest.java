@@ -152,7 +152,7 @@ final class AnalysesTest {
     assertThat(rows.get(2).split(",", -1)[area]).isEqualTo("5");
 
     Lab.put(anna, "anna/study/cohort.csv", "my patients");
-    assertThat(run(0, "analyse mr://anna/in/ward/ -o mr://anna/study/")).contains("which stays");
+    assertThat(run(0, "analyse mr://anna/in/ward/ -o mr://anna/study/")).contains("unrelated file");
     assertThat(Lab.get(anna, Lab.ref("anna/study/cohort.csv"))).isEqualTo("my patients");
     var result = new OfResults(List.of(new OfResult(ANNA, new ObjectKey("study/all"))));
     assertThat(anna.call(SUMMARISE_ANALYSES, result).byResult()).containsOnlyKeys("anna/study/all");

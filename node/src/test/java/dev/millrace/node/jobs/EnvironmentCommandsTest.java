@@ -169,7 +169,7 @@ final class EnvironmentCommandsTest {
     HomeCommands.run(work, "environments add lab " + shell.folder.resolve("four"), 0);
     assertThat(HomeCommands.run(work, "run --environment lab - --exec cat", 0)).isEqualTo("home\n");
     assertThat(HomeCommands.run(work, "run --environment lab - --unsandboxed --exec cat", 1))
-        .contains("leave out --unsandboxed");
+        .contains("omit --unsandboxed");
     HomeCommands.run(work, "environments rm lab", 0);
     HomeCommands.run(work, "versions .programs/environments/lab", 1);
   }

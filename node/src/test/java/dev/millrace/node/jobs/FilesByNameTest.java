@@ -159,7 +159,7 @@ final class FilesByNameTest {
     String in = " mr://lab/open/in/";
     assertThat(run(1, "run --exec cat --with mr://lab/open/none/" + in)).contains("open/none/");
     assertThat(run(1, "run --exec cat --with mr://lab/open/none" + in)).contains("open/none");
-    assertThat(run(2, "run --exec cat --with reference" + in)).contains("store it first");
+    assertThat(run(2, "run --exec cat --with reference" + in)).contains("upload the file first");
     assertThat(run(2, "run --with mr://lab/open/in/ count" + in)).contains("only with --exec");
     assertThat(run(2, "run --as-file --split lines --exec cat" + in))
         .contains("passed as a whole file");

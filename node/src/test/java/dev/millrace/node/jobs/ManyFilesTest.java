@@ -157,13 +157,15 @@ final class ManyFilesTest {
     put("raw/x", "1");
     put("more/x", "2");
 
-    assertThat(run(2, "run --each sort in -o in")).contains("would be input and output");
-    assertThat(run(2, "run --each sort in/x -o in")).contains("would be input and output");
-    assertThat(run(2, "run sort in -o in/all")).contains("would be input and output");
-    assertThat(run(2, "run --each sort in")).contains("name a folder");
+    assertThat(run(2, "run --each sort in -o in"))
+        .contains("would be both an input and the output");
+    assertThat(run(2, "run --each sort in/x -o in"))
+        .contains("would be both an input and the output");
+    assertThat(run(2, "run sort in -o in/all")).contains("would be both an input and the output");
+    assertThat(run(2, "run --each sort in")).contains("specify an output folder");
     assertThat(run(2, "run --each sort - -o out")).contains("standard input has no name");
     assertThat(run(1, "run --each sort mr://lab/raw/ -o mr://lab/raw/sorted/"))
-        .contains("an input of this job too");
+        .contains("also read the output as an input");
     assertThat(run(1, "run --each sort mr://lab/raw/ mr://lab/more/ -o mr://lab/out/"))
         .contains("output 'x': two inputs would write to this output");
     assertThat(folder.resolve("in/x")).hasContent("2\n1\n");
@@ -195,7 +197,7 @@ final class ManyFilesTest {
     assertThat(run(1, "run mr://lab/raw/y --exec", folder.resolve("kit/bin/pick").toString()))
         .contains("but the sandbox hides it");
     assertThat(folder.resolve("node/programs")).isNotEmptyDirectory();
-    assertThat(run(2, "run mr://lab/raw/y --exec cat --env A")).contains("write NAME=VALUE");
+    assertThat(run(2, "run mr://lab/raw/y --exec cat --env A")).contains("use NAME=VALUE");
     assertThat(run(2, "run mr://lab/raw/y --exec cat --ok-status 256")).contains("from 0 to 255");
     lab.restart();
     assertThat(folder.resolve("node/programs")).doesNotExist();

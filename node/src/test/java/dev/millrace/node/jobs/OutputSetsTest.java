@@ -107,7 +107,7 @@ final class OutputSetsTest {
 
     assertThat(shell.run(1, "run --each --prune sort ~b/in/ -o mr://lab/drop/")).contains("delete");
     assertThat(shell.run(1, "run --each --prune sort ~b/in/kept -o ~b/out/"))
-        .contains("name a folder");
+        .contains("specify a folder");
     assertThat(shell.run(2, "run --prune sort ~b/in/")).contains("only with --each");
     assertThat(shell.run(1, "run --each --prune sort ~b/typo/ -o ~b/out/")).contains("typo");
     shell.run(0, "run --each --prune sort ~b/other/ -o ~b/out/");

@@ -118,10 +118,10 @@ final class RowsTest {
       quoteCharacter = '`',
       value = {
         "1,2/3,4 | --fresh | 1 | column '1' is not a valid variable name",
-        "BASH_ENV/$(id) | --fresh | 1 | has a meaning for the shell",
+        "BASH_ENV/$(id) | --fresh | 1 | is reserved by the shell",
         "a,a/1,2 | --fresh | 1 | two columns have the same name",
         "a,b/1,2/3 | --fresh | 1 | line 3 has 1 cell for 2 names",
-        "a/\"x/y | --fresh | 1 | line 2 has a double quote",
+        "a/\"x/y | --fresh | 1 | line 2 has a misplaced double quote",
         "a | --fresh | 1 | the table has no rows",
         "a/1 | --env a=2 | 1 | both --env and --rows set it",
         "a/1 | --unpack | 1 | its runs have no input",

@@ -86,7 +86,7 @@ final class RecoveryTest {
     assertThat(report.notes().getFirst()).startsWith("the catalog has the state of ");
     assertThat(report.notes().getLast())
         .as("no catalog was replaced")
-        .isEqualTo("chunks that the new one does not know are kept for a day");
+        .isEqualTo("chunks that aren't in the new catalog are kept for a day");
     goesOn();
     // The copies go on too: what came after the restore is restored as well.
     remove(home.resolve("catalog"));

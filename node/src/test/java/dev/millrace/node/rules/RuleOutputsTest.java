@@ -246,7 +246,7 @@ final class RuleOutputsTest extends AbstractRulesTest {
                 .call(
                     RuleOperations.EDIT_RULE,
                     new RuleChange("pack", Optional.empty(), Optional.of("rita"))))
-        .hasMessageContaining("rita lacks the right");
+        .hasMessageContaining("rita doesn't have permission");
     lab.node().call(RuleOperations.EDIT_RULE, toNina);
     assertThat(settle("pack").rule().done()).isOne();
     assertThat(versions("out/")).hasSize(2);

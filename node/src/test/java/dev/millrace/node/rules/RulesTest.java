@@ -220,7 +220,7 @@ public final class RulesTest extends AbstractRulesTest {
     put("in/a", "text");
 
     lab.node().call(AccountOperations.REVOKE, rights);
-    assertBlocked("lacks the right");
+    assertBlocked("doesn't have permission");
     lab.node().call(AccountOperations.GRANT, rights);
     enableAnna(false);
     assertBlocked("disabled");
@@ -260,7 +260,7 @@ public final class RulesTest extends AbstractRulesTest {
     lab.node().files().deleteBucket(bucket);
     lab.node().files().createBucket(bucket, Optional.empty());
     put("in/a", "text");
-    assertBlocked("made again");
+    assertBlocked("recreated");
     call(RuleOperations.RESUME_RULE, "pack");
 
     var records = new Records(lab.node().catalog());

@@ -196,7 +196,7 @@ final class SqlTest {
     shell.write("~ward/own/cleaned.csv", AbstractRulesTest.TABLE);
     shell.run(0, "analyse ~ward/bed.csv -o ~ward/results/");
     assertThat(sql(0, "--csv", "select count(*) from '~ward/**.csv'"))
-        .contains("\n4\n", "left out, because an analysis wrote it");
+        .contains("\n4\n", "left out, because it is an analysis result");
     assertThat(rows("", "select count(distinct filename) from '~ward/**/cleaned.csv'"))
         .isEqualTo("2");
     assertThat(rows("", "select count(*) from '~ward/results/*.csv'")).isEqualTo("1");
@@ -305,8 +305,9 @@ final class SqlTest {
 
     assertThat(sql(1, "", "from 'missing.csv'")).contains("missing.csv", "no such file");
     assertThat(sql(1, "", "from './wards'")).contains("'./wards/'");
-    assertThat(sql(2, "-o visits.csv", "from 'visits.csv'")).contains("input and output");
-    assertThat(sql(2, "-o new.csv", "from '*.csv'")).contains("input and output");
+    assertThat(sql(2, "-o visits.csv", "from 'visits.csv'"))
+        .contains("both an input and the output");
+    assertThat(sql(2, "-o new.csv", "from '*.csv'")).contains("both an input and the output");
     assertThat(shell.run(1, "run sql ~names.csv --query", "from '" + absolute + "'"))
         .contains("not an input of the job");
   }

@@ -331,7 +331,7 @@ public final class BackupAdmin {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.PRECONDITION_FAILED,
-                    "store: it is not paused: there is nothing to do"));
+                    "store: it is not paused: there is nothing to resume"));
     if (restored.nextVolume().isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,

@@ -247,7 +247,7 @@ final class DamagedTargetTest {
       if (passes) {
         target.behave();
       }
-      assertThat(failures(BackupAction.FILL)).matches(passes ? "" : ".*lacks 1 chunks.*");
+      assertThat(failures(BackupAction.FILL)).matches(passes ? "" : ".*is missing 1 chunks.*");
       assertThat(store.records.restored().orElseThrow().nextVolume()).isEmpty();
     }
   }

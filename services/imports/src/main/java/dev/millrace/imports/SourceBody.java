@@ -64,7 +64,7 @@ final class SourceBody extends BlockInput {
       // The server answers, so other versions may be readable.
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
-          "the source stops sending at byte %s each time: repair or remove this version there"
+          "every download from the source stops at byte %s: repair or remove this version there"
               .formatted(offset),
           e);
     }

@@ -35,7 +35,7 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
   public enum State {
     /// The file was removed, or is not committed.
     ABSENT("the log of its Delta table does not count it"),
-    LIVE("it is a part of a Delta table"),
+    LIVE("it is part of a Delta table"),
     PARTLY_DELETED("the log of its Delta table deletes some of its rows"),
     UNSUPPORTED(
         "its Delta table needs an unsupported reader version or feature, such as column mapping"),

@@ -152,7 +152,7 @@ public final class CatalogFromChunks {
 
   /// Describes for a person what a rebuilt catalog lacks.
   public static String describe(CatalogOnlyCounts left) {
-    return "versions of files of up to 4 KiB (%s), deletions (%s), metadata of other versions (%s), records of jobs (%s)"
+    return "versions of files of up to 4 KiB (%s), deletions (%s), metadata of other versions (%s), job records (%s)"
         .formatted(left.smallVersions(), left.deleteMarkers(), left.withMetadata(), left.jobs());
   }
 

@@ -87,7 +87,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
       boolean oldVolumes = name.equals(VOLUMES) && !io.list(path.resolve(VOLUMES)).isEmpty();
       if (!IGNORED.contains(name) || oldVolumes) {
         throw MillraceException.invalid(
-            "disk %s: not a Millrace disk, and not empty (it holds '%s'): give an empty folder"
+            "disk %s: not a Millrace disk, and not empty (it holds '%s'): use an empty folder"
                 .formatted(path, name));
       }
     }
@@ -130,7 +130,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
       if (kept.isPresent() && !kept.get().cluster().equals(cluster)) {
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
-            "disk %s: belongs to cluster %s, this is %s: take it out of the configuration, or empty it"
+            "disk %s: belongs to cluster %s, this is %s: remove it from the configuration, or empty it"
                 .formatted(path, kept.get().cluster(), cluster));
       }
       return kept.map(FencingToken.Kept::fencingToken);

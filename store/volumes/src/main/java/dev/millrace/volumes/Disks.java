@@ -168,7 +168,7 @@ public final class Disks implements ChunkStore {
           .join()) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
-            "volume " + volume + ": the disk that makes it does not answer: check the disk");
+            "volume " + volume + ": the disk that makes it is not responding: check the disk");
       }
     }
     try {

@@ -281,7 +281,7 @@ final class ProgramJson {
       }
     }
     throw MillraceException.invalid(
-        "%s '%s': unknown: use one version of Millrace for the command and the node"
+        "%s '%s': unknown: use the same Millrace version for the client and the node"
             .formatted(what, Text.printable(text)));
   }
 }

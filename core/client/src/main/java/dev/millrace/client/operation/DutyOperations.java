@@ -61,7 +61,7 @@ public final class DutyOperations {
           Permission.ADMINISTRATOR,
           Operation.None.class,
           DutyList.class,
-          "Lists the background duties of all nodes, with their last success and failures");
+          "Lists the background tasks on all nodes, with their last success and failures");
 
   static final List<Operation<?, ?>> ALL = List.of(LIST_DUTIES);
 

@@ -40,7 +40,7 @@ public record KeyFiles(Path certificate, Path key) {
     }
     throw Pem.wrong(
         key,
-        "its key does not match the first certificate in %s: use the RSA, ECDSA or EdDSA key of that certificate, and put the issuers after it"
+        "its key does not match the first certificate in %s: use the RSA, ECDSA or EdDSA key that belongs to that certificate, and list the issuer certificates after it"
             .formatted(certificate),
         cause);
   }

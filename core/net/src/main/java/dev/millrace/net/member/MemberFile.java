@@ -51,7 +51,7 @@ record MemberFile<T>(String name, Codec<T> codec) {
     } catch (IOException | MillraceException e) {
       throw new MillraceException(
           ErrorCode.CORRUPT_DATA,
-          "file %s: it is missing or damaged: put your copy back, or remove this node with 'millrace remove' and join with an empty home"
+          "file %s: it is missing or damaged: restore it from your backup copy, or remove this node with 'millrace remove' and join with an empty home"
               .formatted(file),
           e);
     }

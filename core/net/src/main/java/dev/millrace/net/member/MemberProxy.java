@@ -54,7 +54,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     if (!Enrollment.isMember(folder)) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "home " + folder.getParent() + ": it is not a part of a cluster: see 'millrace help up'");
+          "home " + folder.getParent() + ": it is not part of a cluster: see 'millrace help up'");
     }
     this.folder = folder;
     this.clock = clock;
@@ -74,7 +74,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     if (!MemberFile.CERTIFICATES.read(folder).hasSecrets()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "node " + master.self.brief() + ": it is not a master: use the home of one");
+          "node " + master.self.brief() + ": it is not a master: run the command on a master");
     }
     new NodeCredentials(folder, clock).certifyAsMaster(keys.get());
     master.refresh();

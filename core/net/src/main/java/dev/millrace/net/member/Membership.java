@@ -107,7 +107,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     if (!owner.equals(settings.node())) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "folder %s: it belongs to node %s: put this home's own folder back"
+          "folder %s: it belongs to node %s: restore the folder that belongs to this home"
               .formatted(settings.folder(), owner.brief()));
     }
     membership.certifyIfMaster();

@@ -216,7 +216,7 @@ public final class RemoteCatalog implements Catalog {
         if (e.code() == ErrorCode.HOME_VERSION) {
           throw new MillraceException(
               ErrorCode.UNSUPPORTED,
-              "catalog: master %s runs an older version, which does not know this call: upgrade all nodes, then run 'millrace upgrade finish'"
+              "catalog: master %s runs an older version, which does not support this call: upgrade all nodes, then run 'millrace upgrade finish'"
                   .formatted(master.brief()),
               e);
         }

@@ -125,7 +125,7 @@ public final class ShareCommand implements Command {
                 .filter(end -> end < link.expiresMillis().orElse(Long.MAX_VALUE))
                 .ifPresent(end ->
                     session.remark(
-                        "the file expires before the link, at "
+                        "the file expires before the link does, at "
                             + session.time(end)
                             + ": "
                             + why.reason())));

@@ -95,7 +95,7 @@ public final class SignInCommand implements Command {
         User user = session.call(SignInAdminOperations.UNLINK, new Named(arguments.word(1)));
         session.answer(
             user,
-            "%s is a local account, and %s; it can sign in after 'millrace users invite %s'"
+            "%s is a local account, and %s; to let the user sign in, run 'millrace users invite %s'"
                 .formatted(user.name(), UsersCommand.state(user), user.name()));
       }
       default ->

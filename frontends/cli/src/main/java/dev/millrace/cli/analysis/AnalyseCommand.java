@@ -90,7 +90,7 @@ public final class AnalyseCommand implements Command {
         arguments
             .value("--output")
             .filter(typed -> !typed.isEmpty())
-            .orElseThrow(() -> new UsageException("no folder for the results: add -o DIR"));
+            .orElseThrow(() -> new UsageException("no output folder was specified: add -o DIR"));
     VolunteerUse volunteers = VolunteerOptions.of(arguments);
     Template template = template(arguments, session, BuiltIn.STANDARD);
     Recordings files = AnalysisArguments.recordings(arguments.words(), session);
@@ -100,7 +100,7 @@ public final class AnalyseCommand implements Command {
     if (volunteers.wanted()
         && !arguments.words().stream().allMatch(word -> word.startsWith(ObjectName.SCHEME))) {
       throw new UsageException(
-          "--volunteers: local files never go to volunteers: store them in a bucket that allows them");
+          "--volunteers: local files can't be sent to volunteers: store them in a bucket that allows volunteers");
     }
     AnalysisFolder folder = AnalysisFolder.of(output, session);
     ask(recordings, template, session);
@@ -114,7 +114,7 @@ public final class AnalyseCommand implements Command {
           .forEach(one ->
               session.remark(
                   one.name()
-                      + ": it may identify a person, so no volunteer gets it: the cluster's own workers analyse it"));
+                      + ": it may identify a person, so it won't be sent to volunteers: the cluster's own workers will analyse it"));
     }
     try {
       for (Recordings.Found recording : recordings) {

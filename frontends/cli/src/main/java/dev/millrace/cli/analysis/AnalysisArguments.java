@@ -96,7 +96,7 @@ final class AnalysisArguments {
     for (String answer : arguments.values("--answer")) {
       Matcher parts = ANSWER.matcher(answer);
       if (!parts.matches()) {
-        throw Values.wrong("--answer", answer, "it has no setting with '=': write SETTING=VALUE");
+        throw Values.wrong("--answer", answer, "invalid answer: use SETTING=VALUE");
       }
       template =
           parts.group(1) == null
@@ -142,13 +142,13 @@ final class AnalysisArguments {
         .forEach(file ->
             session.remark(Text.printable(file.getKey()) + ": left out: " + file.getValue()));
     if (leftOut.size() > MAX_NAMED) {
-      session.remark(leftOut.size() + " files are left out in all, and report.json names them");
+      session.remark(leftOut.size() + " files were skipped in total; see report.json for the list");
     }
     if (recordings.found().isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           Text.printable(String.join(" ", words))
-              + ": no recordings: give files of the types csv, tsv, txt, xlsx, hea, edf or bdf");
+              + ": no recordings: the supported file types are csv, tsv, txt, xlsx, hea, edf and bdf");
     }
     return recordings;
   }

@@ -54,7 +54,7 @@ sealed interface AnalysisFolder {
       Path folder = session.path(typed).toAbsolutePath().normalize();
       DataFolderGuard.require(folder);
       if (Files.exists(folder) && !Files.isDirectory(folder)) {
-        throw Values.wrong("-o", typed, "a file has this name: name a folder");
+        throw Values.wrong("-o", typed, "a file with this name already exists: specify a folder");
       }
       return new Local(session, folder);
     }
@@ -144,8 +144,7 @@ sealed interface AnalysisFolder {
       }
       if (replaces) {
         if (!before.equals(read(target.resolve(Report.FILE)))) {
-          session.remark(
-              Text.printable(target.toString()) + ": it had another result, which was replaced");
+          session.remark(Text.printable(target.toString()) + ": replaced an existing result");
         }
         OPTIONAL.stream()
             .filter(path -> !received.contains(path))

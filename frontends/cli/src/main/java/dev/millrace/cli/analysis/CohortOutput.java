@@ -72,7 +72,7 @@ final class CohortOutput {
   void write(List<Recordings.Found> recordings, AnalysisFolder folder, Session session) {
     if (folder.find(CohortTable.FILE).filter(file -> !CohortTable.isTable(file)).isPresent()) {
       session.remark(
-          "cohort.csv: the folder has another file of this name, which stays: rename it to get the table");
+          "cohort.csv: it was not written because the folder already contains an unrelated file with this name: rename that file and try again");
       return;
     }
     CohortTable table = new CohortTable();

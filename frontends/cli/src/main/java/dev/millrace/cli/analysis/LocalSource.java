@@ -21,7 +21,8 @@ record LocalSource(Path path, long sizeBytes) implements Source {
       long size = Files.size(path);
       if (!Files.isRegularFile(path)) {
         throw new UsageException(
-            Text.printable(path.toString()) + ": not an ordinary file: save it as one");
+            Text.printable(path.toString())
+                + ": not a regular file: save the data to a file first");
       }
       return new LocalSource(path, size);
     } catch (IOException e) {

@@ -199,7 +199,7 @@ final class BackupActions {
     if (id.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
-          "--at %s: no snapshot is that old: 'millrace backup ls' shows their times"
+          "--at %s: there is no snapshot that old: run 'millrace backup ls' to see the snapshot times"
               .formatted(Printable.of(text)));
     }
     return id;

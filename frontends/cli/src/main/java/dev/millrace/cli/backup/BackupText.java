@@ -38,7 +38,7 @@ public final class BackupText {
   public static String summary(BackupStatus status, Session session) {
     return "backup: "
         + (status.targets().isEmpty()
-            ? "none is set up; begin with 'millrace backup init TARGET'"
+            ? "none is set up; get started with 'millrace backup init TARGET'"
             : state(status.lastGoodMillis(), readBackMillis(status), session));
   }
 
@@ -50,8 +50,8 @@ public final class BackupText {
       Optional<Long> goodMillis, Optional<Long> readBackMillis, Session session) {
     return lastGood(goodMillis, session)
         + readBackMillis
-            .map(it -> "; all data was last read back by " + session.time(it))
-            .orElse(goodMillis.isPresent() ? "; not all data was read back yet" : "");
+            .map(it -> "; all data was last verified by " + session.time(it))
+            .orElse(goodMillis.isPresent() ? "; not all data has been verified yet" : "");
   }
 
   static String recoveryKey(String key) {

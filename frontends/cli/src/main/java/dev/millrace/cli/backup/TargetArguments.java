@@ -46,7 +46,7 @@ public final class TargetArguments {
   public static String address(String word, Session session) {
     Syntax.requireText("TARGET", word);
     if (word.isBlank()) {
-      throw new UsageException("the target is empty: name a folder, or http[s]://HOST/BUCKET");
+      throw new UsageException("the target is empty: specify a folder, or http[s]://HOST/BUCKET");
     }
     if (word.startsWith("s3://")) {
       String endpoint =
@@ -54,7 +54,7 @@ public final class TargetArguments {
               .variable("AWS_ENDPOINT_URL")
               .orElseThrow(() ->
                   new UsageException(
-                      "the target names no server: write http[s]://HOST[:PORT]/BUCKET[/PREFIX], or set AWS_ENDPOINT_URL"));
+                      "the target has no server address: use http[s]://HOST[:PORT]/BUCKET[/PREFIX], or set AWS_ENDPOINT_URL"));
       return S3Address.parse(endpoint.replaceFirst("/*$", "/") + word.substring("s3://".length()))
           .asFolder();
     }
@@ -86,7 +86,7 @@ public final class TargetArguments {
     Map<String, String> found = variables(address, session);
     if (asOf.isPresent()) {
       if (address.startsWith("/")) {
-        throw new UsageException("a folder has no earlier versions: leave --as-of out");
+        throw new UsageException("a folder has no earlier versions: omit --as-of");
       }
       Instant time = Timestamps.parse(asOf.get(), session.zone());
       found.put(S3Address.AS_OF, Long.toString(time.toEpochMilli()));

@@ -78,7 +78,7 @@ final class Copies implements AutoCloseable {
         if (target.bucket().equals(source.bucket()) && selection.selects(key)) {
           session.report(
               invalid(
-                  source + ": '" + Text.printable(key) + "' would also be a source",
+                  source + ": '" + Text.printable(key) + "' would be both a source and a target",
                   "choose a target outside it"));
           continue;
         }

@@ -134,16 +134,16 @@ public final class EraseCommand implements Command {
     section(
         session,
         erasure.dryRun()
-            ? "would also destroy these live files under other names (--except spares them):"
+            ? "would also destroy these live files under other names (use --except to keep them):"
             : "also destroyed these live files under other names:",
         erasure.items().stream().filter(Item::liveElsewhere).map(EraseCommand::line));
     section(
         session,
-        "kept, because they also come from other files (--mixed destroys them):",
+        "kept, because they also come from other files (use --mixed to destroy them):",
         apart(erasure, Group.MIXED));
     section(
         session,
-        "kept, because they may have nothing to do with it (--all destroys them):",
+        "kept, because they may be unrelated (use --all to destroy them):",
         apart(erasure, Group.POSSIBLE));
     section(
         session,

@@ -106,7 +106,9 @@ public final class GetCommand implements Command {
       }
     } else if (version.isPresent() || arguments.flag("--range")) {
       throw new UsageException(
-          "--range and --version need one object, but '" + selected + "' may be many: name one");
+          "--range and --version require a single file, but '"
+              + selected
+              + "' may match several: specify one file");
     } else {
       refuseStats(arguments);
       many(selected, output, session);
@@ -115,13 +117,13 @@ public final class GetCommand implements Command {
 
   private static void refuseStats(Arguments arguments) {
     if (arguments.flag("--stats")) {
-      throw new UsageException("--stats needs a single object: name one");
+      throw new UsageException("--stats needs a single object: specify one");
     }
   }
 
   private static void showStats(OpenObject object, Session session) {
     if (object.stats().isEmpty()) {
-      session.remark("read through the gateway: no figures by node");
+      session.remark("downloaded through the gateway: per-node statistics are not available");
       return;
     }
     ReadStats stats = object.stats().get();
@@ -224,7 +226,7 @@ public final class GetCommand implements Command {
 
   private static void several(Arguments arguments, Session session) {
     if (arguments.version().isPresent() || arguments.flag("--range")) {
-      throw new UsageException("--range and --version need a single object: name one");
+      throw new UsageException("--range and --version need a single object: specify one");
     }
     String output = arguments.value("-o").orElse(STANDARD_OUTPUT);
     Path target = session.outputPath(output);
@@ -232,7 +234,7 @@ public final class GetCommand implements Command {
       throw new UsageException(
           output.equals(STANDARD_OUTPUT)
               ? "several sources need a folder: add -o FOLDER/, or use cat"
-              : "several sources need a folder as the target: write -o " + output + "/");
+              : "several sources need a folder as the target: use -o " + output + "/");
     }
     List<ObjectName> names = ObjectName.parseAll(arguments.words());
     SelectionOptions options = SelectionOptions.of(arguments);
@@ -261,7 +263,7 @@ public final class GetCommand implements Command {
                 report.failed(
                     MillraceException.invalid(
                         Text.printable(source + ": " + other + " is written to " + below + " too")
-                            + ": get it by itself, to another place"));
+                            + ": download it separately to another location"));
               }
             }
           },
@@ -280,7 +282,9 @@ public final class GetCommand implements Command {
   private static void many(Selected selected, Optional<String> output, Session session) {
     if (output.isEmpty() || output.get().equals(STANDARD_OUTPUT)) {
       throw new UsageException(
-          "'" + selected + "' may be many objects, which need a folder: add -o FOLDER");
+          "'"
+              + selected
+              + "' may match several files, so an output folder is required: add -o FOLDER");
     }
     Files files = session.files();
     Iterator<Listed> listing = selected.listOrFail(files);

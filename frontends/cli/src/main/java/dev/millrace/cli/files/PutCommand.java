@@ -58,11 +58,11 @@ public final class PutCommand implements Command {
   private static void check(List<String> sources, ObjectName target) {
     if (sources.size() > 1 && !target.folder()) {
       throw new UsageException(
-          "several sources need a target that ends with a slash: write " + target + "/");
+          "several sources need a target that ends with a slash: use " + target + "/");
     }
     if (sources.contains(STANDARD_INPUT) && target.folder()) {
       throw new UsageException(
-          "standard input has no name: write a whole key, as in " + target + "NAME");
+          "standard input has no name: specify a full key, such as " + target + "NAME");
     }
     if (!target.folder()) {
       var _ = target.key();
@@ -83,11 +83,11 @@ public final class PutCommand implements Command {
       List<PutSource> found = look(typed);
       if (filtered() && found.size() == 1 && !found.getFirst().folder()) {
         throw new UsageException(
-            "--include and --exclude select among several files: name a folder, or several files");
+            "--include and --exclude only apply to multiple files: specify a folder or several files");
       }
       List<PutSource> sources = found.stream().filter(this::accepted).toList();
       if (sources.isEmpty() && !found.isEmpty()) {
-        report.failed(nothing("the files that are named"));
+        report.failed(nothing("the specified files"));
       }
       PutSource.checkDistinct(sources, target, this::tree);
       for (PutSource source : sources) {

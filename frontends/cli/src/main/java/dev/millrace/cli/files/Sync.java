@@ -70,13 +70,14 @@ final class Sync {
 
   static void requireFolder(Path source) {
     if (Files.exists(source) && !Files.isDirectory(source)) {
-      throw MillraceException.invalid(source + ": a folder is needed: use put for a file");
+      throw MillraceException.invalid(
+          source + ": sync requires a folder: use put for a single file");
     }
   }
 
   private boolean mayDelete(long failures) {
     if (delete && failures > 0) {
-      session.remark("nothing was removed, because not everything could be read or copied");
+      session.remark("nothing was removed because some files could not be read or copied");
     }
     return delete && failures == 0;
   }

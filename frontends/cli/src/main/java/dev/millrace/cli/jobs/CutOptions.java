@@ -103,7 +103,7 @@ final class CutOptions {
         && unit != Cut.Unit.WHOLE) {
       throw new UsageException(
           KEEP_HEADER
-              + ": the pieces have no header: add --header 1, or --split whole, or use --header-prefix");
+              + ": the pieces have no header: add --header 1 or --split whole, or use --header-prefix");
     }
     return cut;
   }

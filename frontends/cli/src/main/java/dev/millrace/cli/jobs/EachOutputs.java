@@ -75,7 +75,7 @@ final class EachOutputs implements RunOutput {
   static Optional<Path> localFolder(Optional<String> typed, Session session) {
     if (typed.isEmpty() || typed.get().equals("-")) {
       throw new UsageException(
-          "--each writes one file for each input: name a folder for them with -o FOLDER or -o mr://BUCKET/PREFIX/");
+          "--each writes one file for each input: specify an output folder with -o FOLDER or -o mr://BUCKET/PREFIX/");
     }
     return typed.filter(word -> !word.startsWith(ObjectName.SCHEME)).map(session::path);
   }

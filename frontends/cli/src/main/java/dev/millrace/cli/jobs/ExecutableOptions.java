@@ -170,7 +170,7 @@ public final class ExecutableOptions {
   /// Refuses the options of shell commands, except for the `shared` ones, which the program takes
   /// too.
   void refuseWithoutCommand(List<String> shared) {
-    String message = "option '%s' works only with --exec: leave it out";
+    String message = "option '%s' works only with --exec: add --exec or remove the option";
     arguments.refuse(CutOptions.ALL, message);
     arguments.refuse(REST.stream().filter(option -> !shared.contains(option)).toList(), message);
   }
@@ -180,7 +180,7 @@ public final class ExecutableOptions {
     boolean files = arguments.flag("--files");
     if (files && arguments.value("--reduce").isPresent()) {
       throw new UsageException(
-          "--files: --reduce reads what --exec prints, not its files: leave one out");
+          "--files: --reduce reads what --exec prints, not its files: use only one of them");
     }
     return files;
   }
@@ -212,13 +212,15 @@ public final class ExecutableOptions {
 
   private ProgramSettings settings() {
     if (arguments.flag(COMPANION) && !arguments.flag(RunArguments.EACH)) {
-      throw new UsageException("option '" + COMPANION + "' works only with --each: add that");
+      throw new UsageException(
+          "option '" + COMPANION + "' works only with --each: add that option");
     }
     if (arguments.flag(BY_KEY) && arguments.value("--reduce").isEmpty()) {
-      throw new UsageException("option '" + BY_KEY + "' works only with --reduce: add that");
+      throw new UsageException("option '" + BY_KEY + "' works only with --reduce: add that option");
     }
     if (arguments.flag(KEY_SEPARATOR) && !arguments.flag(BY_KEY)) {
-      throw new UsageException("option '" + KEY_SEPARATOR + "' works only with --by-key: add that");
+      throw new UsageException(
+          "option '" + KEY_SEPARATOR + "' works only with --by-key: add that option");
     }
     return commonSettings(arguments)
         .withKeySeparator(arguments.value(KEY_SEPARATOR).orElse(""))
@@ -238,7 +240,7 @@ public final class ExecutableOptions {
   private static WithFiles with(String word) {
     if (!word.startsWith(ObjectName.SCHEME)) {
       throw Values.wrong(
-          WITH, word, "not a name with mr://: store it first, or send it with --ship");
+          WITH, word, "expected an mr:// name: upload the file first, or send it with --ship");
     }
     ObjectName name = ObjectName.parse(word);
     return new WithFiles(name.bucket(), name.path());
@@ -267,7 +269,7 @@ public final class ExecutableOptions {
   /// Reads the options for an instruction. Of the limits it has only the one on its output.
   JobOptions ofInstruction() {
     if (arguments.values(MAX_OUTPUT).size() > 1) {
-      throw new UsageException("option '" + MAX_OUTPUT + "' is given twice: leave one out");
+      throw new UsageException("option '" + MAX_OUTPUT + "' is given twice: use only one of them");
     }
     long outputBytes = arguments.sizeBytes(MAX_OUTPUT).orElse(TaskLimits.USUAL.outputBytes());
     TaskLimits limits = UsageException.parsing(() -> TaskLimits.USUAL.withOutput(outputBytes));

@@ -48,7 +48,8 @@ final class JobWatch implements AutoCloseable {
     try {
       jobs.cancel(id);
     } catch (MillraceException _) {
-      session.remark("job " + id + ": it may still run: end it with 'millrace cancel " + id + "'");
+      session.remark(
+          "job " + id + ": it may still be running: stop it with 'millrace cancel " + id + "'");
     }
   }
 
@@ -93,7 +94,12 @@ final class JobWatch implements AutoCloseable {
     if (!toldOfWait && why.startsWith(JobSpread.NO_ROOM)) {
       toldOfWait = true;
       progress.close(); // ends the line of the bar, which begins again below
-      session.remark("job " + id + " waits: " + Printable.of(why) + ": it goes on when they end");
+      session.remark(
+          "job "
+              + id
+              + " is waiting: "
+              + Printable.of(why)
+              + ": it will continue when they finish");
     }
   }
 

@@ -68,7 +68,7 @@ final class LocalInputs {
     if (found.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
-          Text.printable(word) + ": no file in this folder is selected: name another folder");
+          Text.printable(word) + ": this folder has no matching files: specify another folder");
     }
     byWord.put(word, found);
     emptyByWord.put(word, empty);
@@ -78,7 +78,7 @@ final class LocalInputs {
   private void add(LocalTree.Found.File file, List<LocalTree.Found.File> found, String word) {
     if (++count > MAX_FILES) {
       throw MillraceException.invalid(
-          "%s: it has more than the %s inputs a job may have: split the inputs among several jobs"
+          "%s: it exceeds the limit of %s inputs per job: split the inputs among several jobs"
               .formatted(Text.printable(word), MAX_FILES));
     }
     found.add(file);
@@ -121,7 +121,9 @@ final class LocalInputs {
                 real.startsWith(root)
                     && filter.accepts(PathNames.slashed(root.relativize(real))))) {
       throw new UsageException(
-          "'" + PathNames.shown(output) + "' would be input and output: choose another output");
+          "'"
+              + PathNames.shown(output)
+              + "' would be both an input and the output: choose another output");
     }
   }
 

@@ -90,7 +90,7 @@ final class QueryUploads {
     String shown = Text.printable(name.text());
     if (name.keys().single() && Files.isDirectory(session.path(expand(name.text())))) {
       throw MillraceException.invalid(
-          "%1$s: it is a folder: write '%1$s/' to read the files in it".formatted(shown));
+          "%1$s: it is a folder: use '%1$s/' to read the files in it".formatted(shown));
     }
     if (!name.keys().wildcards()) {
       return check(name.text(), KeyFilter.ALL);

@@ -130,7 +130,7 @@ record RowsFile(
     if (text.stripLeading().startsWith("\"") && row.written(0).equals(text)) {
       throw invalid(
           word,
-          "line %s has a double quote that does not enclose a cell: put the whole cell in double quotes, and double those inside it"
+          "line %s has a misplaced double quote: put the whole cell in double quotes, and double any quotes inside it"
               .formatted(row.number()));
     }
     return IntStream.range(0, row.cells().size())

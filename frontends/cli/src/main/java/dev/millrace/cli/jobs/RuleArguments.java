@@ -95,13 +95,14 @@ final class RuleArguments {
                 .value("-o")
                 .or(() -> present.map(it -> name(it.outputBucket(), it.outputFolder())))
                 .orElseThrow(() ->
-                    new UsageException("no folder for the outputs: add -o mr://BUCKET/PREFIX/")));
+                    new UsageException(
+                        "no output folder was specified: add -o mr://BUCKET/PREFIX/")));
     List<String> program = words.stream().skip(PROGRAM).toList();
     var executable = new ExecutableOptions(arguments.with(Set.of(RunArguments.EACH), Map.of()));
     boolean keeps = present.isPresent() && program.isEmpty() && !executable.given();
     if (!keeps && program.isEmpty() != executable.given()) {
       throw new UsageException(
-          "a rule needs one program: write analyse, a program that 'millrace run' lists, or --exec CMD");
+          "a rule needs one program: specify analyse, a program listed by 'millrace run', or --exec CMD");
     }
     Optional<String> keptJob = keeps ? present.flatMap(RuleDefinition::job) : Optional.empty();
     Optional<JobRequest> presentJob =
@@ -122,15 +123,16 @@ final class RuleArguments {
         analyses
             ? OF_PROGRAMS
             : OF_ANALYSES.stream().filter(it -> !(queries && it.equals(ANSWER))).toList(),
-        "%s does not work with this program: leave it out");
+        "%s does not work with this program: remove the option");
     if (keeps) {
       arguments.refuse(
-          OF_PROGRAMS, "%s belongs to the program: write the input and the program too");
+          OF_PROGRAMS,
+          "%s is part of the rule's program: to change it, specify the input and the program again");
     } else if (analyses && program.size() > 1) {
       throw Values.wrong(
           Values.WORD,
           program.get(1),
-          "write 'millrace rules add NAME INPUT -o OUT analyse [--template T]'");
+          "use 'millrace rules add NAME INPUT -o OUT analyse [--template T]'");
     }
     Optional<String> nextTemplate = analyses ? presentTemplate : Optional.empty();
     if (analyses && (presentTemplate.isEmpty() || OF_ANALYSES.stream().anyMatch(arguments::flag))) {
@@ -190,7 +192,8 @@ final class RuleArguments {
 
   private static boolean isOn(Arguments arguments, String option, boolean present) {
     if (arguments.flag("--" + option) && arguments.flag("--no-" + option)) {
-      throw new UsageException("--" + option + " and --no-" + option + ": give one of them");
+      throw new UsageException(
+          "--" + option + " and --no-" + option + " can't be combined: use only one of them");
     }
     return arguments.flag("--" + option) || (present && !arguments.flag("--no-" + option));
   }
@@ -198,7 +201,7 @@ final class RuleArguments {
   private static ObjectName stored(String word) {
     if (!word.startsWith(ObjectName.SCHEME)) {
       throw new UsageException(
-          "'%s': a rule works on stored folders: write mr://BUCKET/PREFIX/"
+          "'%s': a rule works on stored folders: use mr://BUCKET/PREFIX/"
               .formatted(Text.printable(word)));
     }
     return ObjectName.parse(word);

@@ -226,7 +226,7 @@ public final class RunInputs {
   private LocalFile look(String word) {
     if (RawText.isIn(word)) {
       throw MillraceException.invalid(
-          "%s: its name is not valid UTF-8, and results name their inputs: rename it, or write '-' and give it on standard input"
+          "%s: its name is not valid UTF-8, so it can't be recorded as an input: rename it, or pipe it to standard input with '-'"
               .formatted(word));
     }
     try {

@@ -91,7 +91,7 @@ final class WrittenFiles {
 
   private void warn(String verb, Exception cause) {
     session.remark(
-        "%s: this list of outputs can't be %s (%s): remove outdated files from %s yourself"
+        "%s: the output manifest can't be %s (%s): remove outdated files from %s yourself"
             .formatted(PathNames.shown(list), verb, cause.getMessage(), PathNames.shown(folder)));
   }
 
@@ -125,7 +125,7 @@ final class WrittenFiles {
         || !FileDigest.md5(LocalFile.at(place), session.stop()).equals(file.md5())) {
       session.remark(
           Printable.of(PathNames.shown(place))
-              + ": it is not an output any more, but it was changed, so it stays");
+              + ": it is no longer an output, but was kept because it has been modified");
       return false;
     }
     try {

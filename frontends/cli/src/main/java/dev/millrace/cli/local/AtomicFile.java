@@ -75,8 +75,7 @@ public final class AtomicFile implements AutoCloseable {
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !Files.isSymbolicLink(target)) {
         if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
           throw MillraceException.invalid(
-              PathNames.shown(wanted)
-                  + ": it is a folder, and a file is needed: name a file in it");
+              PathNames.shown(wanted) + ": it is a folder, not a file: specify a file in it");
         }
         if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
           return new AtomicFile(target, null, SpecialFiles.append(target), FileAttributes.NONE);

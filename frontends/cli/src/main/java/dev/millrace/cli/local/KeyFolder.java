@@ -31,8 +31,7 @@ public final class KeyFolder {
     try {
       if (Files.exists(root) && !Files.isDirectory(root)) {
         throw MillraceException.invalid(
-            PathNames.shown(root)
-                + ": a file has this name, and a folder is needed: choose another");
+            PathNames.shown(root) + ": it is a file, not a folder: choose another path");
       }
       this.root = Files.isDirectory(root) ? root : Files.createDirectories(root);
       this.realRoot = root.toRealPath();
@@ -59,11 +58,14 @@ public final class KeyFolder {
     for (String file : begunWith) {
       if (key.startsWith(file + "/")) {
         throw refused(
-            key, "'" + file + "' is also a key, and a file can't be a folder: get it separately");
+            key,
+            "'"
+                + file
+                + "' is also a file, so it can't be created as a folder: download this file separately");
       }
     }
     if (PartFiles.isPart(names[names.length - 1])) {
-      throw refused(key, "Millrace uses such names for temporary files: get it with -o FILE");
+      throw refused(key, "Millrace uses such names for temporary files: download it with -o FILE");
     }
     Path parent = parent(key, names);
     refuseTwin(key, parent, names[names.length - 1]);
@@ -71,7 +73,9 @@ public final class KeyFolder {
     if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
       throw refused(
           key,
-          "there is a folder at " + PathNames.shown(target) + ": get it separately with -o FILE");
+          "there is a folder at "
+              + PathNames.shown(target)
+              + ": download it separately with -o FILE");
     }
     begunWith.addLast(key);
     return target;
@@ -100,9 +104,12 @@ public final class KeyFolder {
   private void refuse(String key, String name) {
     switch (name) {
       case "" ->
-          throw refused(key, "an empty name between slashes can't be a path: get it with -o FILE");
+          throw refused(
+              key,
+              "a key with consecutive slashes can't be used as a path: download it with -o FILE");
       case ".", ".." ->
-          throw refused(key, "'" + name + "' would lead out of the folder: get it with -o FILE");
+          throw refused(
+              key, "'" + name + "' would lead out of the folder: download it with -o FILE");
       default -> {}
     }
     Optional<String> problem = LocalNames.forbidden(root, name);
@@ -117,7 +124,7 @@ public final class KeyFolder {
       if (twin.isPresent()) {
         throw refused(
             key,
-            "the file system of %s takes '%s' for '%s': get it into another folder"
+            "the file system of %s treats '%s' and '%s' as the same name: download it to another folder"
                 .formatted(PathNames.shown(folder), name, twin.get()));
       }
     } catch (IOException e) {

@@ -29,7 +29,9 @@ public final class LocalErrors {
 
   /// The failure of writing to a stream called `name`; [BrokenPipe] for a pipe that no one reads.
   public static MillraceException writing(String name, IOException cause) {
-    return readerGone(cause) ? BrokenPipe.of(name, cause) : of(name, cause, "check where it leads");
+    return readerGone(cause)
+        ? BrokenPipe.of(name, cause)
+        : of(name, cause, "check where the link points");
   }
 
   private static boolean readerGone(IOException cause) {
@@ -57,10 +59,10 @@ public final class LocalErrors {
               Platform.current().isWindows()
                   ? "permission denied, or another program has it open: close it there, or check its permissions"
                   : "permission denied: change its permissions or run as its owner";
-          case NO_SPACE -> reason + ": free some space or choose another place";
+          case NO_SPACE -> reason + ": free some space or choose another location";
           case FILE_TOO_LARGE ->
-              "larger than a file may be there: raise the limit (ulimit -f), or choose another file system";
-          case READ_ONLY -> "read-only file system: choose another place";
+              "the file exceeds the maximum file size: raise the limit (ulimit -f), or choose another file system";
+          case READ_ONLY -> "read-only file system: choose another location";
           case LINK_LOOP -> "symbolic links form a loop: correct the links";
           case NOT_A_FOLDER -> "a part of the path is a file and not a folder: check the name";
           case NAME_TOO_LONG -> "the name is too long for the file system: choose a shorter one";
@@ -78,7 +80,7 @@ public final class LocalErrors {
       return reason;
     }
     return switch (cause) {
-      case FileAlreadyExistsException _ -> "it exists already";
+      case FileAlreadyExistsException _ -> "it already exists";
       case DirectoryNotEmptyException _ -> "the folder is not empty";
       default -> "input/output error (" + cause.getClass().getSimpleName() + ")";
     };

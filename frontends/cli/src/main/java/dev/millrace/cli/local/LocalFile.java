@@ -57,7 +57,7 @@ public record LocalFile(
     }
     if (attributes.isDirectory()) {
       throw MillraceException.invalid(
-          PathNames.shown(path) + ": it is a folder, and a file is needed: name the files in it");
+          PathNames.shown(path) + ": it is a folder, not a file: specify the files in it");
     }
     return of(path, attributes);
   }
@@ -171,20 +171,20 @@ public record LocalFile(
               ? Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
               : Files.readAttributes(path, BasicFileAttributes.class);
     } catch (IOException e) {
-      throw changed("it vanished while it was read", e);
+      throw changed("it was deleted while being read", e);
     }
     if (!Objects.equals(now.fileKey(), identity)) {
-      throw changed("it was replaced while it was read", null);
+      throw changed("it was replaced while being read", null);
     }
     boolean madeUp = sizeBytes == 0 && now.size() == 0;
     if (now.size() > readBytes) {
-      throw changed("it grew while it was read", null);
+      throw changed("it grew while being read", null);
     }
     if (now.size() < readBytes && !madeUp) {
-      throw changed("it shrank while it was read", null);
+      throw changed("it shrank while being read", null);
     }
     if (!now.lastModifiedTime().equals(modified) && !(madeUp && readBytes > 0)) {
-      throw changed("it was written to while it was read", null);
+      throw changed("it was modified while being read", null);
     }
   }
 
@@ -192,14 +192,14 @@ public record LocalFile(
   MillraceException wrongSize() {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,
-        "%s: its file system gives a size of %s bytes, which is not its length: nothing was stored; send it through standard input, as -"
+        "%s: its file system reports an incorrect size of %s bytes: nothing was stored; pipe it to standard input with '-'"
             .formatted(PathNames.shown(path), sizeBytes));
   }
 
   MillraceException changed(String how, @Nullable Throwable cause) {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,
-        "%s: %s: nothing was stored; try again when no one writes to it"
+        "%s: %s: nothing was stored; try again when nothing is writing to it"
             .formatted(PathNames.shown(path), how),
         cause);
   }

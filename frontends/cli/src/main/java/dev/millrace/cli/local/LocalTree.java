@@ -143,7 +143,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
       }
     }
     if (leftOut.isPresent() && leftOut.get().equals(folder.identity())) {
-      return new Found.Reserved(folder.prefix(), folder.path(), "the folder of Millrace itself");
+      return new Found.Reserved(folder.prefix(), folder.path(), "Millrace's own folder");
     }
     Optional<DataFolders.Found> own = DataFolders.at(folder.path());
     if (own.isPresent()) {

@@ -70,7 +70,7 @@ public final class PathNames {
     if (RawText.isIn(name)) {
       throw new MillraceException(
           ErrorCode.INVALID_KEY,
-          shown(path) + ": its name is not valid UTF-8, and a key must be: rename it");
+          shown(path) + ": its name is not valid UTF-8, which keys require: rename it");
     }
     return name;
   }

@@ -102,6 +102,7 @@ public final class SymbolicLink {
 
   private static MillraceException refused(Path place, String target, @Nullable Throwable cause) {
     return MillraceException.invalid(
-        place + ": no link can lead to '" + target + "': get the object itself with 'cat'", cause);
+        place + ": can't create a link to '" + target + "': use 'cat' to read the stored object",
+        cause);
   }
 }

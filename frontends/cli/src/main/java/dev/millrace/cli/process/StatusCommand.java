@@ -40,7 +40,7 @@ public final class StatusCommand implements Command {
                 .cluster()
                 .status()
                 .map(StatusCommand::describe)
-                .orElse("it answers, and is not a part of a cluster"));
+                .orElse("it is responding, and is not part of a cluster"));
         runs = true;
       } catch (MillraceException e) {
         session.report(e);
@@ -52,9 +52,9 @@ public final class StatusCommand implements Command {
     if (processes.isEmpty()) {
       lines.addFirst(
           client
-              ? "the commands of %s go to the node of another home"
+              ? "commands that use %s are sent to a node in another home"
                   .formatted(Printable.of(home.toString()))
-              : nothingRuns(session) + ": 'millrace up --detach' starts a node");
+              : nothingRuns(session) + ": start a node with 'millrace up --detach'");
     }
     session.answer(
         Map.of(
@@ -74,7 +74,7 @@ public final class StatusCommand implements Command {
   }
 
   static String nothingRuns(Session session) {
-    return "nothing runs on " + Printable.of(session.home().toString());
+    return "nothing is running on " + Printable.of(session.home().toString());
   }
 
   private static List<String> describe(HomeProcess process) {

@@ -71,7 +71,7 @@ final class SyntaxTest {
     assertThatThrownBy(() -> users.parse(List.of("--role")).action())
         .hasMessageStartingWith("--role works only with 'add' or 'set'");
     assertThatThrownBy(() -> users.parse(List.of("bob")).action())
-        .hasMessageEndingWith("write ls, add or set");
+        .hasMessageEndingWith("use ls, add or set");
   }
 
   @Test

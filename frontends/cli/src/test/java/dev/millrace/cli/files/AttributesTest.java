@@ -211,7 +211,7 @@ final class AttributesTest {
     shell.store("evil", "a-b", "2");
     Outcome outcome = shell.run("get", "evil/", "-o", "out");
     assertThat(outcome.status()).isEqualTo(1);
-    assertThat(outcome.err()).contains("'a' is also a key").contains("'z' is also a key");
+    assertThat(outcome.err()).contains("'a' is also a file").contains("'z' is also a file");
     assertThat(folder.resolve("outside")).isEmptyDirectory();
     assertThat(folder.resolve("out/a-b")).hasContent("2");
     assertThat(Files.isSymbolicLink(folder.resolve("out/a"))).isTrue();
@@ -224,6 +224,8 @@ final class AttributesTest {
     storeLink("zero", "a\0b");
     Outcome outcome = shell.run("get", "evil/", "-o", "out");
     assertThat(outcome.status()).isEqualTo(1);
-    assertThat(outcome.err().lines()).hasSize(3).allMatch(line -> line.contains("no link can"));
+    assertThat(outcome.err().lines())
+        .hasSize(3)
+        .allMatch(line -> line.contains("can't create a link"));
   }
 }

@@ -108,7 +108,7 @@ final class CopyMoveTest {
     }
     Outcome wild = shell.run("cp", "lab/**.log", "lab/z/");
     assertThat(wild.status()).isEqualTo(1);
-    assertThat(wild.err()).contains("would also be a source");
+    assertThat(wild.err()).contains("would be both a source and a target");
     assertThat(shell.keys("lab")).containsExactly("a", "a-b", "a/sub/y.log", "a/x");
   }
 

@@ -131,8 +131,7 @@ final class GetTest {
     assertThat(full.status()).isEqualTo(1);
     assertThat(full.err())
         .isEqualTo(
-            "millrace: /dev/full: No space left on device: free some space or choose another"
-                + " place\n");
+            "millrace: /dev/full: No space left on device: free some space or choose another location\n");
   }
 
   @Test
@@ -158,8 +157,7 @@ final class GetTest {
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.err())
         .isEqualTo(
-            "millrace: standard output: No space left on device: free some space or choose"
-                + " another place\n");
+            "millrace: standard output: No space left on device: free some space or choose another location\n");
   }
 
   private static OutputStream failing(String reason) {
@@ -215,9 +213,8 @@ final class GetTest {
     assertThat(outcome.err().lines())
         .hasSize(7)
         .contains(
-            "millrace: key '../up': '..' would lead out of the folder: get it with -o FILE",
-            "millrace: key 'a//b': an empty name between slashes can't be a path: get it with -o"
-                + " FILE");
+            "millrace: key '../up': '..' would lead out of the folder: download it with -o FILE",
+            "millrace: key 'a//b': a key with consecutive slashes can't be used as a path: download it with -o FILE");
     assertThat(outcome.out()).isEqualTo("read 1 file, 1 B; 7 failed\n");
     assertThat(left("work")).containsExactly("out/fine");
     assertThat(folder.resolve("work/marker")).doesNotExist();
@@ -247,8 +244,7 @@ final class GetTest {
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.err())
         .isEqualTo(
-            "millrace: key 'b/c': 'b' is also a key, and a file can't be a folder: get it"
-                + " separately\n");
+            "millrace: key 'b/c': 'b' is also a file, so it can't be created as a folder: download this file separately\n");
     assertThat(left("out")).containsExactly("b", "b-x", "z");
   }
 

@@ -152,7 +152,8 @@ final class PutTest {
     assertThat(process.waitFor()).isZero();
     Outcome outcome = shell.run("put", "dir/", "box");
     assertThat(outcome.status()).isEqualTo(1);
-    assertThat(outcome.err()).contains("its name is not valid UTF-8, and a key must be: rename it");
+    assertThat(outcome.err())
+        .contains("its name is not valid UTF-8, which keys require: rename it");
     assertThat(shell.keys("box")).containsExactly("good");
   }
 
@@ -205,7 +206,7 @@ final class PutTest {
 
   @Test
   void aFileThatVanishesWhileItIsReadIsNotStored() throws IOException {
-    changed(Files::delete, "it vanished");
+    changed(Files::delete, "it was deleted");
   }
 
   @Test
@@ -226,7 +227,7 @@ final class PutTest {
           Files.writeString(path, "z".repeat(Shell.LONG.length()));
           Files.setLastModifiedTime(path, FileTime.fromMillis(1));
         },
-        "it was written to");
+        "it was modified");
   }
 
   private interface Change {
@@ -251,7 +252,7 @@ final class PutTest {
                 + file
                 + ": "
                 + how
-                + " while it was read: nothing was stored; try again when no one writes to it\n");
+                + " while being read: nothing was stored; try again when nothing is writing to it\n");
     assertThat(shell.keys("box")).contains("still").doesNotContain("moving");
   }
 
@@ -303,7 +304,7 @@ final class PutTest {
     shell.write("notes", "1");
     Outcome outcome = shell.run("put", ".", "box");
     assertThat(outcome.status()).isZero();
-    assertThat(outcome.err()).contains("the folder of Millrace itself: skipped");
+    assertThat(outcome.err()).contains("Millrace's own folder: skipped");
     assertThat(shell.keys("box")).containsExactly("notes");
   }
 

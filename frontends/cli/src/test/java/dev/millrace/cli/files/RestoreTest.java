@@ -51,7 +51,7 @@ final class RestoreTest {
   void withATimeEachObjectIsAsItWasAndNewerOnesStay() {
     Outcome outcome = shell.run("restore", "-r", "lab/d/", "--at", then.toString());
     assertThat(outcome.out()).isEqualTo("restored 2 objects\n");
-    assertThat(outcome.err()).contains("left 1 object", "--delete");
+    assertThat(outcome.err()).contains("kept 1 object", "--delete");
     assertThat(shell.keys("lab")).containsExactly("d/changed", "d/deleted", "d/new", "d/same");
     assertThat(shell.stored("lab", "d/changed")).isEqualTo("first");
 

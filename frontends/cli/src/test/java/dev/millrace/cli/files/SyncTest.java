@@ -238,8 +238,8 @@ final class SyncTest {
     assertThat(shell.run("sync", "--delete", "mr://odd", "work/out").err())
         .contains(
             "key '../up': '..' would lead out of the folder",
-            "key 'a//b': an empty name",
-            "key 'end/': an empty name",
+            "key 'a//b': a key with consecutive slashes",
+            "key 'end/': a key with consecutive slashes",
             "key '/root'",
             "nothing was removed");
     assertThat(local("work")).containsExactly("kept", "out/extra", "out/fine");

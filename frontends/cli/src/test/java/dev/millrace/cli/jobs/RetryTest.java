@@ -79,7 +79,7 @@ final class RetryTest {
     Outcome gone = shell.run("retry", id, "--failed");
     assertThat(gone.status()).isEqualTo(1);
     assertThat(gone.err())
-        .isEqualTo("millrace: job " + id + ": nothing of it was kept: run it again\n");
+        .isEqualTo("millrace: job " + id + ": none of its task results were kept: run it again\n");
     shell.millrace.jobs.repaired = true;
     assertThat(shell.run("retry", "--failed", id).out()).isEqualTo("job " + id + " succeeded\n");
     assertThat(shell.run("retry", "--failed", id).err()).contains("millrace get .results/");

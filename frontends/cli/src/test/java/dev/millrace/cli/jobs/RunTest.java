@@ -261,7 +261,7 @@ final class RunTest {
     shell.millrace.jobs.whileWaiting = shell::interrupt;
     shell.millrace.jobs.losesAnswerToCancel = true;
     assertThat(shell.run("run", "wait", "f", "-o", "out").err())
-        .contains("it may still run: end it with 'millrace cancel ");
+        .contains("it may still be running: stop it with 'millrace cancel ");
   }
 
   @Test
@@ -344,9 +344,9 @@ final class RunTest {
             "millrace: box/x: no such file: check the name, or write mr://box/x for a stored"
                 + " object\n");
     assertThat(shell.run("run", "count", "f", "dir").err())
-        .contains("dir: no file in this folder is selected");
+        .contains("dir: this folder has no matching files");
     assertThat(shell.run("run", "count", "f", "-o", "dir").err())
-        .contains("it is a folder, and a file is needed");
+        .contains("it is a folder, not a file");
     assertThat(shell.run("run", "count", "f", "-o", "none/x").err())
         .contains("its folder does not exist: create it first");
     assertThat(shell.run("run", "count", "a\0b").err()).contains("no file can have this name");
@@ -382,7 +382,7 @@ final class RunTest {
     });
     Outcome outcome = shell.run("run", "count", "moving");
     assertThat(outcome.status()).isEqualTo(1);
-    assertThat(outcome.err()).contains("it shrank while it was read");
+    assertThat(outcome.err()).contains("it shrank while being read");
     assertThat(shell.millrace.jobs.list()).isEmpty();
   }
 

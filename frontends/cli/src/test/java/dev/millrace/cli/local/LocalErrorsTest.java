@@ -33,16 +33,15 @@ final class LocalErrorsTest {
     named(
         new FileSystemException("/data/x", null, "Read-only file system"),
         ErrorCode.READ_ONLY,
-        "read-only file system: choose another place");
+        "read-only file system: choose another location");
     named(
         new IOException("No space left on device"),
         ErrorCode.DISK_FULL,
-        "No space left on device: free some space or choose another place");
+        "No space left on device: free some space or choose another location");
     named(
         new IOException("File too large"),
         ErrorCode.TOO_LARGE,
-        "larger than a file may be there: raise the limit (ulimit -f), or choose another file"
-            + " system");
+        "the file exceeds the maximum file size: raise the limit (ulimit -f), or choose another file system");
     named(
         new FileSystemException("/data/x", null, "Not a directory"),
         ErrorCode.INVALID_ARGUMENT,

@@ -115,7 +115,7 @@ public final class Volunteer {
       say(
           "lending "
               + limits.describe()
-              + (grouped ? ", held by a control group" : ", held by measuring and pausing"));
+              + (grouped ? ", enforced by a cgroup" : ", enforced by monitoring and pausing"));
       do {
         visit(parts, grouped);
         gateways.add(gateways.remove());

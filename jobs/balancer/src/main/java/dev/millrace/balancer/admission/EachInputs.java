@@ -76,7 +76,7 @@ final class EachInputs {
         !request.prefixes().isEmpty() || !request.orphans().localFolders().isEmpty();
     if (request.orphans().prune() && !(settings.each() && hasFolder)) {
       throw MillraceException.invalid(
-          "--prune: it compares the outputs of --each with a folder of inputs: name a folder, or stored files by a wildcard");
+          "--prune: it requires a folder of inputs to compare the outputs with: specify a folder, or a wildcard pattern for stored files");
     }
     if (!settings.outputExtension().isEmpty() && !settings.each()) {
       throw MillraceException.invalid(
@@ -142,7 +142,8 @@ final class EachInputs {
       ObjectKey place = FileNames.key(asked.key(), output);
       if (has(asked.bucket(), place) || selects(asked.bucket(), place + (folders ? "/" : ""))) {
         throw invalid(
-            output, "it would be an input of this job too: choose an output outside of the inputs");
+            output,
+            "this job would also read the output as an input: choose an output outside the inputs");
       }
       InputGroup other = byOutput.put(output, group);
       if (other != null) {
@@ -202,7 +203,7 @@ final class EachInputs {
   private static MillraceException writtenTwice(String output) {
     return invalid(
         output,
-        "two inputs would write it: name the folder above both, or give each a job with its own output");
+        "two inputs would write to this output: use their common parent folder as the input, or run separate jobs with different outputs");
   }
 
   private static MillraceException invalid(String output, String why) {

@@ -124,7 +124,7 @@ public final class JobAdmission {
     checkCallGroup(request);
     if (program.settings().environmentArchive().isPresent() && request.options().unsandboxed()) {
       throw invalid(
-          "--environment", "only a sandbox can show it at its path", "leave out --unsandboxed");
+          "--environment", "it can only be mounted inside a sandbox", "omit --unsandboxed");
     }
     if (program.settings().rows()) {
       checkRows(request);
@@ -144,7 +144,9 @@ public final class JobAdmission {
       if (bucket.system() && !copies) {
         throw new MillraceException(
             ErrorCode.INVALID_BUCKET_NAME,
-            "output '" + bucket + "': the bucket belongs to Millrace itself: name one of yours");
+            "output '"
+                + bucket
+                + "': the bucket is reserved for Millrace: choose one of your own buckets");
       }
       catalog.query(new CatalogQuery.GetBucket(bucket));
     }
@@ -179,13 +181,14 @@ public final class JobAdmission {
   private static void checkRows(JobRequest request) {
     ParameterRows.checkCount(request.labels().size());
     if (!request.prefixes().isEmpty()) {
-      throw invalid("--rows", "the rows are its inputs", "show stored files to it with --with");
+      throw invalid(
+          "--rows", "a job with rows can't also have input files", "pass stored files with --with");
     }
     for (String label : request.labels()) {
       for (String column : ParameterRows.cells(label).keySet()) {
         if (request.program().settings().environment().containsKey(column)) {
           throw invalid(
-              "variable '" + column + "'", "both --env and --rows set it", "leave one out");
+              "variable '" + column + "'", "both --env and --rows set it", "use only one of them");
         }
       }
     }
@@ -299,7 +302,10 @@ public final class JobAdmission {
     }
     String prefix = key.get().value().substring(0, key.get().value().length() - 1);
     if (prefix.isEmpty()) {
-      throw invalid("output", "files need a prefix of their keys", "name one, such as parts/");
+      throw invalid(
+          "output",
+          "a job that produces files needs an output folder",
+          "specify one, such as parts/");
     }
     return Optional.of(new ObjectKey(prefix));
   }
@@ -308,7 +314,7 @@ public final class JobAdmission {
     if (request.inputs().isEmpty()
         && request.prefixes().isEmpty()
         && !request.program().isQuery()) {
-      throw invalid("inputs", "none given", "name at least one");
+      throw invalid("inputs", "none given", "specify at least one");
     }
     if (request.prefixes().size() > PREFIXES) {
       throw invalid(
@@ -349,7 +355,7 @@ public final class JobAdmission {
     if (inputs > call.mostInputs()) {
       throw tooMany(
           program,
-          "%s are more than the %s that '%s' takes"
+          "%s were given, but the limit is %s for '%s'"
               .formatted(inputs, call.mostInputs(), Text.printable(program.displayName())));
     }
   }
@@ -360,7 +366,7 @@ public final class JobAdmission {
       throw invalid(
           "label '" + Text.printable(label) + "'",
           length > LABEL_BYTES
-              ? length + " bytes are more than the " + LABEL_BYTES + " allowed"
+              ? "it is " + length + " bytes long, but the limit is " + LABEL_BYTES
               : "it has a NUL character",
           "use another name");
     }
@@ -389,7 +395,9 @@ public final class JobAdmission {
     return program.settings().each()
         ? new MillraceException(
             ErrorCode.TOO_LARGE,
-            "job: inputs: " + why + ": use 'millrace run --each', which makes several jobs of them")
+            "job: inputs: "
+                + why
+                + ": use 'millrace run --each', which divides them among several jobs")
         : invalid(
             "inputs",
             why,

@@ -165,7 +165,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     Optional<String> answer = file.answer(Answers.Question.ROW_NAMES);
     if (answer.isEmpty() && !proven) {
       throw file.doubt(
-          "line " + header.number() + " has one cell less than the rows below it",
+          "line " + header.number() + " has one cell fewer than the rows below it",
           "row-names=yes (the first column has no name), row-names=no (the last has none) or header="
               + data.getFirst().number());
     }

@@ -99,8 +99,8 @@ final class DeltaLog {
       if (!live.isEmpty()) {
         throw new BadRecording(
             live.iterator().next(),
-            "the log of the Delta table names it, but it is not among the files",
-            "name the table's whole folder, or store the file again");
+            "the Delta log lists it, but it is not among the input files",
+            "specify the table's whole folder, or store the file again");
       }
       table
           .notes()
@@ -178,7 +178,7 @@ final class DeltaLog {
         throw new BadRecording(
             root,
             "another Delta table gives its column " + name + " another type",
-            "name each table alone");
+            "query each table separately");
       }
     }
   }
@@ -258,7 +258,7 @@ final class DeltaLog {
         .at("/metaData/configuration/delta.columnMapping.mode")
         .asText("")
         .matches("none|")) {
-      throw unreadable(root, "this Delta table maps the names of its columns");
+      throw unreadable(root, "this Delta table uses column mapping");
     }
     if (added.path("partitionValues").properties().stream()
         .anyMatch(value -> !("/" + path(added)).contains("/" + value.getKey() + "="))) {

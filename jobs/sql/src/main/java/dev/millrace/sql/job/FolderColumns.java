@@ -48,7 +48,9 @@ final class FolderColumns {
     values.forEach((name, all) -> {
       if (!names.add(name.toLowerCase(Locale.ROOT))) {
         notes.accept(
-            "the folders " + name + "=… give no column, because the table has one of that name");
+            "the "
+                + name
+                + "=… folders don't add a column, because the table already has a column with that name");
         return;
       }
       String pattern = SqlQuotes.string("(?s).*/" + Pattern.quote(name) + "=([^/=]*)/");

@@ -204,7 +204,7 @@ final class EnvironmentSetup {
       String why =
           switch (ended.end()) {
             case SandboxEnd.OutOfMemory(long bytes) ->
-                "unpacking it takes more than " + ByteUnits.format(bytes) + " of memory";
+                "unpacking it needs more than " + ByteUnits.format(bytes) + " of memory";
             case SandboxEnd.OutOfTime(long millis) ->
                 "unpacking it takes longer than " + millis + " ms";
             case SandboxEnd.Exited _,

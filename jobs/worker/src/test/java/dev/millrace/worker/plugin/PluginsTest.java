@@ -466,7 +466,7 @@ final class PluginsTest {
     try (Plugins plugins = load()) {
       assertThat(added(plugins)).containsExactly("x");
       assertThat(plugins.instructions().leftOut().getLast().why())
-          .contains("plug-in z.jar: there are 64 before it");
+          .contains("plug-in z.jar: the limit of 64 plug-ins");
     }
   }
 

@@ -157,7 +157,7 @@ public final class StoreRestore {
             new CatalogCommand.SetBucketPolicy(
                 bucket.name(), StoragePolicy.AUTO, bucket.fullWrites()));
         notes.add(
-            "bucket '%s' has the policy auto, because %s needs a cluster"
+            "bucket '%s' has the auto policy, because %s needs a cluster"
                 .formatted(bucket.name(), bucket.policy()));
       }
     }

@@ -88,7 +88,7 @@ record S3Locks(S3Folder folder, Clock clock) {
     if (setting.period.isPresent() && renew(setting.period.get(), check) && !recorded) {
       inventory.write(STARTS);
       return Optional.of(
-          "the server changes a file's time when its lock is extended, so --as-of can't go back before this run, and an attacker with the key can disturb it: upgrade the server");
+          "the server changes a file's timestamp when its lock is extended, so --as-of can't go back before this backup, and an attacker with the access key could interfere with it: upgrade the server");
     }
     return warning(setting);
   }

@@ -287,7 +287,7 @@ final class AccessKeys {
     if (others.size() - expired.size() >= MAX_KEYS) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "account '%s': it has %s access keys: revoke one first"
+          "account '%s': it has reached the limit of %s access keys: revoke one first"
               .formatted(account.name(), MAX_KEYS));
     }
     return new ArrayList<>(expired);

@@ -218,7 +218,7 @@ final class Credentials {
           >= MAX_TOKENS) {
         throw new MillraceException(
             ErrorCode.TOO_LARGE,
-            "account '%s': it has %s tokens: revoke one first"
+            "account '%s': it has reached the limit of %s tokens: revoke one first"
                 .formatted(account.name(), MAX_TOKENS));
       }
       Issued issued =

@@ -89,7 +89,7 @@ record Invitations(
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.LINK_ENDED,
-                "invitation: it was used, has expired, or is incomplete: sign in, or ask an administrator for a new one"));
+                "invitation: it has already been used, has expired, or is incomplete: sign in, or ask an administrator for a new one"));
   }
 
   private static InvitedPerson view(Account account) {

@@ -45,7 +45,7 @@ final class SignInProbe {
       findings.add(
           new SignInFinding(
               true,
-              "no local administrator has a password, so only the home's token works during an outage: add one with 'millrace users add NAME --role administrator --password-stdin'",
+              "no local administrator has a password, so only the home's token will work during an outage: add one with 'millrace users add NAME --role administrator --password-stdin'",
               Optional.of(true)));
     }
     return new SignInReport(findings.stream().allMatch(SignInFinding::ok), findings);

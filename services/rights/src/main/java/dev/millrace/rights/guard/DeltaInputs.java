@@ -147,7 +147,7 @@ record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller
     if (!caller.may(Right.READ, input.bucket(), log)) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "'%s': it is a part of a Delta table, whose log says which rows are deleted: ask for the right to read '%s'"
+          "'%s': it is part of a Delta table, whose log says which rows are deleted: ask for permission to read '%s'"
               .formatted(
                   Text.printable(input.bucket() + "/" + input.prefix()),
                   Text.printable(input.bucket() + "/" + log)));

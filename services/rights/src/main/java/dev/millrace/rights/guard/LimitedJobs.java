@@ -156,6 +156,6 @@ final class LimitedJobs implements Jobs {
   private static MillraceException refusal() {
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,
-        "jobs: a limited key or token works only on files, and can query those that it may read: use one without a limit");
+        "jobs: a restricted key or token can only access and query files: use an unrestricted one");
   }
 }

@@ -70,7 +70,7 @@ public final class Quotas {
           if (!caller.may(Right.READ, request.bucket(), "")) {
             throw new MillraceException(
                 ErrorCode.ACCESS_DENIED,
-                "quota of bucket '%s': you may not read the whole bucket: ask an administrator"
+                "quota of bucket '%s': you don't have permission to read the whole bucket: ask an administrator"
                     .formatted(request.bucket()));
           }
           return ofBucket(request.bucket());

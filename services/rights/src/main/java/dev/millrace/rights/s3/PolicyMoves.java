@@ -106,7 +106,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
                       new Effect(
                           Effect.RIGHT,
                           Outcome.STAYS,
-                          "%s stays with that name, and will not cover the files: %s."
+                          "%s stays with the old name, and will not cover the files: %s."
                               .formatted(name, why)))
                   .orElse(
                       new Effect(

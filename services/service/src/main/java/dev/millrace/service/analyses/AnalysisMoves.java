@@ -92,12 +92,12 @@ public final class AnalysisMoves implements MoveParticipant {
       return Optional.empty();
     }
     String stays =
-        "stays at %s, where people can still read its rows."
+        "will remain at %s, where people can still read its rows."
             .formatted(Text.printable(result.toString()));
     Optional<KeyScope> target = move.target(result);
     if (target.isEmpty()) {
       return result.equals(resultBeside(analysis.mainFile()))
-          ? Optional.of("An analysis can’t go with its file, and " + stays)
+          ? Optional.of("An analysis can’t be moved with its file, and " + stays)
           : Optional.empty();
     }
     return target

@@ -316,7 +316,8 @@ public final class AnalysisRecords {
     if (!may(caller, Right.DELETE, analysis)) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          Text.printable(key) + ": you may not delete in this folder: ask an administrator");
+          Text.printable(key)
+              + ": you don't have permission to delete files in this folder: ask an administrator");
     }
     cancel(analysis);
     deleteResult(caller, analysis, Set.of());

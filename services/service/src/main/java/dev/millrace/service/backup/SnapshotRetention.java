@@ -51,7 +51,7 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
       if (!part.matches()
           || counts.put(UNITS.get(part.group(2)), Integer.valueOf(part.group(1))) != null) {
         throw MillraceException.invalid(
-            "snapshots to keep '%s': not a list of periods: write for example %s, with each of h, d, w, m and y at most once"
+            "snapshots to keep '%s': not a list of periods: use a value such as %s, with each of h, d, w, m and y at most once"
                 .formatted(Text.printable(text), DEFAULT));
       }
     }

@@ -196,6 +196,6 @@ public final class EventSender {
   private static MillraceException removed() {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
-        "notification: it was removed meanwhile: nothing is left to do");
+        "notification: it was removed in the meantime: nothing is left to do");
   }
 }

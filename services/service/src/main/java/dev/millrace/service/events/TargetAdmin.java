@@ -81,7 +81,7 @@ public final class TargetAdmin {
     }
     if (records.stream(StoredTarget.KIND, "").filter(row -> !row.key().equals(name)).count()
         >= MAX_TARGETS) {
-      throw invalid(name, "the store has " + MAX_TARGETS + " targets already: remove one");
+      throw invalid(name, "the limit of " + MAX_TARGETS + " targets has been reached: remove one");
     }
     var target =
         new StoredTarget(

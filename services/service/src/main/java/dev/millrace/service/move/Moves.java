@@ -259,7 +259,7 @@ public final class Moves {
           throw new MillraceException(
               ErrorCode.BUSY,
               Text.printable(rename.from().toString())
-                  + ": another move is under way there or at the target: try again when it has ended");
+                  + ": another move is in progress there or at the target: try again when it has finished");
         }
       }
     }
@@ -296,7 +296,7 @@ public final class Moves {
     if (parts.erasing().getAsBoolean()) {
       throw new MillraceException(
           ErrorCode.BUSY,
-          "move: an erasure is under way: try again later; a move that has begun goes on by itself");
+          "move: an erasure is in progress: try again later; a move that has already started will continue automatically");
     }
   }
 
@@ -306,7 +306,8 @@ public final class Moves {
 
   private static MillraceException unknown() {
     return new MillraceException(
-        ErrorCode.NO_SUCH_RECORD, "move: no such move, or it ended long ago: look at its files");
+        ErrorCode.NO_SUCH_RECORD,
+        "move: no such move, or it ended long ago: check where its files are now");
   }
 
   /// The steps of [Duty#MOVES], for the moves that have stood still since the last call. Each ends

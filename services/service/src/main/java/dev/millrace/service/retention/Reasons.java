@@ -38,7 +38,7 @@ final class Reasons {
 
   static String of(ObjectLock lock) {
     return lock.legalHold()
-        ? "a legal hold keeps it until that is lifted"
+        ? "a legal hold protects it until the hold is removed"
         : "an object lock keeps it until "
             + Instant.ofEpochMilli(lock.retention().orElseThrow().untilMillis());
   }
@@ -95,13 +95,16 @@ final class Reasons {
     Optional<String> age = rule.oldVersionsMillis().map(Reasons::time);
     if (end.isEmpty()) {
       return age.map(time ->
-              "the current version stays; it is kept for %s after it is replaced or deleted"
+              "the current version doesn't expire; it is kept for %s after it is replaced or deleted"
                   .formatted(time))
           .orElse("its bucket keeps every version");
     }
     String period = time(periodMillis);
     String byRequests =
-        "kept from its creation for " + period + " for each request, and for at least " + period;
+        "kept for "
+            + period
+            + " per request, counted from its creation, and for at least "
+            + period;
     Optional<String> byAge =
         old
             ? age.map(time -> "for " + time + " after it was replaced or deleted")
@@ -111,7 +114,7 @@ final class Reasons {
             ? byRequests + byAge.map(text -> "; and at least " + text).orElse("")
             : "kept " + byAge.orElseThrow();
     return end.get() == rule.notBeforeMillis()
-        ? reason + "; it stays longer because the rule was set later"
+        ? reason + "; it is kept longer because the rule was set later"
         : reason;
   }
 

@@ -146,7 +146,7 @@ record Planner(
     }
     TrackedFile planned = action.plan(file, version);
     if (!RuleLedger.fits(planned)) {
-      return file.failed("its set has too many files for a rule: run its job by hand");
+      return file.failed("its set has too many files for a rule: run its job manually");
     }
     if (planned.state() == TrackedFile.State.INCOMPLETE) {
       return planned;

@@ -106,7 +106,7 @@ public final class RuleMoves implements MoveParticipant {
             effect(
                 Outcome.DIFFERS,
                 rule,
-                "has yet to process %s of these files or versions, and will not do so at the new place"
+                "has yet to process %s of these files or versions, and will not do so after they are moved"
                     .formatted(waiting)));
       }
     }

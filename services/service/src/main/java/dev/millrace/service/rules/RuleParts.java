@@ -136,7 +136,7 @@ public record RuleParts(
 
     if (!bucketIds(rule.definition()).equals(rule.bucketIds())) {
       throw denied(
-          "bucket: it was deleted and made again: run 'millrace rules resume %s' if the rule is meant for the new one"
+          "bucket: it was deleted and recreated: run 'millrace rules resume %s' if the rule is meant for the new one"
               .formatted(rule.name()));
     }
     requireUsable(owner, rule.definition());
@@ -149,7 +149,7 @@ public record RuleParts(
         .apply(rule.owner().id())
         .orElseThrow(() ->
             denied(
-                "owner %s: the account is disabled or removed: an administrator gives the rule to another with 'millrace rules edit %s --owner NAME'"
+                "owner %s: the account is disabled or removed: an administrator can transfer the rule with 'millrace rules edit %s --owner NAME'"
                     .formatted(rule.owner().name(), rule.name())));
   }
 
@@ -166,7 +166,7 @@ public record RuleParts(
     if (options.eachVersion()
         && catalog.query(new CatalogQuery.GetBucket(rule.bucket())).settings().replaces()) {
       throw MillraceException.invalid(
-          "bucket '%s': it keeps no versions, so they can't have outputs of their own: enable its versioning"
+          "bucket '%s': it is unversioned, so the rule can't write an output per version: enable versioning"
               .formatted(rule.bucket()));
     }
   }
@@ -174,7 +174,7 @@ public record RuleParts(
   private void require(Caller owner, Right right, KeyScope folder) {
     if (!guard.may(owner, right, folder.bucket(), folder.path())) {
       throw denied(
-          "%s: %s lacks the right to %s there: ask an administrator"
+          "%s: %s doesn't have permission to %s there: ask an administrator"
               .formatted(
                   Text.printable(folder.toString()),
                   owner.name(),

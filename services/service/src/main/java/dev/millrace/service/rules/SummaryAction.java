@@ -121,7 +121,7 @@ record SummaryAction(EachAction each) implements RuleAction {
       throw invalid("the folder has another file of this name: rename it, and retry the rule");
     }
     if (ledger.progress().count(TrackedFile.State.FAILED) > 0) {
-      throw invalid("a file has failed: remove the cause, and retry the rule");
+      throw invalid("a file has failed: fix the cause, and retry the rule");
     }
     List<ObjectRef> files =
         ledger

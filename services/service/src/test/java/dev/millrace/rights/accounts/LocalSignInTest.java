@@ -78,7 +78,7 @@ final class LocalSignInTest extends AbstractSignInTest {
         .isEqualTo("anna");
     assertRefused(() -> accept(code, "short"), "too short");
     accept(code, "her own choice");
-    assertRefused(() -> accept(code, "another choice"), "it was used");
+    assertRefused(() -> accept(code, "another choice"), "it has already been used");
     assertEnded(session);
     assertThat(caller(signIn("anna", "her own choice")).name()).isEqualTo("anna");
   }
@@ -97,7 +97,7 @@ final class LocalSignInTest extends AbstractSignInTest {
             () -> store.call(AccountOperations.REMOVE_USER, ANNA))) {
       String code = invite();
       end.run();
-      assertRefused(() -> accept(code, PASSWORD), "invitation: it was used");
+      assertRefused(() -> accept(code, PASSWORD), "invitation: it has already been used");
     }
   }
 

@@ -250,9 +250,9 @@ final class LinksTest {
   @Test
   void aLinkLivesOnlyWhileItsMakerMayShare() {
     assertThatThrownBy(() -> share(user("reader", Right.READ), "", 0, ""))
-        .hasMessageContaining("right to share");
+        .hasMessageContaining("permission to share");
     assertThatThrownBy(() -> share(user("blind", Right.SHARE), "", 0, ""))
-        .hasMessageContaining("right to read");
+        .hasMessageContaining("permission to read");
     Link link = share(user("uma", Right.READ, Right.SHARE), "", 0, "");
     assertThat(open(link).about().sharedBy()).contains("uma");
     var right = new AccountOperations.Rights("uma", LAB, "", Set.of(Right.SHARE));

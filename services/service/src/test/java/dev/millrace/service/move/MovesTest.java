@@ -220,7 +220,7 @@ final class MovesTest {
     assertThat(places("eve")).containsExactly("lab/inbox/", "lab/mine/");
 
     Millrace reader = user("reader", "shared/", Right.READ);
-    assertRefused("right to delete", () -> move(reader, request("shared/b", "shared/d")));
+    assertRefused("permission to delete", () -> move(reader, request("shared/b", "shared/d")));
     assertRefused(
         "no such move", () -> reader.call(MoveOperations.ADVANCE, new MoveOperations.MoveId(id)));
     move(store, new Request(List.of(rename("shared/", "private/")), true, Optional.empty(), false));
@@ -308,7 +308,7 @@ final class MovesTest {
     assertRefused("inside the folder being moved", () -> move(store, request("d/d/", "d/")));
     assertRefused("1024", () -> move(store, request("d/", "e".repeat(1021) + "/")));
     assertRefused(
-        "belongs to Millrace",
+        "is reserved for Millrace",
         () -> move(store, Request.of(name("d/a"), new KeyScope(BucketName.RESULTS, "a"))));
     assertRefused(
         "overlaps",

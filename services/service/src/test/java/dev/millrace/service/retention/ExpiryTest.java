@@ -312,13 +312,13 @@ final class ExpiryTest {
     var grant = new Grant("lab", "mine/", Set.of(Right.values()));
     Millrace user = store.service.as(new Caller("u", "uma", Role.USER, false, List.of(grant), ""));
     assertThatThrownBy(() -> user.call(SET_KEEP_RULE, rule(DAY, false)))
-        .hasMessageContaining("right to delete");
+        .hasMessageContaining("permission to delete");
     assertThatThrownBy(() -> user.call(WHY, new OfVersion(LAB, other.key(), Optional.empty())))
-        .hasMessageContaining("right to read");
+        .hasMessageContaining("permission to read");
     assertThatThrownBy(() ->
             user.call(
                 DESTROY_OLD_VERSION, new OldVersion(LAB, other.key(), other.id(), other.id())))
-        .hasMessageContaining("right to delete");
+        .hasMessageContaining("permission to delete");
     assertThatThrownBy(() -> keep(-1, false)).hasMessageContaining("out of range");
   }
 }

@@ -156,7 +156,7 @@ final class Decider {
       if (versions.valid() && Keys.startsWith(versions.key(), prefix)) {
         throw new MillraceException(
             ErrorCode.BUCKET_NOT_EMPTY,
-            "bucket '%s': not empty: remove its versions and delete markers first ('millrace ls --versions' shows them)"
+            "bucket '%s': not empty: remove its versions and delete markers first (list them with 'millrace ls --versions')"
                 .formatted(delete.name()));
       }
     }

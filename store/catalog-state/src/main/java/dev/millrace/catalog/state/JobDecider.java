@@ -180,7 +180,7 @@ final class JobDecider {
       if (job.output().isEmpty()) {
         throw new MillraceException(
             ErrorCode.PRECONDITION_FAILED,
-            "job " + job.id() + ": its result was published as files: get those");
+            "job " + job.id() + ": its result was published as files: download those files");
       }
       return versions.source(
           new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));
@@ -414,13 +414,13 @@ final class JobDecider {
     if (job.state() != JobState.FAILED) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "job %s: it has not failed: only failed tasks are run again; 'millrace retry %s' runs all of it"
+          "job %s: it has not failed: there are no failed tasks to rerun; use 'millrace retry %s' to rerun the whole job"
               .formatted(job.id(), job.id()));
     }
     if (!rows.hasTasks(job.id())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "job " + job.id() + ": nothing of it was kept: run it again as a whole");
+          "job " + job.id() + ": none of its task results were kept: rerun the whole job");
     }
     Job running = job.running();
     records.add(new CatalogRecord.JobSet(running));
@@ -436,12 +436,13 @@ final class JobDecider {
     Job job = rows.requireJob(forget.id());
     if (!job.state().ended()) {
       throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED, "job " + job.id() + ": it has not ended: cancel it first");
+          ErrorCode.PRECONDITION_FAILED,
+          "job " + job.id() + ": it is still running: cancel it first");
     }
     if (rows.inUse(job.id())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "job " + job.id() + ": it made a result that is still there: remove that result first");
+          "job " + job.id() + ": its result still exists: remove that result first");
     }
     // What a failed job kept; nothing for any other.
     records.add(new CatalogRecord.JobReleased(job.id()));

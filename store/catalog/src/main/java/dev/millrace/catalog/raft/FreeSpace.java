@@ -221,7 +221,7 @@ final class FreeSpace {
   private MillraceException full(long neededBytes) {
     return new MillraceException(
         ErrorCode.DISK_FULL,
-        "catalog %s: the disk is full: %s free, and %s are kept for the catalog: free space on this disk"
+        "catalog %s: the disk is full: %s free, and %s are reserved for the catalog: free space on this disk"
             .formatted(folder, ByteUnits.format(freeBytes.get()), ByteUnits.format(neededBytes)));
   }
 

@@ -264,7 +264,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   private static boolean failUndecided(PendingEntry entry) {
     return entry.fail(
         ErrorCode.TIMEOUT,
-        "catalog: its log failed or its leader changed while the change was under way: check whether it was made, then try again");
+        "catalog: its log failed or its leader changed while the change was in progress: check whether it was made, then try again");
   }
 
   private void answered(PendingEntry entry) {

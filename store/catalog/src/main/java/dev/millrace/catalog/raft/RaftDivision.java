@@ -171,7 +171,7 @@ final class RaftDivision implements AutoCloseable {
     if (first instanceof ExitUtils.ExitException) {
       return new MillraceException(
           ErrorCode.CONFIGURATION,
-          "catalog: its Raft port can't be opened (%s): end what uses it, or set cluster.raft-port"
+          "catalog: its Raft port can't be opened (%s): stop the program that is using it, or set cluster.raft-port"
               .formatted(first.getCause()),
           why);
     }
@@ -196,7 +196,7 @@ final class RaftDivision implements AutoCloseable {
           division.getRaftLog().getLastCommittedIndex())) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
-            "catalog " + raft + ": its start makes no progress: check the disk, and see the log");
+            "catalog " + raft + ": startup has stalled: check the disk, and see the log");
       }
     }
   }

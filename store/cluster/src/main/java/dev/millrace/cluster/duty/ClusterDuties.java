@@ -72,7 +72,7 @@ public final class ClusterDuties {
       return NodeDuties.known(member.id(), DutyState.read(new String(answer.toArray(), UTF_8)));
     } catch (MillraceException e) {
       return NodeDuties.unknown(
-          member.id(), "the node does not answer, or runs release 0.3 (" + e.getMessage() + ")");
+          member.id(), "the node is not responding, or runs release 0.3 (" + e.getMessage() + ")");
     }
   }
 
@@ -129,7 +129,7 @@ public final class ClusterDuties {
       if (of(member).missed >= MISSED_ANSWERS) {
         reminders.add(
             new Problem(
-                "the duties of node " + member.id().brief() + " are unknown",
+                "the status of background tasks on node " + member.id().brief() + " is unknown",
                 "see 'millrace duties'. A node of release 0.3 reports them after its upgrade",
                 true));
       }

@@ -33,7 +33,7 @@ public record DutyHealth(List<NodeDuties> nodes) {
           problems.add(
               new Problem(
                   describe(node.node(), state),
-                  "remove the cause, which the node's log has too. A running node then tries again by itself, and 'millrace up' starts one: see 'millrace duties'",
+                  "fix the cause (see the node's log for details). The task is retried automatically while the node is running, so start it with 'millrace up' if necessary: see 'millrace duties'",
                   false));
         }
       }

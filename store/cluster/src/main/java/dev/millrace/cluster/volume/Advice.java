@@ -42,8 +42,8 @@ final class Advice {
           new Problem(
               "copies of " + versions(chunked) + " are missing, and no repair is running",
               hosts.where(StorageHost::lost).isEmpty()
-                  ? "if this persists, free space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
-                  : "start the lost nodes; otherwise their copies are rebuilt after cluster.repair-after, if other machines have the space",
+                  ? "if this persists, free up space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
+                  : "start the lost nodes; otherwise their copies are rebuilt after the cluster.repair-after delay, if other machines have the space",
               false));
     }
     if (figures.inlineShort() > 0 && !hasEnoughMasters(hosts, masters)) {
@@ -201,7 +201,7 @@ final class Advice {
       return Optional.of(
           new Problem(
               what + ", still to be moved out of volumes that other buckets share",
-              "wait: they are written again in the background, and stay readable; if this persists, start the missing nodes or free space",
+              "they are being rewritten in the background and remain readable; if this persists, start the missing nodes or free up space",
               true));
     }
     return Optional.of(
@@ -209,7 +209,7 @@ final class Advice {
             "%s, in %s still to be converted"
                 .formatted(what, volumes == 1 ? "1 volume" : volumes + " volumes"),
             repairing
-                ? "wait: they are converted in the background, and stay readable"
+                ? "they are being converted in the background and remain readable, so no action is needed"
                 : "if this persists, start the missing nodes or free space; a policy that survives fewer losses also waits for unfinished uploads, for up to a day",
             true));
   }
@@ -273,7 +273,8 @@ final class Advice {
               false));
     }
     return host.serving() && host.roomBytes() == 0 && host.absentDisks().isEmpty()
-        ? Optional.of(new Problem(node + " is full", "free space, add a disk or add a node", false))
+        ? Optional.of(
+            new Problem(node + " is full", "free up space, add a disk or add a node", false))
         : Optional.empty();
   }
 

@@ -41,7 +41,7 @@ record VolumeRequirement(
                       minimum,
                       hosts.obstacles())
               + (full
-                  ? "free space, add a disk or add a node"
+                  ? "free up space, add a disk or add a node"
                   : "start the missing nodes, or add a node"));
     }
     List<StorageHost> ready = hosts.where(StorageHost::takesWrites);

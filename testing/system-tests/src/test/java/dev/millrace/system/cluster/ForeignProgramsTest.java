@@ -72,7 +72,7 @@ final class ForeignProgramsTest {
       storeAndFetch("./client", PYTHON + "client.py");
       runJobs();
       assertThat(cli.shell("./client upper.key fetch lab small").err())
-          .contains("lacks the right 'read'");
+          .contains("doesn't have the 'read' permission");
       assertThat(Cluster.ends(cli, 1, "run", "suffix", "mr://lab/small"))
           .contains("--text is missing");
       Await.until(

@@ -107,7 +107,7 @@ final class GrowingHomeTest {
                 && !status.redundancy().counting()
                 && status.redundancy().atRisk() > 0);
     assertThat(cluster.refused("health"))
-        .contains("millrace masters add", "keep a copy of the folders 'keys' and 'cluster'");
+        .contains("millrace masters add", "back up the 'keys' and 'cluster' folders");
     List<Machine> all = machines.all();
     assertThat(cluster.refused("masters", "remove", all.getFirst().id().brief()))
         .containsAnyOf("last", "only");

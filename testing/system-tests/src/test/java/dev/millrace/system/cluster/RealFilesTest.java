@@ -61,7 +61,7 @@ final class RealFilesTest {
       String lengths = LENGTHS.formatted("utf-8");
       String reverse = "seqtk seq -r -";
 
-      assertThat(same(cli, lengths, "table", "--header 1 --keep-header")).contains("rows of CSV");
+      assertThat(same(cli, lengths, "table", "--header 1 --keep-header")).contains("a CSV table");
       assertThat(same(cli, lengths, "table", "--split csv --header 1 --keep-header")).isEmpty();
       assertThat(same(cli, LENGTHS.formatted("utf-16"), "wide", "--header 1"))
           .contains("UTF-16", "not split");

@@ -119,7 +119,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
     admin.fill("Issuer", issuer);
     admin.fill("Client secret", "wrong");
     admin.fill("Groups that may sign in", "/ward-3");
-    admin.fill("Groups in Millrace", "/ward-3 -> nurses");
+    admin.fill("Group mapping", "/ward-3 -> nurses");
     admin.press("Test");
     admin.see("the provider refuses it");
     admin.press("Close");

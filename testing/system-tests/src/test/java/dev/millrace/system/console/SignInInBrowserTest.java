@@ -40,7 +40,7 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
       demand(admin);
 
       anna.open(link);
-      anna.see("it was used");
+      anna.see("it has already been used");
       anna.fill("Username", "Anna@Example.org");
       anna.fill("Password", PASSWORD);
       anna.press("Sign in");

@@ -76,19 +76,19 @@ final class SetupTest {
 
   @Test
   void aDetachedNodeRunsUntilDown() throws Exception {
-    assertThat(succeed("! $MILLRACE status && [ ! -e home ]")).contains("nothing runs");
+    assertThat(succeed("! $MILLRACE status && [ ! -e home ]")).contains("nothing is running");
     assertThat(succeed("! $MILLRACE up --detach --set no.such=1")).contains("unknown key");
 
     assertThat(succeed("$MILLRACE up --detach --port 0"))
         .contains("listens on", "millrace down")
         .doesNotContain("event=");
-    assertThat(succeed("$MILLRACE status")).contains("runs as process", "it answers");
+    assertThat(succeed("$MILLRACE status")).contains("runs as process", "it is responding");
     assertThat(succeed("$MILLRACE down")).startsWith("stopped");
     assertThat(temp.resolve("home/node")).doesNotExist();
     assertThat(temp.resolve("home/logs/millrace.log")).content().contains("event=stopping");
 
     assertThat(succeed("$MILLRACE up --detach --port 0 2>&1 | true; $MILLRACE status"))
-        .contains("it answers");
+        .contains("it is responding");
     assertThat(succeed("$MILLRACE down")).startsWith("stopped");
   }
 
