@@ -26,6 +26,7 @@ import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import dev.millrace.service.volunteers.VolunteerRecords;
 import dev.millrace.wire.peer.BalancerCalls;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -130,7 +131,8 @@ final class BalancerRole implements AutoCloseable {
         Thread.sleep(
             leaseClient.step(
                 now.filter(Balancer::idle).isPresent(),
-                now.map(Balancer::refusedReports).orElse(0L)));
+                now.map(Balancer::refusedReports).orElse(0L),
+                now.map(Balancer::workerProblems).orElse(List.of())));
       }
     } catch (InterruptedException _) {
       // Closed.

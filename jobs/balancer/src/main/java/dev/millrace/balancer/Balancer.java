@@ -44,6 +44,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.AnswerUpdate;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
@@ -211,6 +212,11 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Whether the balancer has no job, and is not accepting one.
   public boolean idle() {
     return starts.isEmpty() && live.unended().isEmpty();
+  }
+
+  /// Reports the workers that lose all their tasks, for `health`.
+  public List<Problem> workerProblems() {
+    return live.workerProblems();
   }
 
   /// How many reports of workers were not valid, or came too late.

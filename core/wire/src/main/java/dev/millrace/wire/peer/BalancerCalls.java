@@ -5,6 +5,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Stored;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.AnswerUpdate;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.proto.BalancerMessages;
@@ -20,8 +21,14 @@ public final class BalancerCalls {
   /// @param holds whether the caller believes that it has the lease
   /// @param idle whether it is the primary and has no job
   /// @param refusedReports of workers, in its epoch
+  /// @param workerProblems what the primary wants `health` to report
   public record LeaseRequest(
-      long nonce, long pid, boolean holds, boolean idle, long refusedReports) {}
+      long nonce,
+      long pid,
+      boolean holds,
+      boolean idle,
+      long refusedReports,
+      List<Problem> workerProblems) {}
 
   /// The answer to a request.
   ///
@@ -49,6 +56,10 @@ public final class BalancerCalls {
                       .setHolds(request.holds())
                       .setIdle(request.idle())
                       .setRefusedReports(request.refusedReports())
+                      .addAllWorkerProblems(
+                          request.workerProblems().stream()
+                              .map(BalancerCalls::writeProblem)
+                              .toList())
                       .build(),
               request ->
                   new LeaseRequest(
@@ -56,7 +67,10 @@ public final class BalancerCalls {
                       request.getPid(),
                       request.getHolds(),
                       request.getIdle(),
-                      request.getRefusedReports())),
+                      request.getRefusedReports(),
+                      request.getWorkerProblemsList().stream()
+                          .map(it -> new Problem(it.getWhat(), it.getRemedy(), it.getReminder()))
+                          .toList())),
           Codec.of(
               BalancerMessages.LeaseResponse.parser(),
               response ->
@@ -97,6 +111,14 @@ public final class BalancerCalls {
               BalancerCalls::readUpdate));
 
   private BalancerCalls() {}
+
+  private static BalancerMessages.WorkerProblem writeProblem(Problem problem) {
+    return BalancerMessages.WorkerProblem.newBuilder()
+        .setWhat(problem.what())
+        .setRemedy(problem.remedy())
+        .setReminder(problem.reminder())
+        .build();
+  }
 
   private static BalancerMessages.Primary writePrimary(Optional<NodeId> primary) {
     var message = BalancerMessages.Primary.newBuilder();

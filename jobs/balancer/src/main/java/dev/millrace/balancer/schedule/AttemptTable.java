@@ -200,6 +200,7 @@ final class AttemptTable {
       refusedReports++;
       return Optional.empty();
     }
+    attempt.worker.losses.reset();
     live.run.attempts().slot(attempt.id, result.slot());
     Optional<TaskResult> judged = live.checks.judge(result, attempt.worker.offer);
     judged.ifPresentOrElse(winner -> accept(attempt, winner, now), () -> awaitCheck(attempt, now));
@@ -237,6 +238,11 @@ final class AttemptTable {
     }
     if (how.kind() == FailureKind.LOST) {
       live.placement.avoid(how.node(), now);
+      if (!attempt.cancelled) {
+        attempt.worker.losses.lost(attempt.startedNanos, how.message(), now);
+      }
+    } else {
+      attempt.worker.losses.reset();
     }
     if (live.attempts.containsKey(task)) {
       live.run.stage().note(task, history -> history.failed(how));

@@ -16,6 +16,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.JobHistory;
@@ -128,6 +129,10 @@ final class JobTable {
 
   boolean closed() {
     return closed;
+  }
+
+  List<Problem> workerProblems(long now) {
+    return pool.problems(now);
   }
 
   long refusedReports() {

@@ -22,6 +22,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
@@ -141,6 +142,10 @@ public final class LiveJobs implements AutoCloseable {
   /// All jobs of earlier balancers that go on have begun.
   public void resumed() {
     update(jobs -> jobs.resumed());
+  }
+
+  public List<Problem> workerProblems() {
+    return locked(jobs -> jobs.workerProblems(clock.nanoTime()));
   }
 
   /// How many reports of workers were not valid, or came too late.

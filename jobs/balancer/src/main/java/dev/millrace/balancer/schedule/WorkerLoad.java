@@ -12,6 +12,7 @@ import java.util.Map;
 final class WorkerLoad {
   WorkerOffer offer;
   boolean suspect;
+  final LossStreak losses = new LossStreak();
 
   /// The worker's attempts that have not left their slot.
   int takenPlaces;

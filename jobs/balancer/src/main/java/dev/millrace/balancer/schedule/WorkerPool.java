@@ -2,6 +2,7 @@ package dev.millrace.balancer.schedule;
 
 import dev.millrace.balancer.admission.ProgramVersions;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.WorkerOffer;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ import java.util.function.Predicate;
 final class WorkerPool {
   /// The time after the loss of a node within which the volume map says what was lost with it.
   static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// Keeps the lease request, which carries the problems to the leader, small.
+  private static final int MAX_PROBLEMS = 16;
 
   private static final Comparator<WorkerLoad> BY_LOAD =
       Comparator.comparingDouble(WorkerLoad::tasksPerSlot);
@@ -51,6 +55,20 @@ final class WorkerPool {
   Optional<WorkerLoad> remove(NodeId node, long now) {
     lostNanos.put(node, now);
     return Optional.ofNullable(workers.remove(node));
+  }
+
+  /// Reports the cluster's own workers that lose all their tasks.
+  List<Problem> problems(long now) {
+    List<Problem> problems = new ArrayList<>();
+    for (WorkerLoad worker : workers.values()) {
+      if (worker.usable()
+          && !worker.volunteer()
+          && !worker.offer.foreign()
+          && problems.size() < MAX_PROBLEMS) {
+        worker.losses.problem(worker.node(), now).ifPresent(problems::add);
+      }
+    }
+    return problems;
   }
 
   int size() {

@@ -16,6 +16,7 @@ import dev.millrace.model.JobVersions;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
 import dev.millrace.model.task.TaskAttempt.Outcome;
@@ -56,6 +57,37 @@ final class WorkerFaultsTest {
     cluster.finish(job);
     assertThat(job.attempts()).hasSize(job.published.size() + its.size());
     assertThat(cluster.now).isLessThan(nanosOn(4, 1024) + SECOND);
+  }
+
+  @Test
+  void aWorkerThatLosesAllItsTasksIsReportedUntilItFinishesOne() {
+    victim.failure = _ -> Optional.of(ErrorCode.UNAVAILABLE);
+    SimulatedJob job = cluster.submit(PLUG_IN, 4096);
+    cluster.run(SECOND);
+    assertThat(problems()).isEmpty();
+    cluster.runUntil(() -> !problems().isEmpty());
+    assertThat(problems()).map(Problem::reminder).containsExactly(true);
+    cluster.finish(job);
+    assertThat(problems()).map(Problem::reminder).containsExactly(false);
+    assertThat(problems().getFirst().what()).contains(victim.node.brief());
+    assertThat(
+            cluster.table.workerProblems(cluster.now + SECOND + LossStreak.REPORTED_FOR.toNanos()))
+        .isEmpty();
+
+    victim.failure = _ -> Optional.empty();
+    cluster.finish(cluster.submit(PLUG_IN, 64));
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void aFailingProgramIsNotBlamedOnItsWorker() {
+    victim.failure = _ -> Optional.of(ErrorCode.PROGRAM_FAILED);
+    cluster.finish(cluster.submit(PLUG_IN, 1024));
+    assertThat(problems()).isEmpty();
+  }
+
+  private List<Problem> problems() {
+    return cluster.table.workerProblems(cluster.now);
   }
 
   @Test

@@ -249,9 +249,17 @@ public final class BalancerController implements Registration {
         auxiliarySinceMillis);
   }
 
-  /// Why no job can run. That endangers no file, so these are reminders.
+  private synchronized List<Problem> workerProblems() {
+    return primary()
+        .map(Holder::node)
+        .flatMap(candidates::lastRequest)
+        .map(LeaseRequest::workerProblems)
+        .orElse(List.of());
+  }
+
+  /// The workers that lose their tasks, and reminders of why no job can run.
   public List<Problem> problems() {
-    List<Problem> problems = new ArrayList<>();
+    List<Problem> problems = new ArrayList<>(workerProblems());
     if (!canFence()) {
       problems.add(OLD_FORMAT);
     } else if (primary().isEmpty() && auxiliary().isEmpty()) {

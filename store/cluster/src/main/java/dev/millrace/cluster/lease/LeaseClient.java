@@ -3,9 +3,11 @@ package dev.millrace.cluster.lease;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.wire.peer.BalancerCalls.LeaseRequest;
 import dev.millrace.wire.peer.BalancerCalls.LeaseResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,7 @@ public final class LeaseClient implements AutoCloseable {
 
   /// Sends one request, and returns the pause before the next. The parameters are those of
   /// [LeaseRequest].
-  public Duration step(boolean idle, long refusedReports) {
+  public Duration step(boolean idle, long refusedReports, List<Problem> workerProblems) {
     if (lease != null && lease.ended()) {
       endLease();
     }
@@ -56,7 +58,12 @@ public final class LeaseClient implements AutoCloseable {
       LeaseResponse response =
           leader.apply(
               new LeaseRequest(
-                  nonce, ProcessHandle.current().pid(), lease != null, idle, refusedReports));
+                  nonce,
+                  ProcessHandle.current().pid(),
+                  lease != null,
+                  idle,
+                  refusedReports,
+                  workerProblems));
       if (lease == null && response.epoch() == 0) {
         interval = response.auxiliary() ? RENEWAL : STANDBY;
       } else {

@@ -74,7 +74,7 @@ final class BalancerElectionTest {
 
     /// Requests the lease, and returns whether it is the primary then.
     boolean request() {
-      leaseClient.step(false, 4);
+      leaseClient.step(false, 4, List.of());
       return valid();
     }
 
@@ -96,8 +96,8 @@ final class BalancerElectionTest {
     for (int i = 0; i < 40; i++) {
       assertThat(second.request()).isTrue();
       pass(LeaseClient.RENEWAL);
-      assertThat(third.leaseClient.step(false, 0)).isEqualTo(LeaseClient.RENEWAL);
-      assertThat(leader.leaseClient.step(false, 0)).isEqualTo(LeaseClient.STANDBY);
+      assertThat(third.leaseClient.step(false, 0, List.of())).isEqualTo(LeaseClient.RENEWAL);
+      assertThat(leader.leaseClient.step(false, 0, List.of())).isEqualTo(LeaseClient.STANDBY);
     }
     long pid = ProcessHandle.current().pid();
     assertThat(controller.status())
@@ -200,16 +200,16 @@ final class BalancerElectionTest {
     third.request();
     assertThat(leader.request()).isTrue();
 
-    leader.leaseClient.step(true, 0);
+    leader.leaseClient.step(true, 0, List.of());
     assertThat(leader.lease().ended()).isTrue();
     assertThat(second.request()).as("the answer might have been lost").isFalse();
     assertThat(leader.request()).isFalse();
     assertThat(second.request()).isTrue();
-    second.leaseClient.step(true, 0);
+    second.leaseClient.step(true, 0, List.of());
     assertThat(second.valid()).isTrue();
 
     cluster.put(second.member.with(Standing.DRAINING));
-    second.leaseClient.step(true, 0);
+    second.leaseClient.step(true, 0, List.of());
     second.request();
     assertThat(third.request()).isTrue();
   }
@@ -247,6 +247,16 @@ final class BalancerElectionTest {
   }
 
   @Test
+  void healthShowsTheWorkerProblemsOfThePrimaryOnly() {
+    Problem losing = new Problem("a worker loses its tasks", "restart it", false);
+    second.leaseClient.step(false, 0, List.of(losing));
+    assertThat(controller.problems()).contains(losing);
+    second.request();
+    third.leaseClient.step(false, 0, List.of(losing));
+    assertThat(controller.problems()).doesNotContain(losing);
+  }
+
+  @Test
   void healthSaysWhyNoJobRuns() {
     assertThat(controller.problems())
         .map(Problem::what)
@@ -276,7 +286,7 @@ final class BalancerElectionTest {
         case 2 -> cluster.put(one.member);
         case 3 -> catalog.loseReplies(1);
         case 4, 5, 6 -> clock.advanceMillis(random.nextInt(1200));
-        default -> one.leaseClient.step(random.nextBoolean(), 0);
+        default -> one.leaseClient.step(random.nextBoolean(), 0, List.of());
       }
       assertThat(all).filteredOn(Bidder::valid).as("step %d", step).hasSizeLessThan(2);
     }
