@@ -6,6 +6,7 @@ from ._errors import MillraceError, MillraceWarning
 from ._executor import Executor, Map
 from ._files import Entry
 from ._jobs import Job
+from ._logs import LogLine
 from ._names import StoredPath
 from ._sql import Result
 
@@ -16,6 +17,7 @@ __all__ = [
     "Entry",
     "Executor",
     "Job",
+    "LogLine",
     "Map",
     "MillraceError",
     "MillraceWarning",

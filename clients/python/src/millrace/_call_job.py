@@ -15,6 +15,7 @@ from ._calls import Batch, Call
 from ._errors import MillraceError, in_python_terms, tolerating
 from ._http import Http, patiently
 from ._jobs import ENDED
+from ._logs import CallLogs, excerpt
 from ._names import Name
 from ._payloads import GONE, SESSIONS, Store
 from ._runner import FRAME, MARK
@@ -129,11 +130,22 @@ class CallJob:
         labels = [f"calls={one}/{file[0]}" for one, file in zip(ranges, inputs, strict=True)]
         return request | {"program": program | {"asFile": True}, "inputs": [*map(reference, inputs)], "labels": labels}
 
-    def reports(self, batch: Batch, look: Callable[[set[tuple[str, int]]], None]) -> Iterator[tuple[list[Call], Any]]:
+    def reports(
+        self, batch: Batch, look: Callable[[set[tuple[str, int]]], None], echo_logs: bool
+    ) -> Iterator[tuple[list[Call], Any]]:
         """Each run with its report, in order. A run that has failed comes with its error, and is the last.
 
         `look` gets the nodes and slots that the job has used, at least once a second.
         """
+        labels = [run[0].label + (f" and {len(run) - 1} more" if run[1:] else "") for run in self.runs]
+        logs = CallLogs(self._http, self.id, labels)
+        for task, run in enumerate(self.runs):
+            for call in run:
+                call.future._log = logs, str(task)
+        with logs.echoed() if echo_logs else contextlib.nullcontext():
+            yield from self._reports(batch, look)
+
+    def _reports(self, batch: Batch, look: Callable[[set[tuple[str, int]]], None]) -> Iterator[tuple[list[Call], Any]]:
         done, query = 0, dict[str, int]()
         try:
             while done == len(self.runs) or self.is_wanted():
@@ -160,7 +172,7 @@ class CallJob:
                         done += 1
                 own = [attempt["detail"] for attempt in faults if attempt["task"] == str(done)]
                 if len(own) >= _TRIES and status["piecesFailed"]:
-                    yield self.runs[done], _failure(own[-1])
+                    yield self.runs[done], _failure(own[-1], _log(job, done))
                     return
                 if ended:
                     return
@@ -183,7 +195,7 @@ class CallJob:
         if not own.keys() - finished:
             raise _failure(job["failure"])
         first = min(own.keys() - finished)
-        yield self.runs[first], _failure(own[first])
+        yield self.runs[first], _failure(own[first], _log(job, first))
 
     def _tasks(self) -> tuple[set[int], list[Any]]:
         """The tasks that have finished, and the attempts whose program has failed."""
@@ -233,5 +245,10 @@ class CallJob:
                     yield position, report
 
 
-def _failure(message: str) -> MillraceError:
-    return MillraceError("JOB_FAILED", in_python_terms(re.sub(r"program over 'calls=.*?': ", "call: ", message)))
+def _log(job: Any, task: int) -> str:
+    return next((one["log"] for one in job["failures"] if one["task"] == task), "")
+
+
+def _failure(message: str, log: str = "") -> MillraceError:
+    message = re.sub(r"program over 'calls=.*?': ", "call: ", message)
+    return MillraceError("JOB_FAILED", in_python_terms(message) + excerpt(log))

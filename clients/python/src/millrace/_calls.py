@@ -12,8 +12,9 @@ import pickle
 import reprlib
 import sys
 import threading
+import time
 import warnings
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import Future, InvalidStateError, ThreadPoolExecutor
 from datetime import date
 from importlib import resources
@@ -23,11 +24,13 @@ from . import _files, _fork, _modules
 from ._diagnostics import STRING_ADVICE, is_about_a_stored_name
 from ._errors import MillraceError, MillraceWarning, warn
 from ._http import Http
+from ._logs import CallLogs, LogLine
 from ._payloads import Payload
 from ._stored_files import FileSet, look_up
 
 _VERSION = f"{sys.version_info.major}.{sys.version_info.minor}"
 _LOOKUPS_AT_ONCE = 8
+_QUEUED_PAUSE_SECONDS = 0.1
 _ORDER = itertools.count()
 _RUNNER_FILES = ("_runner.py", "_diagnostics.py", "_outputs.py", "_variables.py")
 
@@ -69,6 +72,7 @@ class CallFuture(Future[Any]):
         self._owner = _fork.process()
         super().__init__()
         self._sent = False
+        self._log: tuple[CallLogs, str] | None = None
         self._notes: list[str | RemoteWarning] = []
         self.add_done_callback(lambda own: own.cancelled() and own.set_running_or_notify_cancel())
 
@@ -92,6 +96,25 @@ class CallFuture(Future[Any]):
 
     def running(self) -> bool:
         return self._sent and not self.done()
+
+    def logs(self, follow: bool = False) -> Iterator[LogLine]:
+        """The lines that the call has printed. `follow` waits for more until it ends.
+
+        Short calls are packed into one task, and share its log.
+        """
+        shown = None
+        while True:
+            last = self.done() or not follow
+            # A call moves to another job if its task had no time left for it.
+            if self._log and self._log is not shown:
+                shown = self._log
+                yield from self._lines(shown, follow)
+            if last:
+                return
+            time.sleep(_QUEUED_PAUSE_SECONDS)
+
+    def _lines(self, log: tuple[CallLogs, str], follow: bool) -> Iterator[LogLine]:
+        return log[0].lines(follow, lambda: self._log is log and not self.done(), log[1])
 
     def result(self, timeout: float | None = None) -> Any:
         self.exception(timeout)

@@ -381,11 +381,13 @@ class Client:
         scratch: int | str | None = None,
         processes: int | None = None,
         max_output: int | str | None = None,
+        logs: bool = False,
     ) -> Executor:
         """A `concurrent.futures.Executor` whose calls run on the workers.
 
         `environment` is a name of `millrace environments`, or BUCKET/KEY. It must have this version of Python.
         Files that a successful call writes to its working directory are stored in the folder `output`.
+        With `logs`, what the calls print is copied to standard error while they run.
         The other arguments are the limits of a call.
         """
         program = _given(environmentArchive=environment and _programs.environment(self._http, environment))
@@ -397,7 +399,7 @@ class Client:
                 raise MillraceError("INVALID_ARGUMENT", f"output {place}: a folder is required: use {place}results/")
             program |= {"files": True, "callGroup": uuid.uuid4().hex}
             settings["output"] = {"outputBucket": place.bucket, "outputKey": place.key, "needsRelease0.6": True}
-        return Executor(lambda: Scheduler(self._stores.get(), settings))
+        return Executor(lambda: Scheduler(self._stores.get(), settings, logs))
 
     def maps(self) -> list[_executor.Map]:
         """Your maps that still run or whose results wait, oldest first. A restarted notebook finds its map here."""

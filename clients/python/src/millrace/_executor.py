@@ -4,7 +4,6 @@ import concurrent.futures
 import contextlib
 import time
 from collections.abc import Callable, Iterable, Iterator
-from concurrent.futures import Future
 from typing import Any
 
 from . import _calls, _files
@@ -35,10 +34,10 @@ class Executor(concurrent.futures.Executor):
     def _scheduler(self) -> Scheduler:
         return self._schedulers.get()
 
-    def submit(self, fn: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
+    def submit(self, fn: Callable[..., Any], /, *args: Any, **kwargs: Any) -> _calls.CallFuture:
         """Schedules a call. The function and its arguments are pickled at once, and an error in that is raised.
 
-        The future's `cancel()` also stops a call that runs.
+        The future's `cancel()` also stops a running call, and its `logs()` returns what the call has printed.
         """
         self._require_open()
         function, (call,) = _calls.prepare(self._scheduler.store.http, fn, [(args, kwargs)], self._generators)

@@ -2,10 +2,10 @@
 
 import re
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any
 
-from . import _files
+from . import _files, _logs
 from ._errors import MillraceError, in_python_terms, warn
 from ._http import Http, retry
 from ._names import Name, StoredPath
@@ -29,6 +29,19 @@ class Job:
     def status(self) -> dict[str, Any]:
         """Its progress, as docs/api.md describes it."""
         return dict(self._http.call("GET", f"/jobs/{self.id}"))
+
+    def logs(self, follow: bool = False) -> Iterator[_logs.LogLine]:
+        """The lines that its tasks have written to standard error. `follow` waits for more until the job ends."""
+        return _logs.read(self._http, self.id, follow)
+
+    def tasks(self) -> list[dict[str, Any]]:
+        """Its running tasks, with their input, node, elapsed time, CPU use and memory."""
+        running = self._http.call("GET", f"/jobs/{self.id}/tasks")["tasks"]
+        return [{name: value for name, value in task.items() if name != "log"} for task in running]
+
+    def usage(self) -> dict[str, int]:
+        """`cpuMicros` and `peakMemoryBytes` of the tasks that have ended. Empty if nothing was measured."""
+        return dict(self._http.call("GET", f"/jobs/{self.id}/pieces").get("usage", {}))
 
     @property
     def notes(self) -> list[str]:
@@ -54,7 +67,8 @@ class Job:
         job = status["job"]
         if job["state"] != "SUCCEEDED":
             code = "CANCELLED" if job["state"] == "CANCELLED" else "JOB_FAILED"
-            raise MillraceError(code, in_python_terms(job.get("failure", f"job {self.id}: it was cancelled")))
+            log = _logs.excerpt(job["failures"][0]["log"]) if code == "JOB_FAILED" and job["failures"] else ""
+            raise MillraceError(code, in_python_terms(job.get("failure", f"job {self.id}: it was cancelled")) + log)
         for note in self._notes(status):
             if note not in self._warned:
                 self._warned.add(note)

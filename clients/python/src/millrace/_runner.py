@@ -301,6 +301,8 @@ def main() -> None:
     outputs = Outputs()
     with os.fdopen(os.dup(1), "wb") as answer, open(_PROGRAM + batch, "rb") as file:
         os.dup2(2, 1)  # What the calls print goes to the log.
+        if isinstance(sys.stdout, io.TextIOWrapper):
+            sys.stdout.reconfigure(line_buffering=True)
         if report["version"] == version:
             header = pickle.load(file)
             file.seek(start, os.SEEK_CUR)

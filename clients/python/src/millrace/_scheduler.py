@@ -44,7 +44,8 @@ class Group:
 class Scheduler:
     """Thread-safe. A future's callbacks run when it is completed, so that never happens under the lock."""
 
-    def __init__(self, store: Store, settings: Mapping[str, Any]) -> None:
+    def __init__(self, store: Store, settings: Mapping[str, Any], echo_logs: bool = False) -> None:
+        self._echo_logs = echo_logs
         self.store = store
         self.settings = settings
         # A run may last three times as long, and must stay within the time limit of one call.
@@ -160,7 +161,7 @@ class Scheduler:
                 with self._changed:
                     words = [str(self._run_seconds), *sorted(group.queue.timing.imports)]
                 job.start(batch, self.settings, words, f"{group.stored.id}-" if group.stored else "")
-            for run, report in job.reports(batch, self._look):
+            for run, report in job.reports(batch, self._look, self._echo_logs):
                 if not isinstance(report, MillraceError):
                     self._deliver(group, job, run, report)
                     reported += 1

@@ -9,11 +9,11 @@
   <div class="stack">
     @template.jobs.tabs(request = request, summary = view.summary(), current = "attempts")
     @if(view.attempts().isEmpty())
-      <div class="empty"><h2>No attempts</h2><p>Each run of a piece on a machine appears here.</p></div>
+      <div class="empty"><h2>No attempts</h2><p>Each attempt to run a task appears here.</p></div>
     @else
       <div class="card scroll" tabindex="0" role="group" aria-label="Attempts">
         <table class="table table--dense">
-          <thead><tr><th scope="col">Piece</th><th scope="col">Machine</th><th class="num" scope="col">Size</th><th scope="col">Began</th><th class="num" scope="col">Took</th><th scope="col">Outcome</th></tr></thead>
+          <thead><tr><th scope="col">Task</th><th scope="col">Machine</th><th class="num" scope="col">Size</th><th scope="col">Started</th><th class="num" scope="col">Duration</th><th scope="col">Outcome</th></tr></thead>
           <tbody>
             @for(var attempt : view.attempts())
               <tr>
@@ -21,14 +21,14 @@
                 <td>${view.names().apply(attempt.node())}</td>
                 <td class="num">${formats.size(attempt.inputBytes())}</td>
                 <td>${formats.time(attempt.startedMillis())}</td>
-                <td class="num">${attempt.elapsedMillis() < 1000 ? attempt.elapsedMillis() + " ms" : JobSummary.duration(attempt.elapsedMillis())}</td>
+                <td class="num">${JobSummary.measured(attempt.elapsedMillis())}</td>
                 <td>${JobLogs.outcome(attempt)}${attempt.detail().isEmpty() ? "" : ": " + formats.name(attempt.detail())}</td>
               </tr>
             @endfor
           </tbody>
         </table>
       </div>
-      <p class="small muted">Of a large job, only the first attempts and the unusual ones are kept.</p>
+      <p class="small muted">For large jobs, only the first attempts and later failures or retries are kept.</p>
     @endif
     @if(view.next().isPresent())
       <div class="row"><a class="button push" href="${view.next().get()}" rel="next">Next page@template.frame.icon("right")</a></div>

@@ -19,7 +19,7 @@
     @if(summary.ended())
       <span>${request.formats().time(job.endedMillis())}${summary.progress().stage() == 0 && summary.progress().inputBytesTotal() > 0 ? " · " + request.formats().size(summary.progress().inputBytesTotal()) : ""}</span>
     @else
-      <span>${summary.waiting().isPresent() ? "Waits for a machine" : summary.timeLeft()}</span>
+      <span>${summary.waiting().isPresent() ? "Waiting for a machine" : summary.timeLeft()}</span>
     @endif
     @if(request.caller().administrator())
       <span>${summary.owner()}</span>

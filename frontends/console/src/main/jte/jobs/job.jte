@@ -11,7 +11,7 @@
   <div class="stack">
     @template.jobs.state(request = request, view = view.state())
     <section class="card card--padded stack" aria-labelledby="about-title">
-      <h2 id="about-title">About this job</h2>
+      <h2 id="about-title">Details</h2>
       <dl class="facts">
         <dt>Program</dt><dd><code>${formats.name(job.spec().program().displayName())}</code></dd>
         <dt>Input</dt>
@@ -31,7 +31,7 @@
           <dt>Result</dt><dd>${formats.name(summary.output().get().toString())}</dd>
         @endif
         <dt>Started</dt><dd>${formats.time(job.createdMillis())}, by ${summary.owner()}</dd>
-        <dt>Job id</dt><dd><code>${job.id().toString()}</code></dd>
+        <dt>Job ID</dt><dd><code>${job.id().toString()}</code></dd>
       </dl>
     </section>
   </div>

@@ -3,7 +3,7 @@
 @param dev.millrace.console.live.JobList view
 !{var unfinished = view.unfinished().size();}
 <div class="page__body" id="jobs" data-live="/live/jobs" data-topics="jobs">
-  <h2 class="status-line">${unfinished == 0 ? "No job is" : unfinished == 1 ? "One job is" : unfinished + " jobs are"} under way.</h2>
+  <h2 class="status-line">${unfinished == 0 ? "No active jobs" : request.formats().count(unfinished, "active job")}</h2>
   @if(view.jobs().isEmpty())
     @template.jobs.none()
   @else
@@ -14,6 +14,6 @@
     </ul>
   @endif
   @if(view.counts().total() > view.jobs().size())
-    <p class="small muted">These are ${view.jobs().size()} of ${request.formats().number(view.counts().total())} jobs.@if(request.caller().administrator()) <code>millrace jobs --all</code> lists the older ones.@else An administrator can list the older ones.@endif</p>
+    <p class="small muted">Showing ${view.jobs().size()} of ${request.formats().number(view.counts().total())} jobs.@if(request.caller().administrator()) <code>millrace jobs --all</code> lists the older ones.@else An administrator can list the older ones.@endif</p>
   @endif
 </div>

@@ -13,8 +13,8 @@
     !{var folder = new Folder(summary.job().spec().outputBucket(), summary.job().spec().outputKey().value());}
     <p>${formats.count(files.count(), "file")}, ${formats.size(files.sizeBytes())}.</p>
     <div class="row">
-      <a class="button button--primary" href="${folder.url()}">@template.frame.icon("folder")Open the folder</a>
-      <a class="button" href="${folder.url("/zip")}" hx-boost="false">@template.frame.icon("download")Download the folder as a ZIP</a>
+      <a class="button button--primary" href="${folder.url()}">@template.frame.icon("folder")Open folder</a>
+      <a class="button" href="${folder.url("/zip")}" hx-boost="false">@template.frame.icon("download")Download as ZIP</a>
     </div>
   @elseif(result.isPresent())
     !{var file = result.get().file();}
@@ -26,15 +26,15 @@
       @if(current)
         @template.files.kept(request = request, file = file, kept = result.get().kept())
       @else
-        <p class="kept">It was deleted, moved or replaced in Files, and stays there as an earlier version.</p>
+        <p class="kept">This file was deleted, moved or replaced. It is still available as an earlier version.</p>
       @endif
     </div>
     @template.files.preview(file = file, preview = result.get().preview(), small = true)
     @if(result.get().preview().isText() && !result.get().preview().whole())
-      <p class="small muted">This is its beginning.</p>
+      <p class="small muted">Only the beginning is shown.</p>
     @endif
     <form class="row" method="post" data-toasts>
-      <a class="button button--primary" href="${summary.url()}/result" hx-boost="false">@template.frame.icon("download")Download the result</a>
+      <a class="button button--primary" href="${summary.url()}/result" hx-boost="false">@template.frame.icon("download")Download result</a>
       <input type="hidden" name="file" value="${Url.encode(file.key().value())}">
       @if(unsaved || (current && folder.allows(request.caller(), Right.SHARE)))
         <button class="button" formaction="${folder.url("/share-dialog")}">@template.frame.icon("link")Share</button>
@@ -50,6 +50,6 @@
       @endif
     </form>
   @else
-    <p>The result is not here. It has expired, someone has deleted it, or you may not read it. Run the job again to get a new one.</p>
+    <p>The result is unavailable. It has expired or was deleted, or you don’t have permission to read it. Run the job again to get a new one.</p>
   @endif
 </section>

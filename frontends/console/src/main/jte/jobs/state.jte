@@ -8,43 +8,46 @@
 !{var formats = request.formats();}
 !{var succeeded = job.state() == JobState.SUCCEEDED;}
 !{var open = Math.max(0, progress.piecesTotal() - progress.piecesDone() - progress.piecesFailed());}
-!{var running = Math.min(open, view.chart().running());}
+!{var running = Math.min(open, view.running().size());}
 !{var administrator = request.caller().administrator();}
-<div class="stack" id="job" data-live="${summary.ended() ? null : "/live" + summary.url()}" data-topics="jobs">
+<div class="stack" id="job" data-live="${summary.ended() ? null : "/live" + summary.url()}" data-topics="jobs" data-poll>
   <p class="sr-only" id="job-state" role="status">${summary.state()}</p>
   <div class="status status--${summary.tone()}" id="job-status">
     <span class="status__mark">@template.frame.icon(summary.icon())</span>
     @if(summary.analysisFailed())
-      <p class="status-line">The recording could not be analysed. <span>Your file is unchanged.</span></p>
+      <p class="status-line">Failed <span>· The recording could not be analysed</span></p>
     @elseif(succeeded)
-      <p class="status-line">The job is done. <span>${job.reusedFrom().isPresent() ? "Its result was known already." : "It took " + JobSummary.duration(job.endedMillis() - job.createdMillis()) + "."}</span></p>
+      <p class="status-line">Done <span>· ${job.reusedFrom().isPresent() ? "Reused an earlier result" : "Took " + JobSummary.duration(job.endedMillis() - job.createdMillis())}</span></p>
       @for(var note : progress.notes())
         <p class="status__detail">${summary.plain(note)}.</p>
       @endfor
     @elseif(job.state() == JobState.CANCELLED)
-      <p class="status-line">The job was cancelled. <span>No result was stored.</span></p>
+      <p class="status-line">Cancelled <span>· No result was stored</span></p>
     @elseif(summary.ended())
-      <p class="status-line">The job has failed. <span>Your input is as it was.</span></p>
+      <p class="status-line">Failed <span>· Your input files are unchanged</span></p>
       @if(job.failures().isEmpty())
         !{var failure = job.failure().orElse("");}
         !{var plain = summary.plain(failure);}
         <p class="status__detail job-text">${formats.name(plain)}</p>
         @if(!plain.equals(failure))
-          <details class="status__detail job-text"><summary>The whole message</summary>${formats.name(failure)}</details>
+          <details class="status__detail job-text"><summary>Full message</summary>${formats.name(failure)}</details>
         @endif
       @else
-        <details class="status__detail job-text"><summary>Details for your administrator</summary>${formats.name(job.failure().orElse(""))}</details>
+        <details class="status__detail job-text"><summary>Technical details</summary>${formats.name(job.failure().orElse(""))}</details>
       @endif
     @elseif(summary.waiting().isPresent())
-      <p class="status-line">The job waits, <span>because no machine can work on it at the moment.</span></p>
-      <p class="status__detail">It resumes automatically when that changes. You can close this page.</p>
-      <details class="status__detail"><summary>Details for your administrator</summary>It waits because ${summary.waiting().get()}.</details>
+      <p class="status-line">Waiting <span>· No machine is available for this job</span></p>
+      <p class="status__detail">The job will resume automatically. You can close this page.</p>
+      <details class="status__detail"><summary>Technical details</summary>The job is waiting because ${summary.waiting().get()}.</details>
     @elseif(summary.remaining().isPresent())
-      <p class="status-line">${summary.timeLeft()}${summary.range().isPresent() ? "," : "."} <span>${summary.range().map(range -> "likely between " + range + ".").orElse("")}</span></p>
-      <p class="status__detail">The job should finish at about ${formats.clock(request.clock().currentMillis() + summary.remaining().get().millis())}. You can close this page: the job keeps running.</p>
+      <p class="status-line">Running <span>· ${summary.timeLeft()}${summary.range().map(range -> " (" + range + ")").orElse("")}</span></p>
+      <p class="status__detail">Expected to finish at about ${formats.clock(request.clock().currentMillis() + summary.remaining().get().millis())}. The job keeps running if you close this page.</p>
     @else
-      <p class="status-line">The job is running. <span>There is no estimate at the moment.</span></p>
-      <p class="status__detail">You can close this page: the job keeps running.</p>
+      <p class="status-line">Running <span>· ${summary.timeLeft()}</span></p>
+      <p class="status__detail">The job keeps running if you close this page.</p>
+    @endif
+    @if(summary.ended() && view.usage().isKnown())
+      <p class="status__detail" id="job-usage">CPU time: ${JobSummary.measured(view.usage().cpuMillis())}@if(view.usage().peakMemoryBytes() > 0) · Peak memory per task: ${formats.size(view.usage().peakMemoryBytes())}@endif</p>
     @endif
     @if(job.sandboxLevel().isPresent())
       <p class="status__detail" id="job-sandbox">Sandbox level: ${job.sandboxLevel().get().label()}</p>
@@ -56,7 +59,7 @@
   @if(!summary.ended())
     <div class="job-progress" id="job-progress">
       <p>
-        <span>${progress.stage() > 0 ? "Stage " + (progress.stage() + 1) + ": " : ""}<b class="num">${formats.number(progress.piecesDone())}</b> of ${formats.count(progress.piecesTotal(), "part")} done</span>
+        <span>${progress.stage() > 0 ? "Stage " + (progress.stage() + 1) + ": " : ""}<b class="num">${formats.number(progress.piecesDone())}</b> of ${formats.count(progress.piecesTotal(), "task")} done</span>
         <span><b class="num">${formats.number(running)}</b> running</span>
         <span><b class="num">${formats.number(open - running)}</b> waiting</span>
         @if(progress.piecesFailed() > 0)<span><b class="num">${formats.number(progress.piecesFailed())}</b> failed</span>@endif
@@ -67,7 +70,7 @@
     </div>
   @endif
   @if(summary.analysis().isPresent())
-    <p id="job-report"><a class="button" href="/findings/${job.id().toString()}">@template.frame.icon("signal")Open the report</a></p>
+    <p id="job-report"><a class="button" href="/findings/${job.id().toString()}">@template.frame.icon("signal")Open report</a></p>
   @endif
   @if(succeeded)
     @template.jobs.result(request = request, summary = summary, result = view.result())
@@ -75,26 +78,29 @@
   @if(!succeeded || (view.result().isEmpty() && job.files().isEmpty()))
     <div class="row" id="job-actions">
       @if(summary.canRetryFailed())
-        <button class="button button--primary" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")Run the failed parts again</button>
+        <button class="button button--primary" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")Retry failed tasks</button>
       @endif
       @if(summary.ended())
-        <button class="button" id="again" type="button" hx-post="${summary.url()}/again">@template.frame.icon("run")Run the whole job again</button>
+        <button class="button" id="again" type="button" hx-post="${summary.url()}/again">@template.frame.icon("run")Run again</button>
       @else
-        <button class="button" id="cancel" type="button" hx-get="${summary.url()}/cancel">Cancel the job</button>
+        <button class="button" id="cancel" type="button" hx-get="${summary.url()}/cancel">Cancel job</button>
       @endif
     </div>
   @endif
   @template.jobs.tabs(request = request, summary = summary, current = "progress")
+  @if(!view.running().isEmpty())
+    @template.jobs.running(request = request, view = view)
+  @endif
   @if(!summary.ended() && summary.waiting().isEmpty() && (open > running || progress.stall().isPresent()))
     <section class="notice" id="job-waits" aria-labelledby="waits-title">
       <span class="notice__mark">@template.frame.icon("clock")</span>
       <div class="notice__text">
         @if(progress.stall().isPresent())
-          <h2 id="waits-title">A part makes no progress</h2>
+          <h2 id="waits-title">A task is not reading input</h2>
           <p>${progress.stall().get()}</p>
         @else
-          <h2 id="waits-title">${formats.count(open - running, "part")} ${open - running == 1 ? "waits" : "wait"} for a free processor</h2>
-          <p>All jobs share the processors, and a machine that joins helps at once. There is nothing you need to do.</p>
+          <h2 id="waits-title">${formats.count(open - running, "task")} queued</h2>
+          <p>All jobs share the task slots. Queued tasks start automatically when a slot is free.</p>
         @endif
         @if(progress.spread().flatMap(spread -> spread.restriction()).isPresent())
           <p>Not every machine can run it: ${progress.spread().get().restriction().get()}.</p>

@@ -6,6 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.FailureLog;
 import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -157,6 +158,7 @@ public final class CommandLine {
       return ExitStatus.READER_GONE;
     }
     Session.complain(terminal, String.valueOf(named.getMessage()));
+    FailureLog.print(named, terminal);
     trace(named, terminal);
     return ExitStatus.FAILED;
   }

@@ -54,6 +54,7 @@ public final class ApiServer implements AutoCloseable {
                 json -> JobJson.request(json, it.files()),
                 large,
                 (exchange, key) -> access.idempotentJobs(callers.of(exchange), key)));
+    table.add(SIGNED_IN, JobLogRoutes.ROUTES, it -> new JobLogRoutes(it.jobs(), it.files()));
     table.add(SIGNED_IN, SqlRoutes.ROUTES, it -> new SqlRoutes(it.jobs()));
     table.add(ADMINISTRATOR, AdminRoutes.ROUTES, it -> new AdminRoutes(it.admin()));
     table.add(ADMINISTRATOR, ClusterRoutes.ROUTES, it -> new ClusterRoutes(it.admin().cluster()));

@@ -10,6 +10,7 @@ import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
+import dev.millrace.client.api.TaskJson;
 import dev.millrace.client.api.WorkJson;
 import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
@@ -21,6 +22,7 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.task.LogRequest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -89,6 +91,17 @@ final class JobRoutes {
               .query("from", int.class, "The field next of the page before")
               .answers(JobSchemas.Attempts.class)
               .handledBy(JobRoutes::pieces),
+          RouteSchema.of(
+                  "list-running-tasks",
+                  "GET /jobs/{job}/tasks",
+                  "Lists the running tasks, with their CPU and memory use")
+              .query("log", int.class, "The most log bytes to include for each task; 0 by default")
+              .query(
+                  "after",
+                  String.class,
+                  "Log bytes to leave out, as ID:OFFSET pairs separated by commas")
+              .answers(JobSchemas.RunningTasks.class)
+              .handledBy(JobRoutes::running),
           RouteSchema.of("repeat-job", "POST /jobs/{job}/again", "Starts the same job again")
               .answers(JobSchemas.Progress.class)
               .handledBy(JobRoutes::again),
@@ -151,7 +164,7 @@ final class JobRoutes {
     return path.startsWith(ApiNames.ROOT + "/jobs") || path.equals(ApiNames.ROOT + "/instructions");
   }
 
-  private static JobId job(Map<String, String> path) {
+  static JobId job(Map<String, String> path) {
     return JobId.parse(path.getOrDefault("job", ""));
   }
 
@@ -260,6 +273,15 @@ final class JobRoutes {
   private void pieces(Exchange exchange, Map<String, String> path) {
     long from = exchange.query().number("from", 0, Integer.MAX_VALUE).orElse(0L);
     Json.respond(exchange, WorkJson.of(jobs.pieces(job(path), (int) from)));
+  }
+
+  private void running(Exchange exchange, Map<String, String> path) {
+    Query query = exchange.query();
+    var logs =
+        new LogRequest(
+            query.number("log", 0, Integer.MAX_VALUE).orElse(0L).intValue(),
+            query.optional("after").map(TaskJson::offsets).orElse(Map.of()));
+    Json.respond(exchange, TaskJson.of(jobs.running(job(path), logs)));
   }
 
   private void again(Exchange exchange, Map<String, String> path) {

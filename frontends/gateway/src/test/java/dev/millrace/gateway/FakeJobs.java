@@ -1,5 +1,8 @@
 package dev.millrace.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
@@ -20,9 +23,14 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Remaining;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolunteerWork;
+import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskLog;
 import dev.millrace.plugin.Option;
 import dev.millrace.testkit.RandomJobs;
 import dev.millrace.testkit.RandomValues;
@@ -37,7 +45,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Jobs that a test drives by hand: [#write] gives output, [#end] ends them.
 final class FakeJobs implements Jobs {
@@ -115,6 +125,24 @@ final class FakeJobs implements Jobs {
     job.failure = failure;
     job.revision++;
     notifyAll();
+  }
+
+  @Override
+  public List<RunningTask> running(JobId id, LogRequest logs) {
+    var log =
+        new TaskLog(0, Bytes.copyOf("line\n".getBytes(UTF_8)), new TreeMap<>(Map.of(0L, "a")));
+    return Stream.of(Optional.of(new RunningTask.Load(1, 2, 3)), Optional.<RunningTask.Load>empty())
+        .map(load ->
+            new RunningTask(
+                new AttemptId(1, 1),
+                new TaskId(0, 0),
+                1,
+                HISTORY.nodes().getFirst().node(),
+                "a",
+                4,
+                load,
+                log))
+        .toList();
   }
 
   @Override

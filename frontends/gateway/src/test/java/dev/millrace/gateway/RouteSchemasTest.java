@@ -34,6 +34,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.testkit.RandomJobs;
 import dev.millrace.testkit.RandomValues;
 import java.io.InputStream;
@@ -224,6 +225,10 @@ final class RouteSchemasTest {
     api.call("GET /jobs/counts");
     api.call("GET " + job + "/provenance");
     api.call("GET " + job + "/pieces");
+    api.call("GET " + job + "/tasks?log=100&after=1.1:0");
+    fake.catalog.execute(
+        new CatalogCommand.CreateBucket(BucketName.LOGS, new StoragePolicy.Replicated(1)));
+    api.call("GET " + job + "/logs?task=0");
     api.call("POST " + job + "/again");
     api.call("POST " + job + "/retry");
     api.call("GET /instructions");
@@ -234,7 +239,8 @@ final class RouteSchemasTest {
     fake.jobs.history =
         new JobHistory(
             IntStream.range(0, JobHistory.PAGE_ATTEMPTS).mapToObj(jobs::attempt).toList(),
-            List.of());
+            List.of(),
+            new ResourceUsage(5, 6));
     api.call("GET " + job + "/pieces");
     fake.jobs.fixedProgress = Optional.of(withEveryField(request));
     api.call("GET " + job);

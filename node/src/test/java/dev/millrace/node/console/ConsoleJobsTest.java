@@ -1,5 +1,8 @@
 package dev.millrace.node.console;
 
+import dev.millrace.client.JobLogReader;
+import dev.millrace.client.LogLine;
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +15,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
 import dev.millrace.node.console.ConsoleUser.Answer;
+
 import dev.millrace.testkit.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -224,8 +228,7 @@ class ConsoleJobsTest {
             "admin/in/");
 
     Answer failed = admin.get(page);
-    assertThat(failed.one("#job-status").text())
-        .contains("The job has failed", "1 of 2 tasks failed");
+    assertThat(failed.one("#job-status").text()).contains("Failed ·", "1 of 2 tasks failed");
     assertThat(failed.one("#failures pre").text()).isEqualTo("<i>log</i>");
     assertThat(admin.get(page + "/log").one(".job-log").text()).isEqualTo("<i>log</i>");
     for (String url : List.of(page, page + "/log", page + "/attempts", "/jobs")) {
@@ -237,6 +240,27 @@ class ConsoleJobsTest {
     awaitEnd(page);
     assertThat(attempts(page, "Failed")).isGreaterThan(attempts);
     assertThat(attempts(page, "Done")).isOne();
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void showsARunningTaskAndItsLogAsText() {
+    console.put("admin", "live/<i>slow", "text\n");
+    String command = "echo '<i>begun</i>' >&2; tail -f /dev/null";
+    String page =
+        admin
+            .post("/jobs", "program", "--exec", "command", command, "path", "admin/live/")
+            .header("Location");
+    try {
+      String live = admin.get(page + "/log").one("#logs").attr("data-live");
+      JobId id = JobId.parse(page.substring("/jobs/".length()));
+List<LogLine> lines = new ArrayList<>();
+new JobLogReader(console.node().jobs(), console.node().files(), id, Optional.empty()).follow(lines::add, lines::isEmpty);
+assertThat(admin.get(live).one(".job-log").text()).isEqualTo("<i>begun</i>");
+      assertThat(admin.get(page).one("#running").text()).contains("<i>slow");
+    } finally {
+      admin.post(page + "/cancel");
+    }
   }
 
   @Test
@@ -396,7 +420,7 @@ class ConsoleJobsTest {
     admin.submit(admin.get(running.one("#cancel").attr("hx-get")).one("form"));
     awaitEnd(page);
     Answer cancelled = admin.get(page);
-    assertThat(cancelled.text()).contains("The job was cancelled");
+    assertThat(cancelled.text()).contains("Cancelled ·");
     assertThat(cancelled.html().select("[data-live]")).isEmpty();
     assertThat(admin.get(page + "/result").status()).isEqualTo(404);
 

@@ -235,6 +235,13 @@ public final class Session implements AutoCloseable {
         new Progress.Style(wanted && !arguments.flag("--no-progress"), person, columns()));
   }
 
+  /// Progress for a command that prints other lines meanwhile, which would break a redrawn bar. It
+  /// is shown only with `--progress`.
+  public Progress progressInLines(String task) {
+    return new Progress(
+        task, terminal.err(), new Progress.Style(arguments.flag("--progress"), false, columns()));
+  }
+
   private int columns() {
     try {
       return variable("COLUMNS")
@@ -422,7 +429,12 @@ public final class Session implements AutoCloseable {
   }
 
   private static void print(Terminal terminal, String before, String text) {
-    byte[] line = (before + "millrace: " + Printable.of(text) + "\n").getBytes(UTF_8);
+    errorLine(terminal, before + "millrace: " + Printable.of(text));
+  }
+
+  /// Prints a line to standard error as it is. The caller escapes any control characters.
+  public static void errorLine(Terminal terminal, String text) {
+    byte[] line = (text + "\n").getBytes(UTF_8);
     try {
       synchronized (terminal) {
         terminal.err().write(line);

@@ -19,6 +19,9 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.task.RunningTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows one job.
 public final class JobCommand implements Command {
-  /// The most lines of a log in an explanation. `logs` shows all lines that are kept.
-  private static final int LOG_LINES = 10;
 
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -57,11 +58,45 @@ public final class JobCommand implements Command {
       Map<String, @Nullable Object> fields =
           JsonViews.job(progress, jobs.explain(id, Integer.MAX_VALUE).inputs());
       history.ifPresent(whole -> fields.putAll(WorkJsonViews.history(whole)));
+      fields.putAll(WorkJsonViews.resources(jobs.usage(id), running(progress, session)));
       session.printJson(fields);
     } else {
       text(progress, jobs.explain(id, Explanation.SHOWN_INPUTS), session);
       JobInfo job = progress.job();
       history.ifPresent(whole -> attempts(whole, job, session));
+    }
+  }
+
+  private static List<RunningTask> running(JobProgress progress, Session session) {
+    return progress.job().state().ended()
+        ? List.of()
+        : session.jobs().running(progress.job().id(), LogRequest.NONE);
+  }
+
+  private static void usage(JobInfo job, Session session) {
+    ResourceUsage usage = session.jobs().usage(job.id());
+    if (usage.isKnown()) {
+      session.field("cpu time", Printable.duration(usage.cpuMillis()));
+    }
+    if (usage.peakMemoryBytes() > 0) {
+      session.field(
+          "memory",
+          "%s peak for one task (--memory was %s)"
+              .formatted(
+                  ByteUnits.format(usage.peakMemoryBytes()),
+                  ByteUnits.format(job.spec().options().limits().memoryBytes())));
+    }
+  }
+
+  private static void tables(JobProgress progress, Optional<JobSpread> spread, Session session) {
+    if (spread.isPresent()) {
+      session.line("");
+      WorkText.nodes(spread.get().nodes()).print(session.out());
+    }
+    List<RunningTask> running = running(progress, session);
+    if (!running.isEmpty()) {
+      session.line("");
+      WorkText.running(running, node -> session.named("node " + node.brief())).print(session.out());
     }
   }
 
@@ -92,6 +127,7 @@ public final class JobCommand implements Command {
           session.time(job.endedMillis())
               + ", after "
               + Printable.duration(job.endedMillis() - job.createdMillis()));
+      usage(job, session);
     }
     if (progress.piecesTotal() > 0) { // Only the balancer that ran a job knows its pieces.
       session.field(
@@ -103,8 +139,8 @@ public final class JobCommand implements Command {
               + JobText.pieces(progress));
     }
     if (!job.state().ended()) {
-      session.field(
-          "speed", JobText.speed(progress) + ", left " + JobText.remainingRange(progress));
+      session.field("speed", JobText.speed(progress));
+      session.field("time left", JobText.remainingRange(progress));
       progress.stall().ifPresent(stall -> session.field("stall", stall));
     }
     progress.spread().flatMap(JobSpread::waiting).ifPresent(why -> session.field("waiting", why));
@@ -125,10 +161,7 @@ public final class JobCommand implements Command {
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
     session.field("output", job.files().map(files -> files(output, files)).orElse(output));
     job.failure().ifPresent(failure -> session.field("failure", failure));
-    if (begun.isPresent()) {
-      session.line("");
-      WorkText.nodes(begun.get().nodes()).print(session.out());
-    }
+    tables(progress, begun, session);
     job.failures().forEach(failure -> card(session, failure));
   }
 
@@ -150,9 +183,6 @@ public final class JobCommand implements Command {
                 ByteUnits.format(failure.inputBytes()),
                 failure.inputOffset()));
     session.field("cause", failure.message());
-    List<String> log = failure.log().lines().toList();
-    for (String said : log.subList(Math.max(0, log.size() - LOG_LINES), log.size())) {
-      session.field("said", said);
-    }
+    failure.lastLines().forEach(line -> session.field("stderr", line));
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.cli.jobs;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.FailureLog;
 import dev.millrace.cli.command.Values;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.WorkText;
@@ -32,15 +33,15 @@ public final class JobText {
       return "100%";
     }
     long total = progress.inputBytesTotal();
-    return total <= 0 ? "-" : Math.min(100, progress.inputBytesDone() * 100 / total) + "%";
+    return total <= 0 ? "-" : Math.min(99, progress.inputBytesDone() * 100 / total) + "%";
   }
 
-  /// `3 of 17 pieces`.
+  /// `3 of 17 tasks`.
   static String pieces(JobProgress progress) {
-    return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "piece");
+    return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "task");
   }
 
-  /// The remark on a job's progress bar: the resources that are not limited, and the pieces.
+  /// The remark on a job's progress bar: the resources that are not limited, and the tasks.
   static String note(JobProgress progress) {
     return progress.notLimited().isEmpty()
         ? pieces(progress)
@@ -79,7 +80,11 @@ public final class JobText {
   static String remaining(JobProgress progress) {
     return progress.job().state().ended()
         ? "-"
-        : progress.remaining().map(left -> Printable.duration(left.millis())).orElse("-");
+        : progress
+            .remaining()
+            .filter(left -> left.millis() > 0)
+            .map(left -> Printable.duration(left.millis()))
+            .orElse("unknown");
   }
 
   /// Formats the time that a job still needs, with the range of the estimate.
@@ -110,5 +115,19 @@ public final class JobText {
                     + (cancelled
                         ? ": it was cancelled: run it again"
                         : ": it failed without a reason: see the node's log")));
+  }
+
+  /// Adds the end of the first failed task's standard error to a job's failure.
+  static MillraceException withLog(MillraceException failure, JobInfo job) {
+    List<String> lines =
+        job.failures().stream()
+            .limit(1)
+            .flatMap(task -> task.lastLines().stream())
+            .map(LogText::printable)
+            .toList();
+    if (!lines.isEmpty()) {
+      failure.addSuppressed(new FailureLog(lines));
+    }
+    return failure;
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.cli.jobs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -7,19 +9,26 @@ import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Files;
+import dev.millrace.client.JobLogReader;
+import dev.millrace.client.api.TaskJson;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.TaskId;
+import dev.millrace.model.catalog.LogName;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskLog;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Shows the standard error of a job's program, for each attempt.
@@ -28,6 +37,10 @@ public final class LogsCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("N", "Show only this task's log. 'millrace job ID' lists the task numbers", "--task")
+        .flag(
+            "Keep printing new lines, each prefixed with its input, until the job has ended",
+            "-f",
+            "--follow")
         .words("ID", 1, 1, "The job to show");
   }
 
@@ -37,48 +50,84 @@ public final class LogsCommand implements Command {
     session.jobs().progress(id); // throws when there is no such job
     Optional<TaskId> task =
         arguments.parse("--task", TaskId::parse, "write a number such as 7 or 1.0");
-    Files files = session.files();
-    List<Attempt> attempts = attempts(files, id, task);
-    if (session.json()) {
-      session.printJson(attempts.stream(), attempt -> json(attempt, read(files, attempt.key())));
+    if (arguments.flag("--follow")) {
+      follow(new JobLogReader(session.jobs(), session.files(), id, task), session);
       return;
     }
-    for (Attempt attempt : attempts) {
-      String log = read(files, attempt.key());
-      session.line("task " + attempt.task() + ", attempt " + attempt.number() + ":");
-      log.lines().forEach(line -> session.line("  " + Printable.of(line)));
+    Stream<Attempt> attempts = attempts(id, task, session);
+    if (session.json()) {
+      session.printJson(attempts, LogsCommand::json);
+    } else {
+      attempts.forEach(attempt -> print(attempt, session));
     }
   }
 
-  /// Lists the attempts that have logs. They are sorted by number, because in the text order of
-  /// their keys 10 comes before 2.
-  private static List<Attempt> attempts(Files files, JobId id, Optional<TaskId> task) {
-    return StoredListing.all(files, BucketName.LOGS, id + "/").stream()
-        .map(item -> Attempt.parse(item.name()))
-        .filter(attempt -> task.isEmpty() || task.get().equals(attempt.task()))
-        .sorted(Comparator.comparing(Attempt::task).thenComparingInt(Attempt::number))
-        .toList();
+  private static void follow(JobLogReader reader, Session session) {
+    reader.follow(
+        line -> {
+          if (session.json()) {
+            session.line(new String(TaskJson.of(line).bytes(), UTF_8));
+          } else {
+            LogText.print(line, session::line);
+          }
+        },
+        () -> {
+          session.flush();
+          session.stop().check();
+          return true;
+        });
   }
 
-  /// The parts of a log's key.
-  private record Attempt(String key, TaskId task, int number) {
-    static Attempt parse(String key) {
-      String[] parts = key.substring(key.indexOf('/') + 1).split("/", -1);
-      return new Attempt(key, TaskId.parse(parts[0]), Integer.parseInt(parts[1]));
+  private record Attempt(LogName name, TaskLog log, boolean running) {}
+
+  /// The attempts that have logs, in order. Stored logs are read one at a time.
+  private static Stream<Attempt> attempts(JobId id, Optional<TaskId> task, Session session) {
+    Map<LogName, Attempt> running = new HashMap<>();
+    for (RunningTask one :
+        session.jobs().running(id, new LogRequest(TaskLog.MAX_BYTES, Map.of()))) {
+      var name = new LogName(id, one.task(), one.attempt());
+      if (one.log().end() > 0) {
+        running.put(name, new Attempt(name, one.log(), true));
+      }
     }
+    Stream<LogName> stored =
+        StoredListing.all(session.files(), BucketName.LOGS, id + "/").stream()
+            .map(item -> LogName.parse(new ObjectKey(item.name())));
+    return Stream.concat(stored, running.keySet().stream())
+        .distinct()
+        .filter(name -> task.isEmpty() || task.get().equals(name.task()))
+        .sorted(LogName.ORDER)
+        .map(name ->
+            Objects.requireNonNullElseGet(running.get(name), () -> read(session.files(), name)));
   }
 
-  private static String read(Files files, String key) {
+  private static Attempt read(Files files, LogName name) {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
-    files.get(ObjectRef.current(BucketName.LOGS, new ObjectKey(key)), ByteRange.whole(), log);
-    return log.toString(StandardCharsets.UTF_8);
+    ObjectInfo file =
+        files.get(ObjectRef.current(BucketName.LOGS, name.key()), ByteRange.whole(), log);
+    return new Attempt(name, TaskLog.stored(log.toByteArray(), file.metadata()), false);
   }
 
-  private static Map<String, @Nullable Object> json(Attempt attempt, String log) {
+  private static void print(Attempt attempt, Session session) {
+    String note =
+        attempt.running()
+            ? " (running"
+                + (attempt.log().input().isEmpty() ? "" : ", ")
+                + Printable.of(attempt.log().input())
+                + ")"
+            : "";
+    session.line(
+        "task " + attempt.name().task() + ", attempt " + attempt.name().tried() + note + ":");
+    attempt.log().text().lines().forEach(line -> session.line("  " + Printable.of(line)));
+  }
+
+  private static Map<String, @Nullable Object> json(Attempt attempt) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("task", attempt.task().toString());
-    fields.put("attempt", attempt.number());
-    fields.put("log", log);
+    fields.put("task", attempt.name().task().toString());
+    fields.put("attempt", attempt.name().tried());
+    fields.put("log", attempt.log().text());
+    fields.put("input", attempt.log().input());
+    fields.put("running", attempt.running());
     return fields;
   }
 }

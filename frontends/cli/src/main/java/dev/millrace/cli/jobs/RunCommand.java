@@ -67,6 +67,9 @@ public final class RunCommand implements Command {
         .flag("With --each, delete outputs whose inputs no longer exist", RunArguments.PRUNE)
         .flag("Recompute the result instead of reusing an earlier one", "--fresh")
         .flag(
+            "Print what the tasks write to standard error while they run, each line prefixed with its input",
+            "--logs")
+        .flag(
             "Run the job in the background and print its ID (requires a running node)",
             RunArguments.DETACH)
         .value("low|normal|high", "The job's priority (default: normal)", "--priority")
@@ -272,7 +275,12 @@ public final class RunCommand implements Command {
       }
       boolean progress = running.has("--progress");
       new RunSubmission(
-              session, running.has(RunArguments.DETACH), running.has("--json"), progress, rows)
+              session,
+              running.has(RunArguments.DETACH),
+              running.has("--json"),
+              progress,
+              running.has("--logs"),
+              rows)
           .run(request, sink);
     }
   }
@@ -308,6 +316,11 @@ public final class RunCommand implements Command {
     }
     boolean toStandardOutput = output.isEmpty() || output.get().equals("-");
     if (running.has(RunArguments.DETACH)) {
+      running
+          .options()
+          .refuse(
+              List.of("--logs"),
+              "%s can't be combined with --detach: use 'millrace logs --follow ID'");
       checkDetached(output, session);
     } else if (running.has("--json") && toStandardOutput) {
       throw new UsageException("with --json the result can't go to standard output: add -o OUT");

@@ -1,5 +1,6 @@
 package dev.millrace.cli.jobs;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
@@ -120,7 +121,7 @@ interface RunOutput extends AutoCloseable {
         progress = jobs.await(id, progress.revision(), POLL);
       }
       if (progress.job().state() != JobState.SUCCEEDED) {
-        throw JobText.failure(progress.job());
+        throw JobText.withLog(JobText.failure(progress.job()), progress.job());
       }
     }
   }
@@ -129,7 +130,9 @@ interface RunOutput extends AutoCloseable {
     try {
       jobs.output(id, sink);
     } catch (MillraceException e) {
-      throw sink.failure().orElse(e);
+      throw sink.failure()
+          .orElseGet(() ->
+              e.code() == ErrorCode.JOB_FAILED ? JobText.withLog(e, jobs.progress(id).job()) : e);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.cli.jobs;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.FailureLog;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.show.JsonViews;
@@ -25,6 +26,7 @@ final class RunSubmission {
   private final boolean detach;
   private final boolean json;
   private final boolean showProgress;
+  private final boolean showLogs;
   private final Optional<RowsFile> rows;
 
   RunSubmission(
@@ -32,8 +34,10 @@ final class RunSubmission {
       boolean detach,
       boolean json,
       boolean showProgress,
+      boolean showLogs,
       Optional<RowsFile> rows) {
     this.rows = rows;
+    this.showLogs = showLogs;
     this.session = session;
     this.jobs = session.jobs();
     this.detach = detach;
@@ -80,6 +84,7 @@ final class RunSubmission {
           throw e;
         }
         session.remark(String.valueOf(e.getMessage()));
+        FailureLog.print(e, session.terminal());
         if (sink instanceof EachOutputs local) {
           local.jobFailed();
         }
@@ -161,14 +166,16 @@ final class RunSubmission {
       if (session.stop().requested()) {
         jobs.cancel(id);
       }
-      Progress progress = session.progress("run", showProgress);
+      Progress progress =
+          showLogs ? session.progressInLines("run") : session.progress("run", showProgress);
       RunOutput target =
           sink instanceof RunOutput.Standard(OutputStream out)
                   && session.interactive()
                   && session.terminal().context().outIsTerminal().getAsBoolean()
               ? new RunOutput.Standard(progress.endingBefore(out))
               : sink;
-      try (JobWatch _ = new JobWatch(id, progress, session)) {
+      try (JobWatch _ = new JobWatch(id, progress, session);
+          LogEcho _ = showLogs ? new LogEcho(id, session) : null) {
         target.receive(jobs, id, session);
       } catch (RuntimeException e) {
         if (session.millrace().remote()

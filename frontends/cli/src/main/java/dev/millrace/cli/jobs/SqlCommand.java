@@ -107,7 +107,7 @@ public final class SqlCommand implements Command {
               options,
               arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
       new RunSubmission(
-              session, false, session.json() && output.isPresent(), false, Optional.empty())
+              session, false, session.json() && output.isPresent(), false, false, Optional.empty())
           .run(request, sink);
     }
     if (format == ResultFormat.TABLE) {

@@ -4,8 +4,11 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeWork;
 import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,29 @@ public final class WorkJsonViews {
     fields.put("locality", spread.locality().orElse(null));
     fields.put("waiting", spread.waiting().orElse(null));
     fields.put("restriction", spread.restriction().orElse(null));
+    return fields;
+  }
+
+  /// What a job has used, and its running tasks. Unknown values are null.
+  public static Map<String, @Nullable Object> resources(
+      ResourceUsage usage, List<RunningTask> running) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("cpuMillis", usage.isKnown() ? usage.cpuMillis() : null);
+    fields.put("peakMemoryBytes", usage.peakMemoryBytes() > 0 ? usage.peakMemoryBytes() : null);
+    fields.put("runningTasks", running.stream().map(WorkJsonViews::task).toList());
+    return fields;
+  }
+
+  private static Map<String, @Nullable Object> task(RunningTask task) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("task", task.task().toString());
+    fields.put("attempt", task.attempt());
+    fields.put("input", task.input());
+    fields.put("node", task.node().toString());
+    fields.put("elapsedMillis", task.elapsedMillis());
+    fields.put("cpuMillis", task.load().map(RunningTask.Load::cpuMillis).orElse(null));
+    fields.put("cpuPercent", task.load().map(RunningTask.Load::cpuPercent).orElse(null));
+    fields.put("memoryBytes", task.memoryBytes().orElse(null));
     return fields;
   }
 

@@ -2,10 +2,13 @@ package dev.millrace.cli.show;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.model.JobSpread;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeWork;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
 /// Tells people where a job runs.
 public final class WorkText {
@@ -24,6 +27,23 @@ public final class WorkText {
     return Printable.count(busy > 0 ? busy : spread.nodes().size(), "node")
         + (spread.slots() > 0 ? ", " + Printable.count(spread.slots(), "slot") : "")
         + spread.locality().map(part -> ", " + percent(part) + " local").orElse("");
+  }
+
+  /// One row for each running task. Values that its machine has not reported are `-`.
+  public static Table running(List<RunningTask> tasks, Function<NodeId, String> machine) {
+    Table table =
+        new Table(">TASK", "MACHINE", ">ELAPSED", ">CPU", ">CPU TIME", ">MEMORY", "INPUT");
+    for (RunningTask task : tasks) {
+      table.row(
+          task.task(),
+          machine.apply(task.node()),
+          Printable.duration(task.elapsedMillis()),
+          task.load().map(load -> load.cpuPercent() + "%").orElse("-"),
+          task.load().map(load -> Printable.duration(load.cpuMillis())).orElse("-"),
+          task.memoryBytes().map(ByteUnits::format).orElse("-"),
+          task.input().isEmpty() ? "-" : task.input());
+    }
+    return table;
   }
 
   public static Table nodes(List<NodeWork> nodes) {

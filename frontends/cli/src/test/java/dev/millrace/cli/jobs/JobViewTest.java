@@ -96,7 +96,7 @@ final class JobViewTest {
         .contains("run  45%, 30.0 s (25.0 s to 41.0 s) left, 2 nodes, 4 slots, 75% local\n");
     shell.millrace.jobs.remaining = Optional.empty();
     assertThat(shell.run("run", "count", "--progress", "f").err())
-        .contains("run 100%, 2 nodes, 4 slots, 75% local, 1 of 1 piece");
+        .contains("run 100%, 2 nodes, 4 slots, 75% local, 1 of 1 task");
   }
 
   @Test

@@ -25,7 +25,7 @@ public final class JobActions {
         request -> {
           var job =
               new JobSummary(request.jobs().retryFailed(JobPages.id(request)), Optional.empty());
-          request.done("The failed parts run again.", job.url());
+          request.done("Retrying the failed tasks.", job.url());
         });
   }
 
@@ -33,9 +33,9 @@ public final class JobActions {
     var job = new JobSummary(request.jobs().progress(JobPages.id(request)), Optional.empty());
     new Confirmation(
             "Stop “" + job.title() + "”?",
-            "No result is stored, and the work so far is lost. Your input stays as it is.",
+            "No result will be stored, and the work so far will be lost. Your input files won’t change.",
             job.url() + "/cancel",
-            "Stop the job")
+            "Stop job")
         .ask(request);
   }
 
@@ -43,7 +43,7 @@ public final class JobActions {
     var job = new JobSummary(request.jobs().cancel(JobPages.id(request)), Optional.empty());
     JobState state = job.job().state();
     boolean tooLate = state == JobState.SUCCEEDED || state == JobState.FAILED;
-    request.done(tooLate ? "The job had ended already." : "Cancelled the job.", job.url());
+    request.done(tooLate ? "The job had already ended." : "Cancelled the job.", job.url());
   }
 
   /// Unlike [Jobs#again], this keeps the name of the result.

@@ -11,6 +11,10 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.task.RunningTask;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -23,6 +27,8 @@ public final class JobPages {
       JobSummary summary,
       PieceChart chart,
       Optional<JobResult> result,
+      List<RunningTask> running,
+      ResourceUsage usage,
       Function<NodeId, String> names) {}
 
   public record View(State state, Explanation origin) {}
@@ -71,6 +77,8 @@ public final class JobPages {
         summary,
         new PieceChart(summary, history, request.clock().currentMillis()),
         JobResult.of(request, summary.job()),
+        summary.ended() ? List.of() : jobs.running(id, LogRequest.NONE),
+        history.usage(),
         live.names(request));
   }
 }

@@ -106,7 +106,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String state() {
     return switch (job().state()) {
       case ACCEPTED -> "Starting";
-      case RUNNING -> waiting().isPresent() ? "Waits" : "Running";
+      case RUNNING -> waiting().isPresent() ? "Waiting" : "Running";
       case SUCCEEDED -> analysisFailed() ? "Failed" : unknown() ? "Ended" : "Done";
       case FAILED -> "Failed";
       case CANCELLED -> "Cancelled";
@@ -136,15 +136,15 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String timeLeft() {
     return remaining()
         .map(it -> "About " + duration(it.millis()) + " left")
-        .orElse("No estimate yet");
+        .orElse("Time left unknown");
   }
 
-  /// Formats the range of the estimate, such as `6 minutes and 9 minutes`, unless both ends of the
+  /// Formats the range of the estimate, such as `6 minutes to 9 minutes`, unless both ends of the
   /// estimate read the same.
   public Optional<String> range() {
     return remaining()
         .filter(it -> !duration(it.leastMillis()).equals(duration(it.mostMillis())))
-        .map(it -> duration(it.leastMillis()) + " and " + duration(it.mostMillis()));
+        .map(it -> duration(it.leastMillis()) + " to " + duration(it.mostMillis()));
   }
 
   /// Formats a duration, rounded to one unit and to at least a second.
@@ -155,6 +155,11 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return millis < TimeUnit.MINUTES.toMillis(120)
         ? rounded(millis, TimeUnit.MINUTES, "minute")
         : rounded(millis, TimeUnit.HOURS, "hour");
+  }
+
+  /// Formats a measured duration, which may be less than a second.
+  public static String measured(long millis) {
+    return millis < TimeUnit.SECONDS.toMillis(1) ? millis + " ms" : duration(millis);
   }
 
   private static String rounded(long millis, TimeUnit unit, String noun) {

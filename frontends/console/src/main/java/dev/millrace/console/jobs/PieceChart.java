@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The geometry of "Pieces by machine": a row for each machine, a lane for each piece that ran
+/// The geometry of "Tasks by machine": a row for each machine, a lane for each piece that ran
 /// beside others, and time to the right. When a job has more attempts than one page of its history,
 /// the rows have only their sums, so the chart stays small.
 public final class PieceChart {

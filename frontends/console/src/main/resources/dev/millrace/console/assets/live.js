@@ -1,5 +1,6 @@
 // Keeps the element with data-live up to date. That attribute is the address of its new content,
-// and data-topics names the digests that it depends on. #live-state says whether this works.
+// and data-topics names the digests that it depends on. With data-poll, it is fetched even when they
+// have not changed. #live-state says whether this works.
 
 import { morph } from "./morph.js";
 import { listen } from "./stream.js";
@@ -68,7 +69,7 @@ async function update() {
   news = element ? news : { state: "connecting", digests: {} };
   showState();
   const digests = element ? digestsOf(element).join() : "";
-  if (!element || fetching || news.state !== "open" || shown.get(element) === digests) {
+  if (!element || fetching || news.state !== "open" || (shown.get(element) === digests && !("poll" in element.dataset))) {
     return;
   }
   fetching = true;

@@ -34,11 +34,12 @@ function copyAttributes(element, model) {
 /**
  * Makes a node equal to a model. A child is matched by its id, or else by its order among its like.
  * An element with data-keep is drawn by a script, and is left alone.
+ * A model with data-unchanged leaves its node as it is.
  * @param {Node} node
  * @param {Node} model loses the children that are new
  */
 export function morph(node, model) {
-  if (node.isEqualNode(model) || (node instanceof Element && node.hasAttribute("data-keep"))) {
+  if (node.isEqualNode(model) || (model instanceof HTMLElement && "unchanged" in model.dataset) || (node instanceof Element && node.hasAttribute("data-keep"))) {
     return;
   }
   if (!(node instanceof Element && model instanceof Element)) {

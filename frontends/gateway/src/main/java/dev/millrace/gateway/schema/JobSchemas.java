@@ -180,7 +180,34 @@ public final class JobSchemas {
       long localBytes,
       long busyMillis) {}
 
-  public record Attempts(List<Attempt> attempts, List<NodeWork> nodes, Optional<Integer> next) {}
+  public record Attempts(
+      List<Attempt> attempts,
+      List<NodeWork> nodes,
+      Optional<Integer> next,
+      Optional<JobUsage> usage) {}
+
+  record JobUsage(long cpuMicros, long peakMemoryBytes) {}
+
+  public record RunningTasks(List<RunningTask> tasks) {}
+
+  record RunningTask(
+      String id,
+      String task,
+      int attempt,
+      String node,
+      String input,
+      long elapsedMillis,
+      Optional<Long> cpuMillis,
+      Optional<Integer> cpuPercent,
+      Optional<Long> memoryBytes,
+      LogRange log) {}
+
+  record LogRange(long offset, String base64, List<LogInput> inputs) {}
+
+  record LogInput(long offset, String input) {}
+
+  public record LogLine(
+      String task, int attempt, String input, long offset, long skippedBytes, String text) {}
 
   record Attempt(
       int index,

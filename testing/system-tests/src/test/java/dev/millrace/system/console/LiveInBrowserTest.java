@@ -70,9 +70,18 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
 
       // The tab that had the stream leaves the live pages, so another one takes over.
       startAnEndlessJob(window);
-      tabs.forEach(tab -> tab.getByText("One job is under way").waitFor());
+      tabs.forEach(tab -> tab.getByText("1 active job").waitFor());
       window.see("1 running");
+      window.see("Running tasks");
       window.check("running-job");
+      window.follow("Log");
+
+      String first = window.page().locator(".job-log").innerText();
+      window
+          .page()
+          .waitForCondition(() -> !window.page().locator(".job-log").innerText().equals(first));
+      window.check("live-log");
+      window.follow("Progress");
       awaitStreams(browser, 1);
 
       tabs.forEach(tab -> tab.evaluate(HIDE, true));
@@ -82,20 +91,20 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
       watcher.evaluate(HIDE, false);
       window.page().evaluate(HIDE, false);
       watcher.locator(".jobs a").focus();
-      window.press("Cancel the job");
-      window.press("Stop the job");
-      window.see("The job was cancelled");
+      window.press("Cancel job");
+      window.press("Stop job");
+      window.see("No result was stored");
       window.check("cancelled-job");
       watcher.getByText("Cancelled").waitFor();
       assertThat(watcher.locator(".jobs a:focus").count()).isOne();
-      assertThat(tabs.getLast().content()).as("a hidden tab").contains("One job is under way");
+      assertThat(tabs.getLast().content()).as("a hidden tab").contains("1 active job");
       tabs.forEach(Page::close);
 
       window.follow("Attempts");
       window.see("Outcome");
       window.check("attempts");
       window.follow("Jobs");
-      window.see("No job is under way");
+      window.see("No active jobs");
       seeLive(window.page());
       window.check("jobs");
       killNode();
@@ -120,7 +129,7 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
     window.page().locator("[name=option-reverse]").waitFor();
     window.check("job-options");
     window.find(AriaRole.COMBOBOX, "Program").selectOption("Shell command");
-    window.fill("Command", "tail -f /dev/null");
+    window.fill("Command", "while sleep 1; do echo tick $SECONDS >&2; done");
     window.check("job-command");
     window.press("Start job");
   }

@@ -53,7 +53,7 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.follow("archive letter.txt, holter.edf in ward-3");
       jane.press("Delete");
       jane.press("Delete the result");
-      jane.see("The result is not here");
+      jane.see("The result is unavailable");
 
       jane.open("/jobs/new?input=ward-3/letter.txt");
       jane.find(AriaRole.CHECKBOX, "Save the result to Files").check();

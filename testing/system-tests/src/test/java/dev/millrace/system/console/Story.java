@@ -54,10 +54,10 @@ final class Story {
     user.seePage("New job");
     user.check("new-job");
     user.press("Start job");
-    user.see("Download the result");
+    user.see("Download result");
     user.see("Recordings.zip");
     user.check("job");
-    assertCompressed(user.download(user.find(AriaRole.LINK, "Download the result")));
+    assertCompressed(user.download(user.find(AriaRole.LINK, "Download result")));
   }
 
   /// Shares the result that is on the screen, and returns the link.

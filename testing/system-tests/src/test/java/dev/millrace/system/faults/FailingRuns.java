@@ -80,11 +80,11 @@ final class FailingRuns implements AutoCloseable {
     Cli.Result run = cli.run(words.toArray(String[]::new));
     assertThat(run.status()).as(command + run.err()).isEqualTo(1);
     assertThat(run.out()).isEmpty();
-    assertThat(run.errorLine())
+    String firstLine = run.err().lines().findFirst().orElseThrow();
+    assertThat(firstLine)
         .startsWith("millrace: program over 'mr://lab/in': ")
         .contains(cause)
-        .contains(remedy + ", and see 'millrace job ")
-        .doesNotContain("\n");
+        .contains(remedy + ", and see 'millrace job ");
     nothingIsLeft();
 
     JsonNode job = lastJob();
@@ -92,8 +92,9 @@ final class FailingRuns implements AutoCloseable {
     assertThat(job.get("state").asText()).isEqualTo("failed");
     JsonNode failure = json("job", id, "--json").get("failures").get(0);
     String message = failure.get("message").asText();
-    assertThat(run.errorLine())
-        .isEqualTo("millrace: " + message + ", and see 'millrace job " + id + "'");
+    assertThat(run.err().contains("last lines of standard error:"))
+        .isEqualTo(!failure.get("log").asText().isBlank());
+    assertThat(firstLine).isEqualTo("millrace: " + message + ", and see 'millrace job " + id + "'");
     assertThat(failure.get("attempt").asInt()).isEqualTo(2);
     String nodeId = json("nodes", "--json").get(0).get("id").asText();
     assertThat(failure.get("node").asText()).isEqualTo(nodeId);

@@ -60,7 +60,7 @@ final class ProgramFaultsTest extends AbstractRunsTest {
             "exit code 127, '",
             "check the command's name, or ship it with --ship FILE",
             "nosuchtool -x");
-    assertThat(missing.card()).contains("said      ").contains("nosuchtool: command not found");
+    assertThat(missing.card()).contains("stderr    ").contains("nosuchtool: command not found");
     assertThat(missing.log()).endsWith("nosuchtool: command not found\n");
     String remedy = "ship a file that can be executed on this machine";
     runs.fails("exit code 126, '", remedy, "cat > plain; ./plain");
@@ -84,7 +84,7 @@ final class ProgramFaultsTest extends AbstractRunsTest {
     assertThat(failed.failure().get("kind").asText()).isEqualTo("program");
     assertThat(failed.failure().get("inputOffset").asLong()).isZero();
     assertThat(failed.failure().get("inputBytes").asLong()).isEqualTo(FailingRuns.LINES.length());
-    assertThat(failed.card()).contains("said      first").contains("8 B from byte 0");
+    assertThat(failed.card()).contains("stderr    first").contains("8 B from byte 0");
     assertThat(failed.log()).isEqualTo("first\nno such colour\n");
     assertThat(cli.run("logs", failed.id()).out())
         .isEqualTo(
