@@ -29,6 +29,14 @@ def test_a_failure_ends_with_standard_error(mr: millrace.Client, place: str) -> 
     assert job.usage()["cpuMicros"] > 0
 
 
+def test_a_failure_names_the_mapper_or_the_reducer(mr: millrace.Client, place: str) -> None:
+    (name,) = mr.put(b"a\n", f"{place}a")
+    with fails("JOB_FAILED", f"mapper over '{name}': exit code 3"):
+        mr.run("exit 3", name, shell=True, reduce="cat").wait()
+    with fails("JOB_FAILED", "reducer over all keys: exit code 3"):
+        mr.run("cat", name, shell=True, reduce="exit 3", by_key=True).wait()
+
+
 def test_executor_futures_show_what_a_running_call_prints(mr: millrace.Client) -> None:
     def hang(word: str) -> None:
         print(word)

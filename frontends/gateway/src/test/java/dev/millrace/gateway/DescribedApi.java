@@ -143,6 +143,11 @@ final class DescribedApi implements AutoCloseable {
     }
     String type = answer.headers().firstValue("Content-Type").orElseThrow().split(";", -1)[0];
     JsonNode schema = response.get("content").required(type).required("schema");
+    if (type.equals(ApiNames.LINES) && schema.has("items")) {
+      for (String line : answer.body().lines().toList()) {
+        assertThat(check.problems(schema.get("items"), JSON.readTree(line))).as(request).isEmpty();
+      }
+    }
     if (!type.equals(ApiNames.JSON)) {
       return MissingNode.getInstance();
     }

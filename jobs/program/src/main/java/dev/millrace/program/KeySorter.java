@@ -14,7 +14,11 @@ public interface KeySorter {
 
   /// Computes the answer for one range of keys.
   interface Reducer {
-    void reduce(Lines lines, OutputStream output, TaskContext context) throws IOException;
+    /// Writes the result for these lines.
+    ///
+    /// @param range describes the keys for people, such as `keys from 'a' and before 'f'`
+    void reduce(String range, Lines lines, OutputStream output, TaskContext context)
+        throws IOException;
   }
 
   /// The sorted lines of a range.

@@ -1,6 +1,5 @@
 package dev.millrace.node.api;
 
-import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
@@ -15,11 +14,11 @@ import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.node.fixture.Lab;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +34,7 @@ class LiveLogsTest {
   }
 
   @Test
-  void onlyTheOwnerSeesARunningTaskAndItsTotalsSurviveARestart(@TempDir Path home)
-       {
+  void onlyTheOwnerSeesARunningTaskAndItsTotalsSurviveARestart(@TempDir Path home) {
     try (Lab lab = new Lab(home)) {
       Millrace anna = lab.user("anna");
       JobId id = start(anna, "printf -v x %30000000s; echo begun >&2; tail -f /dev/null; true");
@@ -44,8 +42,8 @@ class LiveLogsTest {
       List<LogLine> lines = new ArrayList<>();
       reader.follow(lines::add, lines::isEmpty);
       Supplier<RunningTask> running = () -> anna.jobs().running(id, LogRequest.NONE).getFirst();
-reader.follow(lines::add, () -> running.get().memoryBytes().orElse(0L) < 30_000_000);
-RunningTask task = running.get();
+      reader.follow(lines::add, () -> running.get().memoryBytes().orElse(0L) < 30_000_000);
+      RunningTask task = running.get();
       assertThat(task.input()).isEqualTo("in");
       assertThat(anna.jobs().progress(id).remaining()).isEmpty();
       Millrace bert = lab.user("bert");

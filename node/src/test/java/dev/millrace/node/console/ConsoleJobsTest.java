@@ -1,12 +1,11 @@
 package dev.millrace.node.console;
 
-import dev.millrace.client.JobLogReader;
-import dev.millrace.client.LogLine;
-import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
+import dev.millrace.client.JobLogReader;
+import dev.millrace.client.LogLine;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Route;
@@ -15,12 +14,12 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
 import dev.millrace.node.console.ConsoleUser.Answer;
-
 import dev.millrace.testkit.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -254,9 +253,10 @@ class ConsoleJobsTest {
     try {
       String live = admin.get(page + "/log").one("#logs").attr("data-live");
       JobId id = JobId.parse(page.substring("/jobs/".length()));
-List<LogLine> lines = new ArrayList<>();
-new JobLogReader(console.node().jobs(), console.node().files(), id, Optional.empty()).follow(lines::add, lines::isEmpty);
-assertThat(admin.get(live).one(".job-log").text()).isEqualTo("<i>begun</i>");
+      List<LogLine> lines = new ArrayList<>();
+      new JobLogReader(console.node().jobs(), console.node().files(), id, Optional.empty())
+          .follow(lines::add, lines::isEmpty);
+      assertThat(admin.get(live).one(".job-log").text()).isEqualTo("<i>begun</i>");
       assertThat(admin.get(page).one("#running").text()).contains("<i>slow");
     } finally {
       admin.post(page + "/cancel");

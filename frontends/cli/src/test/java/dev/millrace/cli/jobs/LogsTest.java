@@ -76,13 +76,14 @@ final class LogsTest {
 
   @Test
   void followPrefixesEachLineAndEscapesControlCharacters() {
-storeLog(id + "/3/2", "red\t\u001b[31m\rend");
-assertThat(shell.run("logs", id, "--follow").out()).isEqualTo("[task 3, attempt 2] red\t\\x1b[31m\n[task 3, attempt 2] end\n");
-assertThat(shell.run("logs", id, "-f", "--json").out().lines()).hasSize(2);
-}
+    storeLog(id + "/3/2", "red\t\u001b[31m\rend");
+    assertThat(shell.run("logs", id, "--follow").out())
+        .isEqualTo("[task 3, attempt 2] red\t\\x1b[31m\n[task 3, attempt 2] end\n");
+    assertThat(shell.run("logs", id, "-f", "--json").out().lines()).hasSize(2);
+  }
 
-@Test
-void oneTaskOnly() {
+  @Test
+  void oneTaskOnly() {
     storeLogs();
     assertThat(shell.run("logs", id, "--task", "10").out())
         .isEqualTo("task 10, attempt 1:\n  this is 10/1\n  its end\n");

@@ -17,6 +17,7 @@ import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.StringJoiner;
 
 /// Implements [KeySorter#byKey]. The pieces write their runs as [CountedLines]. The stages are
 /// those of a sort, and the last one gives each range to the reducer.
@@ -106,18 +107,30 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
         return merge.run(task, input, output, context);
       }
       if (merge.groups().getFirst().runs().isEmpty()) {
-        reducer.reduce(_ -> {}, output, context);
+        reducer.reduce(range(task), _ -> {}, output, context);
       } else {
-        merge.read(task, input, context, lines -> reduce(lines, output, context));
+        merge.read(task, input, context, lines -> reduce(range(task), lines, output, context));
       }
       return Bytes.EMPTY;
     }
 
-    private void reduce(RunMerge lines, OutputStream output, TaskContext context)
+    private String range(int task) {
+      List<LinePrefix> splitters = merge.groups().getFirst().splitters();
+      var bounds = new StringJoiner(" and ", "keys ", "").setEmptyValue("all keys");
+      if (task > 0) {
+        bounds.add("from '" + CountedLines.printable(splitters.get(task - 1)) + "'");
+      }
+      if (task < splitters.size()) {
+        bounds.add("before '" + CountedLines.printable(splitters.get(task)) + "'");
+      }
+      return bounds.toString();
+    }
+
+    private void reduce(String range, RunMerge lines, OutputStream output, TaskContext context)
         throws IOException {
       ReducerInput text = new ReducerInput(lines, context.buffer(), separator);
       try {
-        reducer.reduce(text, output, context);
+        reducer.reduce(range, text, output, context);
       } catch (MillraceException e) {
         if (e.code() != ErrorCode.LIMIT_HIT) {
           throw e;

@@ -1,5 +1,8 @@
 package dev.millrace.instructions.sort;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Text;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -96,13 +99,7 @@ final class CountedLines implements LineSink {
   /// `a` has the same key, but `a b,` sorts between the two. If there may be such lines without a
   /// separator, the result therefore also ends before any lower byte.
   static LinePrefix keyStart(LinePrefix line, byte separator, boolean allSeparated) {
-    ByteBuffer words =
-        ByteBuffer.allocate(line.length() * TextWords.BYTES + 1 + LineEnds.SPARE_BYTES);
-    for (int i = 0; i < line.length(); i++) {
-      // The lowest byte of a word is not text.
-      words.putLong(i * TextWords.BYTES, (line.word(i) ^ Long.MIN_VALUE) & ~0xffL);
-    }
-    byte[] text = words.array();
+    byte[] text = text(line);
     int end = 0;
     int lowest = allSeparated ? 0 : separator;
     while (text[end] != separator && Byte.toUnsignedInt(text[end]) > lowest) {
@@ -110,5 +107,22 @@ final class CountedLines implements LineSink {
     }
     text[end] = '\n';
     return TEXT_ORDER.prefix(text, 0, SortedPart.MAX_WORDS);
+  }
+
+  /// The text of a prefix, for a message.
+  static String printable(LinePrefix line) {
+    return Text.printable(
+        new String(text(line), UTF_8).replace("\0", ""), ReducerInput.SHOWN_CHARS);
+  }
+
+  /// The bytes of a prefix, followed by zeros.
+  private static byte[] text(LinePrefix line) {
+    ByteBuffer words =
+        ByteBuffer.allocate(line.length() * TextWords.BYTES + 1 + LineEnds.SPARE_BYTES);
+    for (int i = 0; i < line.length(); i++) {
+      // The lowest byte of a word is not text.
+      words.putLong(i * TextWords.BYTES, (line.word(i) ^ Long.MIN_VALUE) & ~0xffL);
+    }
+    return words.array();
   }
 }

@@ -15,7 +15,7 @@ final class ReducerInput implements KeySorter.Lines {
   /// A key with fewer lines is not worth a remark.
   private static final long FREQUENT_LINES = 10_000;
 
-  private static final int SHOWN_CHARS = 60;
+  static final int SHOWN_CHARS = 60;
 
   /// @param text its beginning, for a message
   record Key(String text, long lines) {}

@@ -24,6 +24,7 @@ final class ByKeyCallTest {
 
   private final SplittableRandom random = new SplittableRandom(Seeds.seed("ByKeyCallTest"));
 
+  private final List<String> names = new ArrayList<>();
   private String separator = "";
 
   private List<List<String>> ranges(List<String> lines, SortLimits limits) throws IOException {
@@ -32,7 +33,8 @@ final class ByKeyCallTest {
     Call call =
         sort.byKey(
             separator,
-            (range, output, _) -> {
+            (name, range, output, _) -> {
+              names.add(name);
               range.writeTo(output);
               output.write(END.getBytes(ISO_8859_1));
             });
@@ -62,6 +64,25 @@ final class ByKeyCallTest {
               random.nextInt(50) == 0 ? random.nextInt(1, 300) : 1, line.toString()));
     }
     return lines;
+  }
+
+  @Test
+  void theNameOfARangeEnclosesItsKeys() throws IOException {
+    List<String> lines =
+        random.ints(3000, 0, Integer.MAX_VALUE).mapToObj(key -> key + "\t1").toList();
+    List<List<String>> ranges = ranges(lines, SortTest.smallLimits(random));
+    assertThat(names).hasSameSizeAs(ranges);
+    for (String name : names) {
+      String from = name.replaceAll(".*from '(\\d*)'.*|.+", "$1");
+      String before = name.contains("before") ? name.replaceAll(".*before '(\\d*)'", "$1") : "z";
+      assertThat(ranges)
+          .as(name)
+          .contains(
+              lines.stream()
+                  .filter(line -> line.compareTo(from) >= 0 && line.compareTo(before) < 0)
+                  .sorted()
+                  .toList());
+    }
   }
 
   @Test

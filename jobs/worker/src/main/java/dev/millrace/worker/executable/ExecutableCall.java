@@ -6,6 +6,7 @@ import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Program.Executable;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.RunningTask;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
@@ -239,17 +240,20 @@ final class ExecutableCall implements Call {
         program.settings().asFile()
             ? new InputByName(new InputFile(input, first, context.buffer()))
             : program.settings().rows() ? _ -> {} : piece;
-    String label = first.label();
+    RunName name = RunName.of(program.reduce().isPresent() ? "mapper" : "program", portions);
+    context.workingOn(
+        RunningTask.describe(portions.stream().map(one -> one.segment().label()).toList()));
     try {
       if (program.files()) {
-        shell.runForFiles(program.command(), label, feed, context::beginFile, output, context);
+        shell.runForFiles(
+            program.command(), name.input(), feed, context::beginFile, output, context);
       } else {
-        shell.run(program.command(), label, feed, output, context);
+        shell.run(program.command(), name.input(), feed, output, context);
       }
     } catch (MillraceException e) {
       throw portions.getFirst().kind().equals(Optional.of(InputKind.COMPRESSED))
-          ? explained(e, "the input is compressed: see --unpack")
-          : e;
+          ? explained(name.renamed(e), "the input is compressed: see --unpack")
+          : name.renamed(e);
     }
     return !portions.getLast().lines() || piece.closed();
   }

@@ -311,7 +311,9 @@ public final class LocalPrograms implements Programs {
           "--keep-header, --header-prefix", "--by-key would sort the header with the other lines");
     }
     KeySorter.Reducer reducer =
-        (lines, output, context) -> shell.run(reduce, "", lines::writeTo, output, context);
+        (range, lines, output, context) ->
+            RunName.startReducer(range, context)
+                .run(() -> shell.run(reduce, "", lines::writeTo, output, context));
     return new MapReduceCall(
         map,
         ((KeySorter) builtIn.find(SORTER)).byKey(program.settings().keySeparator(), reducer),

@@ -49,7 +49,8 @@ record SecondStage(Optional<String> reduce, List<Part> parts, Shell shell) imple
             copy(input, part, buffer, stdin);
           }
         };
-    shell.run(reduce.get(), "", feed, output, context);
+    RunName.startReducer("all mapper output", context)
+        .run(() -> shell.run(reduce.get(), "", feed, output, context));
     return Bytes.EMPTY;
   }
 
