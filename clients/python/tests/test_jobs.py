@@ -56,7 +56,7 @@ def test_run_takes_the_options_of_the_command_line(mr: millrace.Client, place: s
 
 def test_notes_are_warnings_and_limits_have_units(mr: millrace.Client, place: str) -> None:
     mr.put(b"a\n", f"{place}in/a")
-    for note in "thrown away", "up to date":
+    for note in "discarded", "up to date":
         job = mr.run(
             "tee lost", f"{place}in/", shell=True, each=True, output=f"{place}out/", memory="0.5G", seconds="2min"
         )

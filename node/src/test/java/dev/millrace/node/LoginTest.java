@@ -86,7 +86,7 @@ class LoginTest {
         run(0, "logout");
         assertThat(file).doesNotExist();
         Files.writeString(file, session);
-        assertThat(run(1, "ls")).contains("the session has ended");
+        assertThat(run(1, "ls")).contains("the session has expired");
         run(0, login);
 
         // The node's own commands, when they can't use its socket.

@@ -62,7 +62,7 @@ final class AdmissionTest {
     assertRefused(
         request("count", one, List.of("é".repeat(2049)), "files"),
         ErrorCode.INVALID_ARGUMENT,
-        "4098 bytes are more than the 4096 allowed");
+        "it is 4098 bytes long, but the limit is 4096");
     assertRefused(
         request("count", one, List.of("a\0b"), "files"),
         ErrorCode.INVALID_ARGUMENT,
@@ -127,7 +127,7 @@ final class AdmissionTest {
                 false,
                 List.of())),
         ErrorCode.INVALID_ARGUMENT,
-        "record end: it is larger than 4096 bytes");
+        "record end: it has more than 4096 bytes");
   }
 
   @Test

@@ -139,7 +139,7 @@ public final class RunNotes {
     runs(command, pieces).ifPresent(notes::add);
     if (sum(pieces, ESCAPED_QUOTES) > 0) {
       notes.add(
-          "a table escapes quotes with a backslash, so a row with a line break in a cell may have been cut in two: add --split whole, or --split lines if each line is a row");
+          "a table escapes quotes with a backslash, so a row with a line break in a cell may have been split in two: add --split whole, or --split lines if each line is a row");
     }
     if (sum(pieces, WITHOUT_HEADER) > 0) {
       notes.add(
@@ -160,7 +160,7 @@ public final class RunNotes {
     names(all, DISCARDED)
         .ifPresent(files ->
             notes.add(
-                "files that the command wrote were thrown away ("
+                "files that the command wrote were discarded ("
                     + files
                     + "): the result is its standard output, unless you add --files"));
     names(all, STOPPED)
@@ -171,7 +171,7 @@ public final class RunNotes {
                     + "): if they had more to write, the result is incomplete, so end the command with 'wait'"));
     if (sum(all, REAL_PATHS) > 0) {
       notes.add(
-          "the command ran without bubblewrap, where /program and /with don't exist, so the paths of its own files were replaced by real ones: anywhere else, and inside scripts, use $MILLRACE_PROGRAM and $MILLRACE_WITH");
+          "the command ran without bubblewrap, so /program and /with don't exist, and those paths in the command were replaced with real ones: inside scripts and anywhere else, use $MILLRACE_PROGRAM and $MILLRACE_WITH");
     }
     return notes;
   }

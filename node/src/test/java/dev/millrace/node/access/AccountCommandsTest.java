@@ -57,7 +57,7 @@ final class AccountCommandsTest {
         .doesNotContain(token);
     String id = run("users tokens anna", 0).lines().toList().getLast().split(" ", 2)[0];
     run("users revoke-token anna " + id, 0);
-    assertThatThrownBy(() -> nameOf(token)).hasMessageContaining("no token or a wrong one");
+    assertThatThrownBy(() -> nameOf(token)).hasMessageContaining("the token is missing or invalid");
     assertThat(run("audit --since 1h --json", 0)).contains("\"action\":\"revoke-credential\"");
     assertThat(run("audit --user anna", 0)).isEmpty();
   }
@@ -75,14 +75,15 @@ final class AccountCommandsTest {
     run("audit verify", 0);
     assertThat(run("catalog restore --to " + Instant.ofEpochMilli(before), 0))
         .contains("were kept in their latest state");
-    assertThatThrownBy(() -> nameOf(ofAnna)).hasMessageContaining("no token or a wrong one");
+    assertThatThrownBy(() -> nameOf(ofAnna))
+        .hasMessageContaining("the token is missing or invalid");
     assertThat(nameOf(ofBen)).isEqualTo("ben");
     assertThat(run("audit", 0)).contains("remove-user");
     run("audit verify", 0);
 
     run("users disable ben", 0);
     run("catalog undo", 0);
-    assertThatThrownBy(() -> nameOf(ofBen)).hasMessageContaining("no token or a wrong one");
+    assertThatThrownBy(() -> nameOf(ofBen)).hasMessageContaining("the token is missing or invalid");
   }
 
   @Test
@@ -93,7 +94,7 @@ final class AccountCommandsTest {
     assertThat(run("catalog restore", 0)).contains("all accounts are disabled");
     assertThat(run("users ls", 0)).containsPattern("anna +user +disabled");
     run("users enable anna", 0);
-    assertThatThrownBy(() -> nameOf(token)).hasMessageContaining("no token or a wrong one");
+    assertThatThrownBy(() -> nameOf(token)).hasMessageContaining("the token is missing or invalid");
   }
 
   @Test

@@ -255,7 +255,7 @@ final class UndoAccountTest extends AbstractS3LabTest {
         .contains(
             "lena/before: its earlier version may have expired",
             "trash (1): lena/after",
-            "will destroy (1): lena/after (on ");
+            "will permanently delete (1): lena/after (on ");
 
     run(0, "keep lena --old-versions always");
     for (String command : List.of(restore, restore + " -n", restore.replace(" --by lena", ""))) {

@@ -41,10 +41,10 @@ final class BackupGetTest {
 
     String inPlace = "backup get usb lab/d/ -o mr://lab/d/ --snapshot " + monday;
     assertThat(shell.ok(inPlace + " --conflicts skip"))
-        .contains("stay as they are (1): lab/d/pulse");
+        .contains("be left as they are (1): lab/d/pulse");
     assertThat(shell.ok(inPlace + " --dry-run --json"))
         .containsPattern("\"consequence\": ?\"replaced\"");
-    assertThat(shell.ok(inPlace)).contains("become earlier versions (1): lab/d/pulse");
+    assertThat(shell.ok(inPlace)).contains("kept as earlier versions (1): lab/d/pulse");
 
     for (String address : List.of("mr:/lab/d/", "MR://lab/d/", "s3://lab/d/", "https://lab/d/")) {
       shell.run("backup get usb lab/d/ -o " + address, 2);

@@ -210,7 +210,8 @@ final class ConsoleFileLifeTest {
 
     Answer question = user.get("/files/" + name + "/empty-trash");
     assertThat(question.html().select("li").eachText()).containsExactly(name + "/d/a");
-    assertThat(question.text()).contains("Earlier versions of names in use", "Some programs save");
+    assertThat(question.text())
+        .contains("Earlier versions that will be permanently removed", "Some programs save");
     post("delete", "file", "d/late");
     assertThat(user.submit(question.one("form")).text()).contains("Permanently deleted 1 file");
     assertThat(List.of("d/a", "d/back", "d/late"))

@@ -85,11 +85,11 @@ final class SurprisesTest {
     run(0, "put in lab/in");
     String command = "gzip -c {} > {.}.gz; mkdir d empty; touch d/x .cache '/out/a b'";
     assertThat(run(0, "run --each mr://lab/in -o mr://lab/out/ --exec", command).err())
-        .contains("thrown away ('d/', 'out/a b', '{.}.gz')", "--files", "{.} is not replaced");
+        .contains("discarded ('d/', 'out/a b', '{.}.gz')", "--files", "{.} is not replaced");
     assertThat(run(0, "run --each mr://lab/in -o mr://lab/out/ --exec", command).err())
-        .contains("up to date", "thrown away");
+        .contains("up to date", "discarded");
     assertThat(run(0, "run mr://lab/in --exec cat --reduce", "touch {1..99}").err())
-        .contains("thrown away ('1', ", " and more)");
+        .contains("discarded ('1', ", " and more)");
   }
 
   @Test

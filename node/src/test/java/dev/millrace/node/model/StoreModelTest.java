@@ -104,7 +104,7 @@ final class StoreModelTest {
               new Lifecycle(WARD, true),
               new StoreStep.Restore("ward/a"))
           .forEach(driver::run);
-      assertThat(dialogs).singleElement().asString().contains("overdue");
+      assertThat(dialogs).singleElement().asString().contains("have expired");
     }
   }
 

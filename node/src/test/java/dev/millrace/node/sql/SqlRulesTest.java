@@ -32,7 +32,7 @@ final class SqlRulesTest {
       shell.write("~in/ward=A/a.csv", "id;t\n007;36,6\n");
       shell.write("~in/b.jsonl", "{\"id\":\"8\",\"t\":37.5}\n");
       String add = "rules add tables ~in/ -o ~out/ --memory 512MiB sql";
-      assertThat(shell.run(1, add, "from 'mr://lab/own/in/'")).contains("write '{}'");
+      assertThat(shell.run(1, add, "from 'mr://lab/own/in/'")).contains("use '{}'");
       assertThat(shell.run(1, add, "from '{}', 'mr://lab/x.csv'")).contains("only one of the two");
       shell.run(0, add, "select *, filename f from '{}'", "--format", "parquet");
       settle(shell, 0);

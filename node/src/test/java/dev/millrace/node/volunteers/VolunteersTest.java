@@ -138,7 +138,7 @@ final class VolunteersTest {
     var command =
         new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of());
     assertThatThrownBy(() -> lab.submit(SAMPLE, "text", command, Reuse.FRESH))
-        .hasMessageContaining("no shell commands");
+        .hasMessageContaining("can't run shell commands");
     lab.allow(false);
     assertThatThrownBy(this::count).hasMessageContaining("volunteers allow lab");
   }
@@ -263,7 +263,7 @@ final class VolunteersTest {
     assertThat(lab.answer(job)).isEqualTo(counted);
     lab.invite("pc");
     assertThatThrownBy(() -> lab.start(token, Instructions.load(), Optional.empty()))
-        .hasMessageContaining("does not know the token");
+        .hasMessageContaining("doesn't recognise the token");
   }
 
   @Test
@@ -274,7 +274,7 @@ final class VolunteersTest {
     volunteer.nextTask();
     lab.allow(false);
     assertThat(lab.answer(job)).isEqualTo(counted);
-    assertThat(details(job)).anyMatch(text -> text.contains("may not go to volunteers"));
+    assertThat(details(job)).anyMatch(text -> text.contains("may not be sent to volunteers"));
   }
 
   @Test

@@ -19,23 +19,24 @@ public record ChangePlan(List<Item> items) {
   /// What happens to a file, a link or a person.
   public enum Consequence {
     ADDED("Missing files that are restored"),
-    REPLACED("Files that differ, and become earlier versions"),
+    REPLACED("Changed files that will be kept as earlier versions"),
     OVERWRITTEN("Files that differ, and are permanently replaced"),
-    KEPT("Files that differ, and stay as they are"),
+    KEPT("Changed files that will be left as they are"),
     ADDED_BESIDE("Copies that are saved alongside the files that differ"),
     MOVED_SKIPPED("Files that have moved, and are not restored"),
-    MOVED_COPIED("Files that have moved, and get a copy as well"),
-    REMOVED("Files that go to the trash"),
-    DESTROYED("Deleted files that are destroyed"),
+    MOVED_COPIED("Moved files that will also be restored as a copy"),
+    REMOVED("Files that will be moved to the trash"),
+    DESTROYED("Deleted files that will be permanently removed"),
     DESTROYED_BENEATH(
-        "Earlier versions of names in use, which are destroyed while the current files stay"),
-    HELD("Deleted files whose locked versions stay"),
-    DENIED("Deleted files that stay, because you may not delete them"),
-    OVERDUE("Current files that are overdue, so that the bucket’s rules delete them at once"),
+        "Earlier versions that will be permanently removed (the current files are kept)"),
+    HELD("Deleted files whose locked versions will be kept"),
+    DENIED("Deleted files that will be kept because you don’t have permission to remove them"),
+    OVERDUE("Current files that have expired, and that the bucket’s rules will delete immediately"),
     EXPIRES("Current files that the bucket’s rules will delete"),
-    VERSIONS_OVERDUE("Files with earlier versions that the bucket’s rules destroy at once"),
-    VERSIONS_EXPIRE("Files with earlier versions that the bucket’s rules will destroy"),
-    LOCKED("Files that are locked, so that they can’t be moved, erased or destroyed"),
+    VERSIONS_OVERDUE(
+        "Files with earlier versions that the bucket’s rules will permanently delete immediately"),
+    VERSIONS_EXPIRE("Files with earlier versions that the bucket’s rules will permanently delete"),
+    LOCKED("Files that are locked and can’t be moved, erased or permanently deleted"),
     GAINS("Links and people that gain access"),
     LOSES("Links that lose access");
 

@@ -80,7 +80,7 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
       if (cause instanceof CertificateException) {
         return new MillraceException(
             ErrorCode.CONFIGURATION,
-            "%s%s: if its administrator confirms it, give it with --fingerprint"
+            "%s%s: confirm the fingerprint with the server's administrator, then pass it with --fingerprint"
                 .formatted(what, cause.getMessage()),
             failure);
       }
@@ -90,10 +90,10 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
         return status == 401
             ? new MillraceException(
                 ErrorCode.UNAUTHENTICATED,
-                what + "it does not know the token: ask its administrator for a new one",
+                what + "it doesn't recognise the token: ask its administrator for a new one",
                 failure)
             : new MillraceException(
-                other, what + "it answered with status " + status + ": check the address", failure);
+                other, what + "it returned status " + status + ": check the address", failure);
       }
     }
     return new MillraceException(

@@ -369,7 +369,7 @@ final class NamesTest {
     assertThat(left("twice")).containsExactly("x");
     Outcome name = shell.run("get", "box/top.log", "box/pre/ab", "-o", "new");
     assertThat(name.status()).isEqualTo(2);
-    assertThat(name.err()).contains("write -o new/");
+    assertThat(name.err()).contains("use -o new/");
     assertThat(shell.run("get", "box/top.log", "box/pre/ab").err()).contains("use cat");
   }
 }

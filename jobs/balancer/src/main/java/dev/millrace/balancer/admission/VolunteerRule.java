@@ -20,13 +20,13 @@ public final class VolunteerRule {
   /// @throws MillraceException INVALID_ARGUMENT for the program, ACCESS_DENIED for a bucket
   public static void check(JobRequest request, Call call, VolunteerLedger ledger) {
     if (!(request.program() instanceof Program.Instruction instruction)) {
-      throw refusal("volunteers run no shell commands");
+      throw refusal("volunteers can't run shell commands");
     }
     if (instruction.isQuery()) {
-      throw refusal("volunteers run no queries");
+      throw refusal("volunteers can't run queries");
     }
     if (instruction.runsScript()) {
-      throw refusal("volunteers run no script of a template");
+      throw refusal("volunteers can't run template scripts");
     }
     if (!Instructions.load().has(instruction.name())) {
       throw refusal("volunteers run only the programs that come with Millrace");
@@ -35,7 +35,7 @@ public final class VolunteerRule {
       throw refusal("it does not work with " + String.join(" ", instruction.settings().words()));
     }
     if (call.archives()) {
-      throw refusal("volunteers are not told the times of files, which an archive needs");
+      throw refusal("an archive needs modification times, which aren't sent to volunteers");
     }
     if (call.combine() instanceof Combine.Stages) {
       throw refusal(
@@ -50,6 +50,6 @@ public final class VolunteerRule {
   }
 
   private static MillraceException refusal(String why) {
-    return MillraceException.invalid("--volunteers: " + why + ": leave the option out");
+    return MillraceException.invalid("--volunteers: " + why + ": remove the option");
   }
 }

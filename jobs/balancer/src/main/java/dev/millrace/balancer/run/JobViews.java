@@ -128,7 +128,7 @@ public final class JobViews {
   }
 
   static String notRepeatable(TaskId task) {
-    return "task %s: its output was lost, and running it again gave another result: run the job again"
+    return "task %s: its output was lost, and running it again gave a different result: run the job again"
         .formatted(task);
   }
 

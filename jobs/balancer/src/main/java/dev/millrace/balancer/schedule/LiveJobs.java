@@ -440,7 +440,7 @@ public final class LiveJobs implements AutoCloseable {
   private static void requireOpen(JobTable jobs) {
     if (jobs.closed()) {
       throw new MillraceException(
-          ErrorCode.UNAVAILABLE, "job: the node is stopping: ask again when it runs");
+          ErrorCode.UNAVAILABLE, "job: the node is stopping: try again after it restarts");
     }
   }
 
@@ -449,7 +449,7 @@ public final class LiveJobs implements AutoCloseable {
     try {
       return live.changed.awaitNanos(nanos);
     } catch (InterruptedException e) {
-      throw Waits.interrupted("job " + live.job.id() + ": waiting was interrupted: ask again", e);
+      throw Waits.interrupted("job " + live.job.id() + ": waiting was interrupted: try again", e);
     }
   }
 

@@ -15,7 +15,7 @@ final class WaitReason {
   /// Says why a job waits, if it does.
   static Optional<String> of(LiveJob live, WorkerPool pool, long now) {
     if (live.outputInDoubt(pool, now)) {
-      return Optional.of("a part of its result is only on nodes that don't answer");
+      return Optional.of("part of its result is stored only on nodes that are not responding");
     }
     List<LiveAttempt> attempts = live.allAttempts();
     if (attempts.stream().anyMatch(attempt -> !attempt.worker.suspect)) {

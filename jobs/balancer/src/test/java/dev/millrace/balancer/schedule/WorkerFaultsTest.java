@@ -239,7 +239,7 @@ final class WorkerFaultsTest {
     victim.silent = true;
     cluster.run(10 * SECOND);
     assertThat(cluster.waiting(job))
-        .contains("a part of its result is only on nodes that don't answer");
+        .contains("part of its result is stored only on nodes that are not responding");
     List<TaskId> its =
         job.live.run.stage().results().stream()
             .filter(result -> result.node().equals(victim.node))
@@ -279,7 +279,7 @@ final class WorkerFaultsTest {
     cluster.loseOutputs(victim);
     cluster.runUntil(job::ended);
 
-    assertThat(job.end.orElseThrow().failure()).contains("gave another result");
+    assertThat(job.end.orElseThrow().failure()).contains("gave a different result");
     assertThat(job.recorded.values()).containsAll(planned);
   }
 

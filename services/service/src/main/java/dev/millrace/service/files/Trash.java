@@ -97,7 +97,7 @@ public final class Trash {
     List<LinkOperations.Link> working = links.working(caller, affected);
     affected.forEach(fileLinks::suspend);
     working.forEach(link -> note(caller, "suspend-link", link));
-    return new LinkCount(working.size());
+    return new LinkCount(links.count(working));
   }
 
   /// The restore of its last file completes a folder, so the links above a file count too.
@@ -117,7 +117,7 @@ public final class Trash {
     suspended.forEach(fileLinks::resume);
     List<LinkOperations.Link> working = links.working(caller, suspended);
     working.forEach(link -> note(caller, "resume-link", link));
-    return new LinkCount(working.size());
+    return new LinkCount(links.count(working));
   }
 
   private void note(Caller caller, String action, LinkOperations.Link link) {

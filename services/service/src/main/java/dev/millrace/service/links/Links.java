@@ -199,6 +199,16 @@ public final class Links {
         .toList();
   }
 
+  /// Counts the result of [#working], in which a link to several files appears once for each file.
+  public int count(List<Link> working) {
+    return (int)
+        working.stream()
+            .flatMap(link -> find(link.id()).stream())
+            .map(row -> row.value().secret().id())
+            .distinct()
+            .count();
+  }
+
   /// The upload links that have taken files into a folder that is still there, among the caller's
   /// newest links.
   public List<Link> usedUploadLinks(Caller caller) {
@@ -327,14 +337,14 @@ public final class Links {
     BucketName bucket = target.bucket();
     if (bucket.system() && (mayBeEmpty || !bucket.equals(BucketName.RESULTS))) {
       throw invalid(
-          "bucket '%s': it belongs to Millrace: copy the file to another bucket, and share that"
+          "bucket '%s': it is reserved for Millrace: copy the file to another bucket, and share that"
               .formatted(bucket));
     }
     if (!target.folder()) {
       var _ =
           parts.files().stat(new ObjectRef(bucket, new ObjectKey(target.path()), target.version()));
     } else if (target.version().isPresent()) {
-      throw invalid("version: a folder has none: name a file, or leave the version out");
+      throw invalid("version: folders don't have versions: specify a file, or omit the version");
     } else if (!mayBeEmpty
         && parts
             .files()
@@ -388,7 +398,10 @@ public final class Links {
     if (seen.recipient().isPresent()
         || seen.is(BundleRole.MEMBER)
         || (seen.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
-      throw invalid("link " + request.id() + ": it has no such terms: revoke it, and make another");
+      throw invalid(
+          "link "
+              + request.id()
+              + ": these settings don't apply to this type of link: revoke it and create a new one");
     }
     long now = parts.clock().currentMillis();
     Optional<String> passwordHash = request.password().flatMap(this::hash);

@@ -62,8 +62,7 @@ record RuleDefinitions(RuleParts parts) {
     Optional<Program> query = rule.job().map(job -> job.program()).filter(Program::isQuery);
     if (query.isPresent() && InputQuery.of(query.get()).isEmpty()) {
       throw invalid(
-          definition,
-          "its query does not read the rule's files: write '{}' in the place of the table");
+          definition, "its query does not read the rule's files: use '{}' as the table name");
     }
     if (rule.summaryName().isPresent() && !options.equals(RuleOptions.USUAL)) {
       throw invalid(
@@ -163,7 +162,7 @@ record RuleDefinitions(RuleParts parts) {
           "rule '" + rule.name() + "': the name is taken: choose another, or remove that rule");
     }
     if (others.size() >= MAX_RULES) {
-      throw invalid(rule, "the store has " + MAX_RULES + " rules already: remove one");
+      throw invalid(rule, "the limit of " + MAX_RULES + " rules has been reached: remove one");
     }
     Optional<List<String>> cycle = RuleScope.cycle(rule, others);
     if (cycle.isPresent()) {

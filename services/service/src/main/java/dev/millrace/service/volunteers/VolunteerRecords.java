@@ -119,12 +119,12 @@ public final class VolunteerRecords implements VolunteerLedger {
     if (bucket.system()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "--volunteers: local files and the buckets of Millrace itself never go to volunteers: store the input in a bucket that allows them");
+          "--volunteers: local files and system buckets can't be sent to volunteers: store the input in a bucket that allows volunteers");
     }
     if (!allows(bucket)) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "bucket '%s': its files may not go to volunteers: leave --volunteers out, or ask an administrator for 'millrace volunteers allow %s'"
+          "bucket '%s': its files may not be sent to volunteers: omit --volunteers, or ask an administrator to run 'millrace volunteers allow %s'"
               .formatted(bucket, bucket));
     }
   }

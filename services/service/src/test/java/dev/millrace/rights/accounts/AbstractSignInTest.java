@@ -117,7 +117,7 @@ abstract class AbstractSignInTest {
   }
 
   final void assertEnded(String token) {
-    assertRefused(() -> caller(token), "session has ended");
+    assertRefused(() -> caller(token), "session has expired");
   }
 
   static void assertRefused(Runnable step, String words) {

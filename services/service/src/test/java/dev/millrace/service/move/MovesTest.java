@@ -31,6 +31,8 @@ import dev.millrace.client.operation.MoveOperations.Progress;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.client.operation.MoveOperations.Request;
 import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.UseOperations;
 import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.model.BucketName;
@@ -204,6 +206,10 @@ final class MovesTest {
         .containsExactly("The link of (home) to lab/in/a and 2 more will move with the files.");
     store.call(LinkOperations.CREATE_BUNDLE_LINK, link);
     assertThat(move(store, request("in/", "out/")).links()).isEqualTo(2);
+    assertThat(
+            store.call(
+                TrashOperations.SUSPEND_LINKS, new UseOperations.Paths(LAB, List.of("out/"))))
+        .isEqualTo(new TrashOperations.LinkCount(2));
   }
 
   @Test

@@ -54,13 +54,13 @@ public final class BalancerController implements Registration {
           true);
   private static final Problem NO_BALANCER =
       new Problem(
-          "no balancer answers, so no job runs",
-          "start a node with the role balancer; 'millrace nodes' lists them",
+          "no balancer (job scheduler) is responding, so jobs can't run",
+          "start a node with the balancer role; 'millrace nodes' lists them",
           true);
   private static final Problem NO_WORKER =
       new Problem(
-          "no worker answers, so no job runs",
-          "start a node with the role worker, or join one with 'millrace token --roles worker'",
+          "no worker is responding, so jobs can't run",
+          "start a node with the worker role, or join one with 'millrace token --roles worker'",
           true);
 
   /// The holder as the lease names it, so that the next leader knows it too.

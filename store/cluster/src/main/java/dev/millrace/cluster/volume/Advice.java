@@ -102,7 +102,7 @@ final class Advice {
             new Problem(
                 "master key %s is missing or is a different one, so its files can't be decrypted, such as %s"
                     .formatted(key.number(), reading.figures().masterKeys().get(key)),
-                "don't delete these files: restore the correct key file or fix MILLRACE_MASTER_KEYS, then restart the node if it is running",
+                "keep these files: restore the correct key file or fix MILLRACE_MASTER_KEYS, then restart the node if it is running",
                 false))
         .toList();
   }
@@ -129,10 +129,10 @@ final class Advice {
       return "mount the absent disks first: these versions may be intact on them, so don't delete them";
     }
     if (!hosts.where(StorageHost::lost).isEmpty()) {
-      return "start the lost nodes with their disks first: these versions may be intact there, so don't delete them. If a node is permanently lost, abandon its copies with 'millrace remove NODE --force'";
+      return "start the lost nodes with their disks first: these versions may be intact there, so keep them. If a node is permanently lost, abandon its copies with 'millrace remove NODE --force'";
     }
     if (reading.counting()) {
-      return "the count is not final: don't delete these versions yet, and run 'millrace health' again later";
+      return "the count is not final: keep these versions for now, and run 'millrace health' again later";
     }
     return "if a disk or a disk backup still has them, stop its node, put the disk back, start the node and run 'millrace scrub'. If you had removed that disk, also run 'millrace disks add PATH'. In a restored cluster, run 'millrace backup fill'. If they are still lost after that, upload the originals again or use 'millrace backup get', then list the lost versions with 'millrace health --lost' and delete them with 'millrace rm --version'";
   }

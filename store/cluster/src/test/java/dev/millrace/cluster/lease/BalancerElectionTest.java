@@ -261,7 +261,8 @@ final class BalancerElectionTest {
     assertThat(controller.problems())
         .map(Problem::what)
         .containsExactly(
-            "no balancer answers, so no job runs", "no worker answers, so no job runs");
+            "no balancer (job scheduler) is responding, so jobs can't run",
+            "no worker is responding, so jobs can't run");
     Bidder worker = new Bidder(MemoryCluster.member(4, Role.WORKER));
     assertThat(worker.request()).isFalse();
 

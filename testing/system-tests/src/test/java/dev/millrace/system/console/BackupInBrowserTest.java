@@ -118,7 +118,7 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.follow("lab");
       window.press("Restore this folder");
       window.press("Restore");
-      window.see("Files that differ, and stay as they are (1)");
+      window.see("Changed files that will be left as they are (1)");
       window.checkBothWidths("backup-plan");
       window.page().locator("[value=RENAME]").check();
       window.press("Restore");
