@@ -6,7 +6,12 @@ groups:
         expr: max(up{job="millrace"}) == 0
         for: 2m
         annotations:
-          summary: "No gateway answers, or no master leads"
+          summary: "No gateway is serving metrics"
+      - alert: MillraceNoQuorum
+        expr: max(millrace_quorum) == 0
+        for: 2m
+        annotations:
+          summary: "No gateway can reach a leader, so reads and writes are failing"
       - alert: MillraceFilesLost
         expr: max(millrace_ledger_lost) > 0
         for: 1m

@@ -7,14 +7,14 @@
   <span class="notice__mark">@template.frame.icon(view.running() ? "clock" : good ? "check" : "error")</span>
   <div class="notice__text">
     @if(view.running())
-      <p hx-get="/machines" hx-trigger="every 2s" hx-select="#scrub" hx-target="#scrub" hx-swap="outerHTML" hx-push-url="false">The check of all stored bytes is running. It began: ${request.formats().time(view.startedMillis())}.</p>
+      <p>Verifying stored data. Started: ${request.formats().time(view.startedMillis())}.</p>
     @else
-      <p>The last check (${request.formats().time(view.startedMillis())}) read ${request.formats().size(total.bytes())}, and found ${total.damaged().isEmpty() ? "no damage" : request.formats().count(total.damagedCount(), "damaged chunk") + ", of which it repaired " + total.repairedCount()}.</p>
+      <p>The last verification (${request.formats().time(view.startedMillis())}) read ${request.formats().size(total.bytes())} and found ${total.damaged().isEmpty() ? "no damage" : request.formats().count(total.damagedCount(), "damaged chunk") + ", of which it repaired " + total.repairedCount()}.</p>
       @for(var failure : failures)
-        <p>Not everything was checked: ${failure}</p>
+        <p>Some data could not be verified: ${failure}</p>
       @endfor
       @if(!total.damaged().isEmpty())
-        <details><summary>Where the damage is</summary><pre>${String.join("\n", total.damaged().stream().limit(100).toList())}</pre></details>
+        <details><summary>Damaged chunks</summary><pre>${String.join("\n", total.damaged().stream().limit(100).toList())}</pre></details>
       @endif
     @endif
   </div>

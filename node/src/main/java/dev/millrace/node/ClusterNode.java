@@ -14,6 +14,8 @@ import dev.millrace.client.operation.EventOperations;
 import dev.millrace.cluster.bandwidth.BandwidthMeter;
 import dev.millrace.cluster.duty.ClusterDuties;
 import dev.millrace.cluster.member.ClockPoll;
+import dev.millrace.cluster.resources.ClusterResources;
+import dev.millrace.cluster.resources.ResourceSampler;
 import dev.millrace.content.GatewayPlans;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.PopularReads;
@@ -104,6 +106,9 @@ final class ClusterNode implements AutoCloseable {
         network.procedures().serve(TransferCalls.BEING_READ, (_, chunks) -> beingRead(chunks)));
     closer.add(ClusterDuties.serve(network.procedures(), context.duties()));
     closer.add(new BandwidthMeter(network.peers(), Clock.system()).serve(network.procedures()));
+    var sampler = new ResourceSampler(compute::runningTasks);
+    closer.add(sampler.start(context.duties()));
+    closer.add(ClusterResources.serve(network.procedures(), sampler));
     this.probes = NodeProbes.start(context, network, storage, closer);
     network
         .membership()
@@ -211,6 +216,8 @@ final class ClusterNode implements AutoCloseable {
     service
         .handlers()
         .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(members.askAll(), true));
+    ResourceListing.addTo(
+        service.handlers(), new ClusterResources(membership(), network.peers())::askAll);
     BandwidthOperations.addTo(
         service.handlers(), new BandwidthMeter(network.peers(), Clock.system()));
     var volunteers =

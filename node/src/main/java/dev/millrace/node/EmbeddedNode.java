@@ -21,6 +21,7 @@ import dev.millrace.client.operation.DutyOperations;
 import dev.millrace.client.operation.EventOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.resources.ResourceSampler;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeTime;
@@ -50,6 +51,7 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -67,6 +69,7 @@ public final class EmbeddedNode implements Millrace {
   private final Closer closer;
   private final Duties duties;
   private final Compute compute;
+  private final ResourceSampler sampler;
   private final ServiceAssembly assembly;
   private final Jobs jobs;
   private final NodeAdmin admin;
@@ -142,6 +145,7 @@ public final class EmbeddedNode implements Millrace {
     closer.add(() -> maintenance.lastRound(new SoleWriter()));
     this.compute = closer.add(new Compute(home, config, ids, clock));
     compute.expireCopies(duties);
+    this.sampler = new ResourceSampler(compute::runningTasks);
     ResumeRule inFlight = compute.resumeRule();
     Compute.Local local = compute.start(catalog, content, closer);
     Balancer balancer = local.balancer();
@@ -255,6 +259,10 @@ public final class EmbeddedNode implements Millrace {
       service
           .handlers()
           .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(health.duties(), running));
+      ResourceListing.addTo(
+          service.handlers(),
+          seconds ->
+              List.of(sampler.report(seconds).of(home.node(), admin.nodes().getFirst().host())));
       BandwidthOperations.addWithoutLines(service.handlers());
       service.homeTokenIsReplacedBy(token::replace);
     }
@@ -328,6 +336,7 @@ public final class EmbeddedNode implements Millrace {
     compute.keepEnginesWaiting();
     return Registration.of(
         health.start(),
+        sampler.start(duties),
         backups.startSchedule(),
         eventSender().start(),
         AlertDuty.start(

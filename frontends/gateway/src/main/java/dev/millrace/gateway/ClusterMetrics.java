@@ -1,7 +1,6 @@
 package dev.millrace.gateway;
 
 import dev.millrace.base.Clock;
-import dev.millrace.base.MillraceException;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.BackupOperations.BackupStatus;
@@ -9,6 +8,8 @@ import dev.millrace.client.operation.DutyOperations;
 import dev.millrace.client.operation.DutyOperations.DutyCondition;
 import dev.millrace.client.operation.DutyOperations.DutyStatus;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.ResourceOperations;
+import dev.millrace.client.operation.ResourceOperations.ResourceQuery;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobState;
@@ -16,10 +17,13 @@ import dev.millrace.model.NodeInfo;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.NodeResources;
 import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.ResourceSample;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +36,16 @@ import java.util.stream.Stream;
 /// The ledger, the repairs, the nodes and the jobs, for Prometheus. A figure that is not known is
 /// left out. Not thread-safe.
 final class ClusterMetrics {
+  /// Together, these stay below Prometheus' default scrape timeout of 10 seconds.
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(5);
+
+  private final MetricSource<Optional<ClusterStatus>> clusterSource;
+  private final MetricSource<List<NodeResources>> resourceSource;
+  private final MetricSource<List<DutyStatus>> dutySource;
+  private final MetricSource<BackupStatus> backupSource;
+  private final MetricSource<JobCounts> jobSource;
   private final Millrace millrace;
   private final MeterRegistry registry;
   private final Map<String, MultiGauge> gauges = new HashMap<>();
@@ -39,29 +53,81 @@ final class ClusterMetrics {
   ClusterMetrics(Millrace millrace, MeterRegistry registry) {
     this.millrace = millrace;
     this.registry = registry;
+    clusterSource = new MetricSource<>(LEADER_TIMEOUT, () -> millrace.admin().cluster().status());
+    resourceSource =
+        new MetricSource<>(
+            SOURCE_TIMEOUT,
+            () -> millrace.call(ResourceOperations.LIST_RESOURCES, ResourceQuery.CURRENT).nodes());
+    dutySource =
+        new MetricSource<>(
+            SOURCE_TIMEOUT,
+            () -> millrace.call(DutyOperations.LIST_DUTIES, Operation.NONE).duties());
+    backupSource =
+        new MetricSource<>(
+            SOURCE_TIMEOUT, () -> millrace.call(BackupOperations.STATUS, Operation.NONE));
+    jobSource = new MetricSource<>(SOURCE_TIMEOUT, () -> millrace.jobs().count(Optional.empty()));
   }
 
   void update() {
     gauges.values().forEach(gauge -> gauge.register(List.of(), true));
+    List.of(clusterSource, resourceSource, dutySource).forEach(MetricSource::start);
     showNodes(millrace.admin().nodes());
-    millrace
-        .admin()
-        .cluster()
-        .status()
-        .ifPresentOrElse(this::show, () -> show(millrace.admin().ledger(false)));
-    showBackups();
-    showDuties();
-    try {
-      JobCounts counts = millrace.jobs().count(Optional.empty());
-      show(
-          "millrace.jobs",
-          Stream.of(JobState.values())
-              .map(state ->
-                  MultiGauge.Row.of(
-                      Tags.of("state", state.name().toLowerCase(Locale.ROOT)), counts.of(state))));
-    } catch (MillraceException _) {
-      // No balancer answers, which makes the cluster unhealthy.
-    }
+    clusterSource.await().ifPresentOrElse(this::showWithQuorum, this::showWithoutQuorum);
+    resourceSource.await().ifPresent(this::showResources);
+    dutySource.await().ifPresent(this::showDuties);
+  }
+
+  private void showWithQuorum(Optional<ClusterStatus> cluster) {
+    backupSource.start();
+    jobSource.start();
+    show("millrace.quorum", 1);
+    cluster.ifPresentOrElse(this::show, () -> show(millrace.admin().ledger(false)));
+    backupSource.await().ifPresent(this::showBackups);
+    jobSource.await().ifPresent(this::showJobs);
+  }
+
+  /// There is no leader to declare nodes lost, so this gateway reports those that don't respond.
+  /// Alerting rules from earlier releases depend on that. See decision 231.
+  private void showWithoutQuorum() {
+    show("millrace.quorum", 0);
+    show("millrace.healthy", 0);
+    show("millrace.problems", 1);
+    show(
+        "millrace.node.lost",
+        resourceSource.await().orElse(List.of()).stream()
+            .map(node -> MultiGauge.Row.of(tags(node), node.error().isPresent() ? 1 : 0)));
+  }
+
+  private void showResources(List<NodeResources> nodes) {
+    Map<Tags, ResourceSample> all = new LinkedHashMap<>();
+    nodes.forEach(node -> node.current().ifPresent(it -> all.put(tags(node), it)));
+    show("millrace.machine.cpu.ratio", all, it -> it.cpuPercent() / 100.0);
+    show("millrace.machine.memory.used.bytes", all, ResourceSample::memoryUsedBytes);
+    show("millrace.machine.memory.total.bytes", all, ResourceSample::memoryTotalBytes);
+    show("millrace.machine.disk.read.bytes.per.second", all, it -> it.disk().inBytesPerSecond());
+    show("millrace.machine.disk.write.bytes.per.second", all, it -> it.disk().outBytesPerSecond());
+    show(
+        "millrace.machine.network.receive.bytes.per.second",
+        all,
+        it -> it.network().inBytesPerSecond());
+    show(
+        "millrace.machine.network.transmit.bytes.per.second",
+        all,
+        it -> it.network().outBytesPerSecond());
+    show("millrace.node.running.tasks", all, ResourceSample::runningTasks);
+  }
+
+  private static Tags tags(NodeResources node) {
+    return Tags.of("node", node.node(), "machine", node.machine());
+  }
+
+  private void showJobs(JobCounts counts) {
+    show(
+        "millrace.jobs",
+        Stream.of(JobState.values())
+            .map(state ->
+                MultiGauge.Row.of(
+                    Tags.of("state", state.name().toLowerCase(Locale.ROOT)), counts.of(state))));
   }
 
   private void showNodes(List<NodeInfo> all) {
@@ -82,13 +148,7 @@ final class ClusterMetrics {
     show("millrace.disk.writable", disks, disk -> disk.writable() ? 1 : 0);
   }
 
-  private void showDuties() {
-    List<DutyStatus> duties;
-    try {
-      duties = millrace.call(DutyOperations.LIST_DUTIES, Operation.NONE).duties();
-    } catch (MillraceException _) {
-      return; // The other figures are still shown.
-    }
+  private void showDuties(List<DutyStatus> duties) {
     showDuties("millrace.duty.failures", duties, DutyStatus::failures);
     showDuties(
         "millrace.duty.failing",
@@ -116,23 +176,18 @@ final class ClusterMetrics {
 
   /// Shows the figures of the backups. The age is infinite when there is no good one, so that a
   /// rule on the age also catches that.
-  private void showBackups() {
-    try {
-      BackupStatus status = millrace.call(BackupOperations.STATUS, Operation.NONE);
-      show(
-          "millrace.backup.age.seconds",
-          status
-              .lastGoodMillis()
-              .map(millis -> (Clock.system().currentMillis() - millis) / 1e3)
-              .orElse(Double.POSITIVE_INFINITY));
-      show("millrace.backup.targets", status.targets().size());
-      show(
-          "millrace.backup.targets.failing",
-          status.targets().stream().filter(it -> it.failure().isPresent()).count());
-      show("millrace.paused", status.paused().isPresent() ? 1 : 0);
-    } catch (MillraceException _) {
-      // The catalog does not answer.
-    }
+  private void showBackups(BackupStatus status) {
+    show(
+        "millrace.backup.age.seconds",
+        status
+            .lastGoodMillis()
+            .map(millis -> (Clock.system().currentMillis() - millis) / 1e3)
+            .orElse(Double.POSITIVE_INFINITY));
+    show("millrace.backup.targets", status.targets().size());
+    show(
+        "millrace.backup.targets.failing",
+        status.targets().stream().filter(it -> it.failure().isPresent()).count());
+    show("millrace.paused", status.paused().isPresent() ? 1 : 0);
   }
 
   private void show(LedgerReport status) {

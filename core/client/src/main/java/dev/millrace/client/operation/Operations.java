@@ -31,6 +31,7 @@ public final class Operations {
     all.addAll(MinioUserOperations.ALL);
     all.addAll(MoveOperations.ALL);
     all.addAll(NetworkOperations.ALL);
+    all.addAll(ResourceOperations.ALL);
     all.addAll(PolicyOperations.ALL);
     all.addAll(PreviewOperations.ALL);
     all.addAll(QuotaOperations.ALL);

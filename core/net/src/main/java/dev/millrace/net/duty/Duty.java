@@ -62,6 +62,7 @@ public enum Duty {
       "removes unused copies of shipped files, of `--with` and of environments",
       LONG_STEPS,
       CALLS_DISKS),
+  RESOURCE_HISTORY(NODE, ofSeconds(10), "samples CPU, memory, disk and network use"),
   COMPACTION(NODE, ofMinutes(2), "removes garbage from volumes", LONG_STEPS, CALLS_DISKS),
 
   /// Garbage is freed after its grace, at the second or third run.

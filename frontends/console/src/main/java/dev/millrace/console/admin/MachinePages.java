@@ -2,23 +2,32 @@ package dev.millrace.console.admin;
 
 import static dev.millrace.base.MillraceException.invalid;
 
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.ClusterAdmin.Removal;
+import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.client.operation.ResourceOperations;
+import dev.millrace.client.operation.ResourceOperations.ResourceQuery;
 import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Formats;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.http.Response;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.NodeResources;
 import dev.millrace.model.cluster.Role;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The page Machines: adding, draining, removing and scrubbing them.
+/// The Machines page, which shows resource use, and adds, drains, removes and verifies machines.
 public final class MachinePages {
   static final String PATH = "/machines";
 
@@ -29,37 +38,50 @@ public final class MachinePages {
       List<Machine> machines,
       boolean cluster,
       Optional<BackgroundScrub.State> scrub,
-      List<VolunteerOperations.Volunteer> volunteers) {}
+      List<VolunteerOperations.Volunteer> volunteers,
+      List<NodeResources> resources) {
+    public Optional<NodeResources> resourcesOf(Machine machine) {
+      return resources.stream().filter(it -> it.node().equals(machine.id().toString())).findFirst();
+    }
+
+    public String status(Formats formats) {
+      long online =
+          machines.stream().filter(it -> !it.lost() && !it.state().equals("suspect")).count();
+      int tasks =
+          resources.stream()
+              .flatMap(it -> it.current().stream())
+              .mapToInt(it -> it.runningTasks())
+              .sum();
+      return "%s%s online, %s running."
+          .formatted(
+              online < machines.size() ? online + " of " : "",
+              formats.count(machines.size(), "machine"),
+              tasks == 0 ? "no tasks" : formats.count(tasks, "task"));
+    }
+  }
 
   private MachinePages() {}
 
   public static void addTo(Routes routes) {
     var scrub = new BackgroundScrub();
+    routes.get(PATH, request -> request.page("admin/machines", view(request, scrub)));
     routes.get(
-        PATH,
-        request -> {
-          Optional<ClusterStatus> status = cluster(request).status();
-          request.page(
-              "admin/machines",
-              new View(
-                  machines(request.millrace().admin(), status),
-                  status.isPresent(),
-                  scrub.last(),
-                  VolunteerPages.all(request).volunteers()));
-        });
+        "/live" + PATH, request -> request.fragment("admin/machine-list", view(request, scrub)));
+    routes.get("/live" + PATH + "/history", MachinePages::sendHistory);
+    routes.get(PATH + "/{id}/history", MachinePages::showHistory);
     routes.post(PATH + "/add", MachinePages::add);
     routes.post(
         PATH + "/scrub",
         request -> {
           scrub.start(request.millrace().admin(), request.clock().currentMillis());
-          request.done("The check of all stored bytes has begun.", PATH);
+          request.done("Verification started.", PATH);
         });
     routes.get(PATH + "/{id}/drain", MachinePages::askToDrain);
     routes.post(
         PATH + "/{id}/drain",
         request -> {
           cluster(request).drain(NodeId.parse(request.path("id")));
-          request.done("The machine is handing over its files.", PATH);
+          request.done("Draining started.", PATH);
         });
     routes.get(PATH + "/{id}/remove", MachinePages::askToRemove);
     routes.post(
@@ -69,8 +91,44 @@ public final class MachinePages {
               .remove(
                   NodeId.parse(request.path("id")),
                   request.query().checked("lost") ? Removal.LOST : Removal.DRAINED);
-          request.done("Removed the machine.", PATH);
+          request.done("Machine removed.", PATH);
         });
+  }
+
+  private static View view(ConsoleRequest request, BackgroundScrub scrub) {
+    Optional<ClusterStatus> status = cluster(request).status();
+    return new View(
+        machines(request.millrace().admin(), status),
+        status.isPresent(),
+        scrub.last(),
+        VolunteerPages.all(request).volunteers(),
+        request.call(ResourceOperations.LIST_RESOURCES, ResourceQuery.CURRENT).nodes());
+  }
+
+  /// Serves `machines.js`. Polling the API instead would keep an idle session alive.
+  private static void sendHistory(ConsoleRequest request) {
+    var query = new ResourceQuery(request.query().number("seconds"));
+    byte[] json = RecordJson.bytes(request.call(ResourceOperations.LIST_RESOURCES, query));
+    var headers =
+        Map.of(
+            "Content-Type",
+            ApiNames.JSON,
+            "X-Content-Type-Options",
+            "nosniff",
+            "Cache-Control",
+            "no-store");
+    request.exchange().respond(new Response(200, headers, json));
+  }
+
+  private static void showHistory(ConsoleRequest request) {
+    NodeId id = NodeId.parse(request.path("id"));
+    var everything = new ResourceQuery(Optional.of(Long.MAX_VALUE));
+    request.dialog(
+        "admin/machine-history",
+        request.call(ResourceOperations.LIST_RESOURCES, everything).nodes().stream()
+            .filter(it -> it.node().equals(id.toString()))
+            .findFirst()
+            .orElseThrow(() -> notAMember(id)));
   }
 
   /// All nodes, by name.
@@ -97,21 +155,21 @@ public final class MachinePages {
     Machine machine = find(request);
     new Confirmation(
             "Drain " + machine.name() + "?",
-            "Its files move to the other machines, and stay readable meanwhile. It gets no new files. Keep it on until it is empty, and then remove it.",
+            "Its files will move to the other machines and stay readable throughout. No new files will be stored on it. Keep it running until it is drained, and then remove it.",
             machine.url() + "/drain",
-            "Drain the machine")
+            "Drain machine")
         .ask(request);
   }
 
   private static void askToRemove(ConsoleRequest request) {
     Machine machine = find(request);
     new Confirmation(
-            "Remove " + machine.name() + " for good?",
+            "Remove " + machine.name() + " permanently?",
             machine.lost()
-                ? "Do this only if it will not come back. Its copies are rebuilt from the other machines. If it has the last copy of a file, it is not removed."
-                : "It leaves the cluster, and can't come back with its present home. A machine that still holds files must be drained first.",
+                ? "Only remove this machine if it won't come back. Its data will be rebuilt from the other machines. It can't be removed if it holds the last copy of a file."
+                : "The machine will leave the cluster, and can only rejoin with a new Millrace home directory. If it still holds files, drain it first.",
             machine.url() + (machine.lost() ? "/remove?lost" : "/remove"),
-            "Remove the machine")
+            "Remove machine")
         .ask(request);
   }
 
@@ -120,7 +178,11 @@ public final class MachinePages {
     return machines(request.millrace().admin(), cluster(request).status()).stream()
         .filter(it -> it.id().equals(id))
         .findFirst()
-        .orElseThrow(() -> invalid("machine " + id.brief() + ": not a member: reload the page"));
+        .orElseThrow(() -> notAMember(id));
+  }
+
+  private static MillraceException notAMember(NodeId id) {
+    return invalid("machine " + id.brief() + ": not in this cluster: reload the page");
   }
 
   private static ClusterAdmin cluster(ConsoleRequest request) {

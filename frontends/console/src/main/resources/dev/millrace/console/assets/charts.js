@@ -1,5 +1,5 @@
 // The cards of charts on the page of an analysis: the time that each shows, and the views for it.
-// uPlot is loaded when the first one appears.
+// uPlot is loaded when the first one appears. The Machines page has its own charts, in machines.js.
 
 import { askToSignIn, BASE_PATH, find, on, showProblem } from "./page.js";
 
@@ -18,6 +18,15 @@ const FETCH_MILLIS = 60_000;
 const cards = new Map();
 /** @type {Promise<typeof import("./plot.js")> | undefined} */
 let library;
+
+/** Loads uPlot and plot.js on first use, and again after a failure. */
+export function chartLibrary() {
+  library ??= loadLibrary().catch((error) => {
+    library = undefined;
+    throw error;
+  });
+  return library;
+}
 
 async function loadLibrary() {
   const script = Object.assign(document.createElement("script"), { src: `${BASE_PATH}/assets/uplot.js` });
@@ -193,18 +202,20 @@ async function update() {
       cards.delete(element);
     }
   }
+  if (document.querySelector("[data-resource]")) {
+    import("./machines.js").catch(reportError);
+  }
   if (!document.querySelector("[data-charts]")) {
     return;
   }
   try {
-    const drawing = await (library ??= loadLibrary());
+    const drawing = await chartLibrary();
     for (const element of document.querySelectorAll("[data-charts]")) {
       if (element instanceof HTMLElement && !cards.has(element)) {
         cards.set(element, new Card(element, drawing));
       }
     }
   } catch (error) {
-    library = undefined;
     showProblem(null, ["The charts could not be drawn. Reload the page."]);
     reportError(error);
   }

@@ -62,9 +62,10 @@ final class AdminInBrowserTest extends AbstractConsoleTest {
       window.check("settings");
 
       window.follow("Machines");
-      window.press("Check all stored bytes");
+      window.press("Verify integrity");
       window.see("found no damage");
-      window.check("machines");
+      window.page().locator("[data-resource=CPU] canvas").waitFor();
+      window.checkBothWidths("machines");
 
       assertThat(
               cli.shell(

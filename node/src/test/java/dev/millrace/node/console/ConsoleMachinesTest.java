@@ -1,0 +1,73 @@
+package dev.millrace.node.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Checkout;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The Machines page, and the metrics behind the dashboard and the alerting rules that we ship.
+@Tag("slow")
+final class ConsoleMachinesTest {
+  @TempDir Path home;
+
+  @Test
+  void onlyAdministratorsSeeResourceUse() throws Exception {
+    try (var console = new ConsoleNode(home)) {
+      ConsoleUser admin = console.add("ada", Role.ADMINISTRATOR);
+      String live = admin.get("/machines").one("[data-live]").attr("data-live");
+      assertThat(
+              Await.until("a sample", () -> admin.get(live).text(), it -> !it.contains("No data")))
+          .contains("1 machine online", "Running tasks 0", "/s write", "/s in")
+          .containsPattern("CPU \\d+% Memory [\\d.]+ .iB of");
+      assertThat(admin.get(live + "/history?seconds=60").body()).contains("\"cpuPercent\"");
+      assertThat(admin.get("/api/v1/resources?historySeconds=-1").status()).isEqualTo(400);
+      String table = admin.get(live).one("[id^=table-]").attr("hx-get");
+      assertThat(admin.get(table).text()).contains("Resource use of");
+
+      ConsoleUser user = console.add("bob", Role.USER);
+      assertThat(List.of(live, live + "/history", table, "/api/v1/resources"))
+          .allSatisfy(url -> assertThat(user.get(url).status()).isEqualTo(403));
+    }
+  }
+
+  @Test
+  void everyMetricInTheGrafanaDashboardAndTheAlertingRulesExists() throws Exception {
+    String dashboard = Files.readString(Checkout.resolve("deploy/grafana-dashboard.json"));
+    assertThat(RecordJson.read(dashboard.getBytes(UTF_8), Map.class).get("panels")).isNotNull();
+    // MetricsWithoutQuorumTest covers the one metric that only a cluster has.
+    String rules =
+        Files.readString(Checkout.resolve("deploy/prometheus-alerts.yml"))
+            .replace("millrace_node_lost", "");
+    try (var console = new ConsoleNode(home)) {
+      ConsoleUser admin = console.add("ada", Role.ADMINISTRATOR);
+      console.server().answeredS3("GetObject", 200);
+      String scrape =
+          Await.until(
+              "a sample", () -> admin.get("/metrics").body(), it -> it.contains("cpu_ratio"));
+      assertThat(matches("millrace_\\w+", dashboard + rules))
+          .isNotEmpty()
+          .isSubsetOf(matches("(?m)^\\w+", scrape));
+    }
+  }
+
+  private static List<String> matches(String pattern, String text) {
+    return Pattern.compile(pattern)
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .distinct()
+        .toList();
+  }
+}
