@@ -54,7 +54,7 @@ final class DeltaActions {
     }
   }
 
-  /// For each setting in this file, whether Millrace supports it.
+  /// Returns whether Millrace supports each of the settings in this file.
   Map<Setting, Boolean> supported() {
     return Map.copyOf(supported);
   }
