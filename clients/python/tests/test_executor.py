@@ -87,7 +87,6 @@ def test_exceptions_come_back_with_their_tracebacks_and_nothing_is_reused(mr: mi
             executor.submit(divide, by=threading.Lock())
 
 
-@pytest.mark.filterwarnings("ignore:.*were discarded")
 def test_no_call_sees_anything_of_another(mr: millrace.Client) -> None:
     seen, draw = list[int](), random.random
 
@@ -108,7 +107,8 @@ def test_no_call_sees_anything_of_another(mr: millrace.Client) -> None:
 
     own = random.Random(1)
     with mr.executor() as executor:
-        results = list(executor.map(look, range(40)))
+        with pytest.warns(millrace.MillraceWarning, match="were discarded"):
+            results = list(executor.map(look, range(40)))
         with pytest.warns(millrace.MillraceWarning, match="from a seed"):
             executor.map(random.Random.random, [own, own])
     assert [traces for traces, _ in results] == [([], None, False, False)] * 40
@@ -301,7 +301,6 @@ def test_calls_need_no_fixed_paths_and_leave_the_machine_alone(mr: millrace.Clie
             executor.submit(str, folder).result()
 
 
-@pytest.mark.filterwarnings("ignore:.*were discarded")
 def test_a_result_with_a_sandbox_path_warns(mr: millrace.Client, place: str, tmp_path: Path) -> None:
     file, folder = map(millrace.StoredPath, [*mr.put(b"a", f"{place}a"), place])
 
@@ -309,6 +308,7 @@ def test_a_result_with_a_sandbox_path_warns(mr: millrace.Client, place: str, tmp
         Path("plot.png").touch()
         return Path("plot.png")
 
+    warnings.filterwarnings("ignore", ".*were discarded")
     leaks = [lambda it: {"store": [it]}, str, os.path.realpath, written, lambda _: tempfile.TemporaryDirectory().name]
     with mr.executor() as executor:
         for path in file, folder:
