@@ -40,4 +40,16 @@ public record Id128(long high, long low) implements Comparable<Id128> {
   public String toString() {
     return Text.hex(high) + Text.hex(low);
   }
+
+  // The generated methods use method handles, which are slow until the JIT has optimized the
+  // caller.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Id128 id && high == id.high && low == id.low;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(high) + Long.hashCode(low);
+  }
 }

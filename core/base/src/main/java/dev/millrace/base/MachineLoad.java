@@ -1,8 +1,8 @@
 package dev.millrace.base;
 
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -54,8 +54,9 @@ public final class MachineLoad {
   }
 
   private static String read(String file) {
-    try {
-      return Files.readString(Path.of(file));
+    // house: this runs four times a second, and a channel costs several times as much
+    try (var in = new FileInputStream(file)) {
+      return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
     } catch (IOException _) {
       return "";
     }

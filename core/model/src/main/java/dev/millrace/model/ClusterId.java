@@ -1,6 +1,7 @@
 package dev.millrace.model;
 
 import dev.millrace.base.Id128;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster: made once, when the first home becomes one, and the same for all its nodes ever
 /// after.
@@ -15,5 +16,17 @@ public record ClusterId(Id128 value) {
   @Override
   public String toString() {
     return value.toString();
+  }
+
+  // The generated methods use method handles, which are slow until the JIT has optimized the
+  // caller.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ClusterId id && value.equals(id.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
   }
 }

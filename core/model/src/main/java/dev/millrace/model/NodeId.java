@@ -1,6 +1,7 @@
 package dev.millrace.model;
 
 import dev.millrace.base.Id128;
+import org.jspecify.annotations.Nullable;
 
 /// The id of a node. A node is one process with any set of roles. The id is stored in its home, so
 /// it stays the same after a restart.
@@ -27,5 +28,17 @@ public record NodeId(Id128 value) implements Comparable<NodeId> {
   @Override
   public String toString() {
     return value.toString();
+  }
+
+  // The generated methods use method handles, which are slow until the JIT has optimized the
+  // caller.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NodeId id && value.equals(id.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
   }
 }

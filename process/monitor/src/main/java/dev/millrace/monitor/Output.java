@@ -57,11 +57,11 @@ record Output(Path folder) {
   /// Empties the file when it is too long.
   void bound() {
     try {
-      if (Files.size(file()) > MAX_BYTES) {
+      if (file().toFile().length() > MAX_BYTES) {
         Files.write(file(), new byte[0]);
       }
     } catch (IOException e) {
-      // A node that was started by hand has no such file.
+      // The next call tries again.
     }
   }
 

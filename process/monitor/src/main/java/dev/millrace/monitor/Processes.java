@@ -3,8 +3,10 @@ package dev.millrace.monitor;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Waits;
 import dev.millrace.home.Home;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +26,9 @@ final class Processes {
   /// Whether the process runs. To the JDK a process is alive until its parent has collected it, and
   /// the first process of a container may never collect an orphan.
   static boolean runs(ProcessHandle process) {
-    try {
-      String stat = Files.readString(about(process.pid()).resolve("stat"));
+    // house: this runs several times a second, and a channel costs several times as much
+    try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {
+      String stat = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
       return !stat.startsWith(") Z", stat.lastIndexOf(')')) && process.isAlive();
     } catch (IOException e) {
       return process.isAlive();

@@ -63,6 +63,7 @@ public final class ConnectionTimeout implements AutoCloseable {
     // The timer thread is woken whenever a new task is the earliest. This keeps an earlier one in
     // the
     // queue, which saves a context switch per request.
+    // house: it does no work
     var _ = timer.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.SECONDS);
     return timer;
   }

@@ -143,7 +143,9 @@ public final class Duties {
                         states.listed(duty, present.keySet());
                         loop.fork(present);
                       });
-          listing.failure().filter(_ -> !loop.isClosed()).ifPresent(cause -> fail(duty, "", cause));
+          if (!loop.isClosed()) {
+            listing.failure().ifPresent(cause -> fail(duty, "", cause));
+          }
           return listing;
         });
   }

@@ -102,7 +102,7 @@ interface RunOutput extends AutoCloseable {
 
   /// An object, or a folder of objects, that the job itself publishes.
   record Published(ObjectName name) implements RunOutput {
-    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration POLL = Duration.ofSeconds(5);
 
     @Override
     public Optional<ObjectName> published() {

@@ -105,6 +105,9 @@ final class LiveJob {
   /// The results of all pieces, once their reduction has begun.
   private List<TaskResult> reduced = List.of();
 
+  private long seenRevision = -1;
+  private long seenRevisionNanos;
+
   /// @param recorded results of later stages, from before the node started
   LiveJob(
       Job job,
@@ -286,5 +289,14 @@ final class LiveJob {
         new Content.Chunked(result.output()),
         job.sessionKey(),
         Optional.of(job.id()));
+  }
+
+  /// The time since this method first saw the job's current revision.
+  long quietNanos(long now) {
+    if (seenRevision != run.revision()) {
+      seenRevision = run.revision();
+      seenRevisionNanos = now;
+    }
+    return now - seenRevisionNanos;
   }
 }

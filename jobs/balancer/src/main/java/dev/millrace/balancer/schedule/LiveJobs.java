@@ -55,6 +55,12 @@ import java.util.stream.Stream;
 /// Thread-safe. See decision 34.
 public final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
+
+  /// A job that doesn't change is checked after a tenth of the time since its last change, but at
+  /// least once per second. Task reports wake its driver immediately.
+  private static final int QUIET_TICK_DIVISOR = 10;
+
+  private static final long MAX_QUIET_TICK_NANOS = 1_000_000_000L;
   private static final int REVISIONS_PER_MILLI_SHIFT = 10;
 
   /// A revision in a cluster is the epoch, followed by a counter of this many bits.
@@ -461,7 +467,9 @@ public final class LiveJobs implements AutoCloseable {
         long now = clock.nanoTime();
         boolean still = jobs.action(live, now) instanceof CatalogAction.Await;
         if (still && !jobs.closed()) {
-          awaitChange(live, live.placement.nanosToNextLook(now, tickNanos));
+          long quietTick =
+              Math.min(live.quietNanos(now) / QUIET_TICK_DIVISOR, MAX_QUIET_TICK_NANOS);
+          awaitChange(live, live.placement.nanosToNextLook(now, Math.max(tickNanos, quietTick)));
         }
       });
       next = action(live);

@@ -16,6 +16,7 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
+import dev.millrace.net.duty.Wakeup;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import java.util.ArrayDeque;
@@ -65,6 +66,7 @@ public final class Audit implements AutoCloseable {
   private final Clock clock;
   private final IdSource ids;
   private final Duties duties;
+  private final Wakeup added = new Wakeup();
   private final ReentrantLock writing = new ReentrantLock();
 
   /// The hour in which [#recordHourly] last recorded each act.
@@ -159,8 +161,15 @@ public final class Audit implements AutoCloseable {
         new Seen(act, seen.firstMillis, seen.count),
         (a, b) -> new Seen(a.act, Math.min(a.firstMillis, b.firstMillis), a.count + b.count));
     if (writer == null && !closed) {
-      writer = duties.start(Duty.AUDIT, this::flush);
+      writer =
+          duties.start(
+              Duty.AUDIT,
+              () -> {
+                flush();
+                DutyRun.idleUntil(added);
+              });
     }
+    added.signal();
   }
 
   /// Writes the entries that wait. Those that can't be written wait again.

@@ -167,6 +167,11 @@ final class CheckpointFolder implements StateMachineStorage {
   ///
   /// @param kept how many of the newest stay, because they may still be under way
   synchronized void dropIncoming(int kept) throws IOException {
+    // This runs several times a second, and usually finds nothing.
+    String[] names = incoming.toFile().list();
+    if (names == null || names.length <= kept) {
+      return;
+    }
     List<Path> tries = new ArrayList<>(Disk.list(incoming));
     tries.sort(Comparator.comparingLong(path -> path.toFile().lastModified()));
     for (Path failed : tries.subList(0, Math.max(0, tries.size() - kept))) {
