@@ -88,7 +88,7 @@ jobs:
           grep 心電図 error
       - name: Check file names, permissions and measurements
         run: >
-          java @client/lib/jvm.options -cp client/lib/millrace-node.jar
+          java --enable-native-access=ALL-UNNAMED -cp client/lib/millrace-node.jar
           testing/system-tests/src/test/java/dev/millrace/system/clients/PlatformCheck.java
 
   # The linters with the slow tier, and the twelve slices of the full tier.

@@ -10,14 +10,14 @@ wineserver --persistent >> wine.log 2>&1
 wineboot >> wine.log 2>&1 # Otherwise its services would inherit the first command's pipes.
 mv 'the client' "$WINEPREFIX/drive_c/"
 cd "$WINEPREFIX/drive_c" || exit
-ln -s "$WINDOWS_JDK" jdk
+cp -R "$WINDOWS_JDK" jdk
 
 # Java's default source of random seeds lists the network interfaces, which crashes under Wine 8.
 number=0
 for provider in SunMSCAPI SUN SunRsaSign SunEC SunJSSE SunJCE; do
   echo "security.provider.$((++number))=$provider"
 done > security
-options=(--enable-preview -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Djava.security.properties=C:/security)
+options=(-XX:-PrintWarnings --enable-preview -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Djava.security.properties=C:/security)
 client=(env 'JAVA_HOME=C:\jdk' 'WINEPATH=C:\the client' "MILLRACE_JAVA_OPTS=${options[*]}" wine cmd /c millrace.cmd)
 java=(wine 'C:\jdk\bin\java.exe' "${options[@]}")
 

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The command line. It finds the command, runs it, and reports the result as an exit status. A
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class CommandLine {
   /// When this variable is set to anything, failures are printed with their stack traces.
   private static final String DEBUG = "MILLRACE_DEBUG";
+
+  private static final Set<String> NODE_COMMANDS =
+      Set.of("up", "down", "setup", "local", "monitor", "catalog", "mount");
 
   private CommandLine() {}
 
@@ -87,6 +91,9 @@ public final class CommandLine {
       boolean exec = name.equals("run") && words.stream().anyMatch(CommandLine::isExec);
       out.line((exec ? ExecutableOptions.page() : HelpCommand.page(name)).stripTrailing());
       return ExitStatus.DONE;
+    }
+    if (!access.runsNodes() && NODE_COMMANDS.contains(name)) {
+      throw NodeAccess.needsNode(name);
     }
     Arguments arguments = syntax.parse(words);
     try (Session session = new Session(terminal, access, out, arguments)) {

@@ -33,7 +33,9 @@ public final class LogoutCommand implements Command {
     endSession(login.get(), home).ifPresent(session::report);
     session.answer(
         Map.of("loggedOut", true),
-        "logged out of " + login.get().server() + "; commands use the home " + home + " again");
+        "logged out of "
+            + login.get().server()
+            + (session.access().runsNodes() ? "; commands use the home " + home + " again" : ""));
   }
 
   /// The failure, if the session may still be valid.

@@ -3,6 +3,7 @@ package dev.millrace.cli.environments;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Platform;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Progress;
@@ -57,6 +58,10 @@ final class EnvironmentPacker {
 
   /// Writes the archive, and closes `sink`.
   void pack(OutputStream sink) throws IOException {
+    if (Platform.of(root).isWindows()) {
+      throw check.refused(
+          "an environment from Windows can't run on the workers: create it on Linux");
+    }
     if (EnvironmentCheck.isOnWorkers(root.toString())) {
       throw check.refused(
           "it is in a system folder, where it can't be mounted in the sandbox: create it in another folder, or pack it with conda-pack");

@@ -109,6 +109,9 @@ public final class SyncCommand implements Command {
     if (sourceStored || targetStored) {
       return targetStored;
     }
+    if (!session.terminal().paths().withoutDrive(source).equals(source)) {
+      return true; // A path with a drive letter is local even if it doesn't exist.
+    }
     boolean sourceThere = Files.exists(session.path(source));
     if (sourceThere && Files.exists(session.path(target))) {
       throw new UsageException(

@@ -95,7 +95,7 @@ public final class RunCommand implements Command {
       var running =
           new Running(
               arguments,
-              arguments.words(),
+              session.terminal().paths().expand(arguments.words()),
               executable.files(),
               List.of(),
               SelectionOptions.filter(arguments),
@@ -123,7 +123,7 @@ public final class RunCommand implements Command {
     var running =
         new Running(
             all,
-            sorted.inputs(),
+            session.terminal().paths().expand(sorted.inputs()),
             instruction.files(),
             ProgramArguments.optionalChoices(instruction),
             SelectionOptions.filter(all),

@@ -50,6 +50,12 @@ public final class AtomicFile implements AutoCloseable {
   /// Starts a file with the stored time, mode and holes. When there is a link with this name,
   /// writes the file to which it leads. Throws the same failures.
   public static AtomicFile create(Path wanted, FileAttributes attributes) {
+    Optional<String> problem =
+        Platform.of(wanted).nameProblem(String.valueOf(wanted.normalize().getFileName()));
+    if (problem.isPresent()) {
+      throw MillraceException.invalid(
+          wanted + ": " + problem.get() + ": choose another name, or redirect standard output");
+    }
     try {
       if (SpecialFiles.isDescriptor(wanted) || isSpecial(wanted)) {
         return new AtomicFile(wanted, null, SpecialFiles.append(wanted), FileAttributes.NONE);

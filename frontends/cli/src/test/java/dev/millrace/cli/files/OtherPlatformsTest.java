@@ -150,6 +150,8 @@ final class OtherPlatformsTest {
     assertThat(shell.keys("lab"))
         .containsExactly("a[1].csv", "c.csv", "in/a[1].csv", "in/c.csv", "心電図.CSV");
     assertThat(work.resolve("new/c.csv")).hasContent("bed\\c.csv");
+    assertThat(shell.run("sync", "C:\\typo", "lab").err()).contains("no such file or folder");
+    assertThat(shell.run("get", "lab/c.csv", "-o", "NUL").err()).contains("for a device");
     assertThat(shell.run("put", "*.edf", "lab/").err()).contains("no local file matches");
   }
 

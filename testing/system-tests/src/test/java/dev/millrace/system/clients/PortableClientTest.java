@@ -41,7 +41,10 @@ final class PortableClientTest {
     Cli cli = Cli.of(work.resolve("home"), work);
     int port = FreePorts.next();
     try (var node =
-        new Server("portable", cli, List.of("up", "--port", "" + port, "--set", "s3.port=0"))) {
+        new Server(
+            "portable",
+            cli,
+            List.of("up", "--port", "" + port, "--set", "s3.port=0", "--set", "compute.slots=1"))) {
       node.awaitOutput("S3 is at");
       Map<String, String> variables =
           Map.of(
