@@ -54,9 +54,9 @@ final class JobRoutes {
               .handledBy(JobRoutes::submit),
           RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
               .query("owner", String.class, OWNER)
-              .query("unfinished", boolean.class, "Only jobs that have not ended")
-              .query("limit", int.class, "Asks for a page of at most this many jobs")
-              .query("before", String.class, "The last job of the page before")
+              .query("unfinished", boolean.class, "Lists only unfinished jobs")
+              .query("limit", int.class, "The maximum number of jobs per page")
+              .query("before", String.class, "The last job on the previous page")
               .answers(JobSchemas.JobList.class)
               .handledBy(JobRoutes::list),
           RouteSchema.of("count-jobs", "GET /jobs/counts", "Counts the jobs in each state")
@@ -64,8 +64,8 @@ final class JobRoutes {
               .answers(JobSchemas.JobCounts.class)
               .handledBy(JobRoutes::count),
           RouteSchema.of("get-job", "GET /jobs/{job}", "Shows the progress of a job")
-              .query("revision", long.class, "The revision that the caller knows")
-              .query("wait", long.class, "Milliseconds to wait for a larger revision")
+              .query("revision", long.class, "The last revision that the caller has seen")
+              .query("wait", long.class, "Milliseconds to wait for a newer revision")
               .answers(JobSchemas.Progress.class)
               .handledBy(JobRoutes::progress),
           RouteSchema.of("get-job-output", "GET /jobs/{job}/output", "Reads the result of a job")
@@ -81,14 +81,16 @@ final class JobRoutes {
               .answers(JobSchemas.Progress.class)
               .handledBy(JobRoutes::retry),
           RouteSchema.of(
-                  "get-job-provenance", "GET /jobs/{job}/provenance", "Shows how a result was made")
-              .query("inputs", int.class, "How many inputs to name")
+                  "get-job-provenance",
+                  "GET /jobs/{job}/provenance",
+                  "Shows how a result was produced")
+              .query("inputs", int.class, "The maximum number of inputs to list")
               .query("from", int.class, "How many inputs to skip")
               .answers(JobSchemas.Origin.class)
               .handledBy(JobRoutes::explain),
           RouteSchema.of(
                   "list-job-attempts", "GET /jobs/{job}/pieces", "Lists one page of attempts")
-              .query("from", int.class, "The field next of the page before")
+              .query("from", int.class, "The value of next from the previous page")
               .answers(JobSchemas.Attempts.class)
               .handledBy(JobRoutes::pieces),
           RouteSchema.of(

@@ -425,7 +425,7 @@ final class RouteRightsTest {
       assertThat(send(lab.token("anna"), route, annas.getFirst()))
           .as(route)
           .startsWith("403 ")
-          .contains("only for administrators");
+          .contains("only administrators can do this");
     }
   }
 

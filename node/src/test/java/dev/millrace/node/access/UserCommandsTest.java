@@ -138,8 +138,8 @@ final class UserCommandsTest {
     assertThat(run("anna", 0, "du lab")).doesNotContain("bert");
     run("anna", 0, "rm -r lab/team/");
     assertThat(Lab.get(lab.node(), Lab.ref("lab/team/bert/secret"))).isEqualTo("text");
-    assertThat(run("anna", 1, "mb more")).contains("only for administrators");
-    assertThat(run("anna", 1, "nodes")).contains("only for administrators");
+    assertThat(run("anna", 1, "mb more")).contains("only administrators can do this");
+    assertThat(run("anna", 1, "nodes")).contains("only administrators can do this");
   }
 
   @Test

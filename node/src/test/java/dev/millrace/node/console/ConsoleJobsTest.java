@@ -162,7 +162,7 @@ class ConsoleJobsTest {
     assertThat(refusal("program", "compress", "path", "ada/in.txt", "option-level", "99"))
         .contains("99");
     assertThat(refusal("program", "--exec", "command", "cat", "path", "ada/in.txt"))
-        .contains("may not run commands");
+        .contains("isn't allowed to run commands");
     assertThat(ada.get("/jobs/new").text()).doesNotContain("Shell command");
     assertThat(console.node().jobs().list()).hasSize(before);
   }

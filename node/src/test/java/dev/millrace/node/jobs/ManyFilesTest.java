@@ -218,7 +218,7 @@ final class ManyFilesTest {
     String each = "run --each sort -c --exclude left-out mr://lab/raw/ -o ";
     put("raw/" + deep + "0", "b\na\n");
 
-    assertThat(run(1, each + "checked/")).contains("so they get 3", "1 of 3 jobs failed");
+    assertThat(run(1, each + "checked/")).contains("divided among 3 jobs", "1 of 3 jobs failed");
     try (Stream<Path> outputs = Files.list(folder.resolve("checked/" + deep))) {
       assertThat(outputs.map(file -> file.getFileName().toString()))
           .hasSize(4999)

@@ -183,7 +183,7 @@ final class OwnAlgorithmTest {
     console.put("hal", "s.sh", COUNT);
     new Templates(console.node()).add(template("hal", "s.sh"));
     assertThat(hal.post("/analyses/hal/start", "file", "a.csv", "template", "hal").body())
-        .contains("may not run commands");
+        .contains("isn't allowed to run commands");
   }
 
   @Test

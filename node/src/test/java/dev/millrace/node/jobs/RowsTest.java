@@ -124,7 +124,7 @@ final class RowsTest {
         "a/\"x/y | --fresh | 1 | line 2 has a misplaced double quote",
         "a | --fresh | 1 | the table has no rows",
         "a/1 | --env a=2 | 1 | both --env and --rows set it",
-        "a/1 | --unpack | 1 | its runs have no input",
+        "a/1 | --unpack | 1 | its tasks have no input",
         "a/1 | --split lines | 2 | inputs are not split when you use --rows",
         "a/1 | bad.csv | 2 | the rows are the inputs",
         "a/1 | -o bad.csv | 2 | is input and output"

@@ -21,7 +21,8 @@ public enum Permission {
     }
     if (this == ADMINISTRATOR && !caller.administrator()) {
       throw new MillraceException(
-          ErrorCode.ACCESS_DENIED, what + ": only for administrators: ask an administrator");
+          ErrorCode.ACCESS_DENIED,
+          what + ": only administrators can do this: ask an administrator");
     }
   }
 }

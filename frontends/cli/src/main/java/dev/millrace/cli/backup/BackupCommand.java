@@ -28,6 +28,10 @@ public final class BackupCommand implements Command {
         "restore TARGET --snapshot --cluster --recovery-key-stdin --as-of --progress",
         "fill --progress",
         "resume --restore-access --dry-run");
+    defineArguments(syntax);
+  }
+
+  private static void defineArguments(Syntax syntax) {
     syntax
         .flag(
             "Read the recovery key from standard input. This lets ls, verify and get work without the original store, and lets init take over a target that already contains backups",

@@ -129,7 +129,7 @@ public final class Session implements AutoCloseable {
   public Path home() {
     Optional<String> typed = arguments.value("--home");
     if (typed.isPresent() && typed.get().isBlank()) {
-      throw new UsageException("option '--home' needs a value: write a folder, or leave it out");
+      throw new UsageException("option '--home' needs a value: specify a folder");
     }
     Path home =
         path(typed
@@ -159,7 +159,7 @@ public final class Session implements AutoCloseable {
   public Path path(String text) {
     if (text.startsWith(ObjectName.SCHEME)) {
       throw new UsageException(
-          "'%s' is in the store, and a local path is needed: name one, or copy within the store with cp"
+          "'%s' is in the store, but a local path is required: use cp to copy within the store"
               .formatted(Printable.of(text)));
     }
     return PathNames.parse(terminal.context().workingDirectory(), text);
@@ -170,7 +170,7 @@ public final class Session implements AutoCloseable {
     Path path = path(text);
     if (text.matches("(?s)[A-Za-z][A-Za-z0-9+.-]*://.*")) {
       throw new UsageException(
-          "'%s' is an address, and a local path is needed: name one, or begin it with ./"
+          "'%s' is a URL, but a local path is required: if it is a local name, prefix it with ./"
               .formatted(Printable.of(text)));
     }
     return path;

@@ -20,7 +20,7 @@ public final class JobText {
   private JobText() {}
 
   static JobId parse(String text) {
-    return Values.parse("job", text, JobId::parse, "not a job's id: copy one from 'millrace jobs'");
+    return Values.parse("job", text, JobId::parse, "invalid job ID: copy one from 'millrace jobs'");
   }
 
   static String state(JobProgress progress) {
@@ -114,7 +114,7 @@ public final class JobText {
                     + job.id()
                     + (cancelled
                         ? ": it was cancelled: run it again"
-                        : ": it failed without a reason: see the node's log")));
+                        : ": it failed for an unknown reason: see the node's log")));
   }
 
   /// Adds the end of the first failed task's standard error to a job's failure.

@@ -49,7 +49,7 @@ public final class LogsCommand implements Command {
     JobId id = JobText.parse(arguments.word(0));
     session.jobs().progress(id); // throws when there is no such job
     Optional<TaskId> task =
-        arguments.parse("--task", TaskId::parse, "write a number such as 7 or 1.0");
+        arguments.parse("--task", TaskId::parse, "use a number such as 7 or 1.0");
     if (arguments.flag("--follow")) {
       follow(new JobLogReader(session.jobs(), session.files(), id, task), session);
       return;

@@ -72,7 +72,10 @@ final class RunSubmission {
   /// A job that fails does not keep the later ones from running. A local folder gets the outputs of
   /// all jobs after the last one.
   private void runAll(List<JobRequest> batches, RunOutput sink) {
-    session.remark("the inputs are too many for one job, so they get " + batches.size());
+    session.remark(
+        "there are too many inputs for one job, so they were divided among "
+            + batches.size()
+            + " jobs");
     RunOutput stored = new RunOutput.Published(sink.published().orElseThrow());
     List<JobProgress> succeeded = new ArrayList<>();
     for (int i = 0; i < batches.size(); i++) {
@@ -93,7 +96,7 @@ final class RunSubmission {
     if (succeeded.size() < batches.size()) {
       throw new MillraceException(
           ErrorCode.JOB_FAILED,
-          "--each: %s of %s jobs failed: correct the causes above, and run the command again"
+          "--each: %s of %s jobs failed: fix the errors above, then run the command again"
               .formatted(batches.size() - succeeded.size(), batches.size()));
     }
     if (json) {
@@ -107,7 +110,8 @@ final class RunSubmission {
   /// to date.
   private void prune(JobRequest whole, RunOutput sink) {
     if (detach) {
-      session.remark("--prune has removed nothing: repeat the command when these jobs have ended");
+      session.remark(
+          "--prune hasn't removed anything yet: run the command again after these jobs finish");
     } else if (!(sink instanceof EachOutputs)) {
       JobRequest rest = whole.with(whole.program(), JobRequest.Reuse.ALLOWED);
       finish(rest, submit(rest), sink);

@@ -122,7 +122,7 @@ public final class SqlCommand implements Command {
     }
     if (arguments.flag("--spreadsheet")) {
       if (format != ResultFormat.CSV && format != ResultFormat.TSV) {
-        throw new UsageException("--spreadsheet: it changes only CSV and TSV: add --csv");
+        throw new UsageException("--spreadsheet: it only applies to CSV and TSV: add --csv");
       }
       flags.add(Query.SPREADSHEET);
     }
@@ -138,7 +138,9 @@ public final class SqlCommand implements Command {
     if (arguments.flag("--csv")) {
       if (named.isPresent() && named.get() != ResultFormat.CSV) {
         throw new UsageException(
-            "--csv: the result is also asked for as " + named.get().word() + ": leave one out");
+            "--csv: it conflicts with the output format "
+                + named.get().word()
+                + ": use only one of them");
       }
       return ResultFormat.CSV;
     }
@@ -146,7 +148,7 @@ public final class SqlCommand implements Command {
       throw Values.wrong(
           "-o",
           output.get(),
-          "its format is not known: end the name with .parquet, .csv, .tsv, .json or .jsonl");
+          "unknown output format: end the name with .parquet, .csv, .tsv, .json or .jsonl");
     }
     return named.orElse(ResultFormat.TABLE);
   }
@@ -155,7 +157,7 @@ public final class SqlCommand implements Command {
     Optional<String> file = arguments.value("--file");
     if (file.isPresent() != arguments.words().isEmpty()) {
       throw new UsageException(
-          "one query is needed: write it in quotes, or name its file with --file");
+          "expected exactly one query: put it in quotes, or read it from a file with --file");
     }
     if (file.isEmpty()) {
       Syntax.requireText("query", arguments.word(0));
@@ -170,7 +172,7 @@ public final class SqlCommand implements Command {
           .decode(ByteBuffer.wrap(in.readNBytes(4 * QueryText.MAX_CHARS)))
           .toString();
     } catch (CharacterCodingException e) {
-      throw Values.wrong("--file", file.get(), "not valid UTF-8: save it as that");
+      throw Values.wrong("--file", file.get(), "not valid UTF-8: save it as UTF-8");
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);
     }
@@ -183,7 +185,9 @@ public final class SqlCommand implements Command {
     table.print(session.out());
     if (!result.whole()) {
       session.line(
-          "… only the first " + result.rows().size() + " rows: --csv, --json and -o give all");
+          "… showing only the first "
+              + result.rows().size()
+              + " rows: use --csv, --json or -o to get them all");
     }
   }
 

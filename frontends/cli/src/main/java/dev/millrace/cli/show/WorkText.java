@@ -93,8 +93,8 @@ public final class WorkText {
     }
     return switch (attempt.outcome()) {
       case RUNNING, FINISHED, LOST, FAILED, LIMIT, REFUSED -> word;
-      case BLAMED -> word + ": its worker ended while it ran";
-      case COMPARED -> word + ": another attempt checks this result of a volunteer";
+      case BLAMED -> word + ": its worker stopped during the attempt";
+      case COMPARED -> word + ": this volunteer's result is checked by another attempt";
       case SUPERSEDED -> word + ": another attempt finished first";
       case CANCELLED -> word + ": the job ended first";
       case ABANDONED -> word + ": its balancer stopped before a result was recorded";
@@ -105,9 +105,9 @@ public final class WorkText {
     return switch (cause) {
       case FIRST -> "";
       case RETRY -> " (repeat: the previous attempt left no result)";
-      case TRIAL -> " (repeat: the previous node stopped or fell silent while running it)";
+      case TRIAL -> " (repeat: the previous node stopped or became unresponsive while running it)";
       case STRAGGLER -> " (repeat: the previous attempt was slow)";
-      case SUSPECT -> " (repeat: the node of the previous attempt fell silent)";
+      case SUSPECT -> " (repeat: the node of the previous attempt stopped responding)";
       case OUTPUT_LOST -> " (repeat: the output of the previous attempt was lost)";
       case RESUMED -> " (repeat: the job was resumed without a result for these bytes)";
       case CHECK -> " (repeat: the result of a volunteer is checked)";

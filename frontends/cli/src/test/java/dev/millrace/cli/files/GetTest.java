@@ -37,7 +37,7 @@ final class GetTest {
   @Test
   void aPlaceInTheStoreIsNotTakenForALocalFolder() {
     assertThat(shell.run("get", "box/", "-o", "mr://box/copy/").err())
-        .contains("a local path is needed");
+        .contains("a local path is required");
     assertThat(folder.resolve("mr:")).doesNotExist();
   }
 

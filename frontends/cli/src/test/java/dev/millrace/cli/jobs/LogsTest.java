@@ -145,8 +145,8 @@ final class LogsTest {
       assertThat(outcome.err()).endsWith(": see 'millrace help logs'\n");
     }
     assertThat(shell.run("logs", "mine").err())
-        .contains("job 'mine': not a job's id: copy one from 'millrace jobs'");
+        .contains("job 'mine': invalid job ID: copy one from 'millrace jobs'");
     assertThat(shell.run("logs", id, "--task", "first").err())
-        .contains("--task 'first': write a number such as 7 or 1.0");
+        .contains("--task 'first': use a number such as 7 or 1.0");
   }
 }

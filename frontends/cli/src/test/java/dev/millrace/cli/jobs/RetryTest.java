@@ -134,6 +134,6 @@ final class RetryTest {
       assertThat(outcome.err()).endsWith(": see 'millrace help retry'\n");
     }
     assertThat(shell.run("retry", "mine").err())
-        .contains("job 'mine': not a job's id: copy one from 'millrace jobs'");
+        .contains("job 'mine': invalid job ID: copy one from 'millrace jobs'");
   }
 }

@@ -161,7 +161,7 @@ public final class LocalPrograms implements Programs {
     if (!settings.environment().isEmpty() || !settings.okStatuses().isEmpty()) {
       throw invalid(
           "program '" + Text.printable(instruction.name()) + "'",
-          "only a command has variables and exit statuses");
+          "variables and exit statuses only apply to shell commands");
     }
     if (settings.asFile() || !settings.with().isEmpty()) {
       throw invalid("--as-file, --with", "only a command opens files by name");
@@ -189,7 +189,7 @@ public final class LocalPrograms implements Programs {
         || settings.unpack()
         || !settings.companions().isEmpty()
         || !(command.cut().equals(Program.Cut.AUTO) || command.cut().equals(whole))) {
-      throw invalid("--rows", "its runs have no input that could be cut, unpacked or opened");
+      throw invalid("--rows", "its tasks have no input file to split, unpack or open");
     }
     return new Program.Executable(
         command.command(), whole, command.reduce(), command.files(), command.shipped(), settings);
@@ -269,7 +269,7 @@ public final class LocalPrograms implements Programs {
     boolean keepHeader = executable.settings().keepHeader();
     InputCutter cutter = new InputCutter(executable.cut(), executable.settings());
     if (keepHeader && (executable.files() || executable.settings().each())) {
-      throw invalid("--keep-header", "it is for a result that is one file");
+      throw invalid("--keep-header", "it only applies to programs that produce a single file");
     }
     checkLength("command", executable.command());
     executable.reduce().ifPresent(reduce -> checkLength("reduce command", reduce));
@@ -303,9 +303,8 @@ public final class LocalPrograms implements Programs {
     String reduce =
         program
             .reduce()
-            .orElseThrow(() ->
-                invalid(
-                    "--by-key", "it needs a command that combines the lines, which is --reduce"));
+            .orElseThrow(
+                () -> invalid("--by-key", "it requires a --reduce command to combine the lines"));
     if (program.settings().keepHeader() || !program.settings().headerPrefix().isEmpty()) {
       throw invalid(
           "--keep-header, --header-prefix", "--by-key would sort the header with the other lines");
@@ -382,7 +381,7 @@ public final class LocalPrograms implements Programs {
     int bytes = command.getBytes(UTF_8).length;
     if (bytes > SandboxRequest.MAX_WORD_BYTES) {
       throw MillraceException.invalid(
-          "%s: %s bytes are more than the %s that the system takes: put it into a script and ship that"
+          "%s: it is %s bytes long, but the system limit is %s: put it into a script and ship that"
               .formatted(what, bytes, SandboxRequest.MAX_WORD_BYTES));
     }
   }

@@ -232,7 +232,7 @@ final class ExecutableTest {
           .isInstanceOfSatisfying(
               MillraceException.class,
               e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
-          .hasMessageContaining("than the 131071 that the system takes: put it into a script");
+          .hasMessageContaining("the system limit is 131071: put it into a script");
     }
   }
 

@@ -31,7 +31,7 @@ final class Refusals {
 
   static MillraceException forAdministrators(String what) {
     return new MillraceException(
-        ErrorCode.ACCESS_DENIED, what + ": only for administrators: ask an administrator");
+        ErrorCode.ACCESS_DENIED, what + ": only administrators can do this: ask an administrator");
   }
 
   /// Makes a call to the backend, whose failures are written for administrators.

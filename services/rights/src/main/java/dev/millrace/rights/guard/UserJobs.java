@@ -105,12 +105,12 @@ final class UserJobs implements Jobs {
       if (program.runsScript()) {
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
-            "template: it has a script, and your account may not run commands: ask an administrator, or choose another template");
+            "template: it has a script, and your account isn't allowed to run commands: ask an administrator, or choose another template");
       }
       if (program instanceof Program.Executable) {
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
-            "shell command: your account may not run commands: ask an administrator, or choose a program that 'millrace run' lists");
+            "shell command: your account isn't allowed to run commands: ask an administrator, or choose a program that 'millrace run' lists");
       }
     }
     ProgramSettings settings = program.settings();

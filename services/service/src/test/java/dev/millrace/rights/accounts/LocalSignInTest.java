@@ -56,7 +56,8 @@ final class LocalSignInTest extends AbstractSignInTest {
                         Optional.empty(), Optional.of(" Anna\nMu\u0308ller "), Optional.empty()))
                 .fullName())
         .contains("Anna Müller");
-    assertRefused(() -> setEmail(anna, "anna", "boss@example.org"), "only for administrators");
+    assertRefused(
+        () -> setEmail(anna, "anna", "boss@example.org"), "only administrators can do this");
     addLocal("bert", Role.USER);
     assertRefused(
         () -> setEmail(store, "bert", "ANNA@example.org"), "belongs to the account 'anna'");

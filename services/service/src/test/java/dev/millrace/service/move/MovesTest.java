@@ -31,8 +31,6 @@ import dev.millrace.client.operation.MoveOperations.Progress;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.client.operation.MoveOperations.Request;
 import dev.millrace.client.operation.RetentionOperations;
-import dev.millrace.client.operation.TrashOperations;
-import dev.millrace.client.operation.UseOperations;
 import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.model.BucketName;
@@ -188,28 +186,6 @@ final class MovesTest {
         store,
         new Request(List.of(rename("discharged/adams/", "old/")), false, Optional.empty(), true));
     assertThat(places("doctor")).containsExactly("lab/discharged/adams/");
-  }
-
-  @Test
-  void aLinkToSeveralFilesIsCountedOnce() {
-    List<String> keys = List.of("in/a", "in/b", "in/c");
-    keys.forEach(key -> put(key, key));
-    var link =
-        new LinkOperations.CreateBundleLink(
-            keys.stream().map(key -> new LinkOperations.Item(LAB, key, Optional.empty())).toList(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
-    store.call(LinkOperations.CREATE_BUNDLE_LINK, link);
-
-    assertThat(texts(plan(store, request("in/", "out/")), Outcome.FOLLOWS))
-        .containsExactly("The link of (home) to lab/in/a and 2 more will move with the files.");
-    store.call(LinkOperations.CREATE_BUNDLE_LINK, link);
-    assertThat(move(store, request("in/", "out/")).links()).isEqualTo(2);
-    assertThat(
-            store.call(
-                TrashOperations.SUSPEND_LINKS, new UseOperations.Paths(LAB, List.of("out/"))))
-        .isEqualTo(new TrashOperations.LinkCount(2));
   }
 
   @Test

@@ -126,7 +126,7 @@ final class Advice {
   /// Deleting is advised only when no disk that is known could bring the versions back.
   private static String remedyForLosses(Ledger.Reading reading, StorageHosts hosts) {
     if (hosts.lackDisks()) {
-      return "mount the absent disks first: these versions may be intact on them, so don't delete them";
+      return "mount the absent disks first: these versions may be intact on them, so keep them";
     }
     if (!hosts.where(StorageHost::lost).isEmpty()) {
       return "start the lost nodes with their disks first: these versions may be intact there, so keep them. If a node is permanently lost, abandon its copies with 'millrace remove NODE --force'";
