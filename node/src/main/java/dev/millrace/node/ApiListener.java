@@ -9,6 +9,7 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.FirstDayOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.console.Console;
+import dev.millrace.console.connect.GatewayEndpoints;
 import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.gateway.HostNames;
@@ -66,6 +67,17 @@ final class ApiListener implements AutoCloseable {
       SiteConfig web,
       Optional<Supplier<ServerKey>> member) {
 
+    GatewayEndpoints.S3Address s3Address() {
+      if (web.s3().url().isEmpty()) {
+        return s3Bind().equals(bind)
+            ? GatewayEndpoints.S3Address.SAME_HOST
+            : GatewayEndpoints.S3Address.CONFIGURED;
+      }
+      return web.site().proxies().networks().isEmpty()
+          ? GatewayEndpoints.S3Address.CONFIGURED
+          : GatewayEndpoints.S3Address.PROXIED;
+    }
+
     String s3Bind() {
       return web.s3().host().orElse(bind);
     }
@@ -111,9 +123,12 @@ final class ApiListener implements AutoCloseable {
             site,
             Optional.of(certificates));
     access.volunteers().showCertificate(certificates::fingerprint);
+    var endpoints = new GatewayEndpoints(certificates::privateChain, place.s3Address());
     List<Route> further =
         new ArrayList<>(
-            place.web().console() ? Console.routes(access, sandbox, Clock.system()) : List.of());
+            place.web().console()
+                ? Console.routes(access, sandbox, endpoints, Clock.system())
+                : List.of());
     further.add(volunteers.route());
     var api = new CompletableFuture<ApiServer>();
     this.s3 =

@@ -14,6 +14,8 @@ import dev.millrace.console.admin.SettingsPages;
 import dev.millrace.console.admin.VolunteerPages;
 import dev.millrace.console.analyses.ListPages;
 import dev.millrace.console.backup.BackupPages;
+import dev.millrace.console.connect.ConnectPages;
+import dev.millrace.console.connect.GatewayEndpoints;
 import dev.millrace.console.files.Downloads;
 import dev.millrace.console.files.FileChanges;
 import dev.millrace.console.files.FilePages;
@@ -46,13 +48,15 @@ public final class Console {
 
   /// The routes for a gateway. All are open, because the console checks the session itself.
   /// Templates and assets are loaded at their first use.
-  public static List<Route> routes(Access access, Sandbox sandbox, Clock clock) {
+  public static List<Route> routes(
+      Access access, Sandbox sandbox, GatewayEndpoints endpoints, Clock clock) {
     Routes routes = new Routes(access, clock);
     LiveData live = new LiveData(clock);
     EventStream.addTo(routes, live);
     OverviewPage.addTo(routes, live);
     SignInPages.addTo(routes);
     AccountPages.addTo(routes);
+    ConnectPages.addTo(routes, endpoints);
     FolderPages.addTo(routes);
     FilePages.addTo(routes);
     FileChanges.addTo(routes);

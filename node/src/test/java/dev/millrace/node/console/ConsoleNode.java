@@ -9,6 +9,7 @@ import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.EraseOperations;
 import dev.millrace.console.Console;
+import dev.millrace.console.connect.GatewayEndpoints;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.http.Route;
 import dev.millrace.model.BucketName;
@@ -47,7 +48,7 @@ public final class ConsoleNode implements AutoCloseable {
     node = closer.add(EmbeddedNode.open(home, clock));
     BearerToken token = BearerToken.readOrCreate(home.resolve("token"));
     var config = TestServers.config(token);
-    routes = Console.routes(node.service(), node.sandbox(), clockOfPages);
+    routes = Console.routes(node.service(), node.sandbox(), GatewayEndpoints.PLAIN, clockOfPages);
     server = closer.add(ApiServer.start(config, node.service(), routes, Optional::empty));
     port = server.port();
     client = closer.add(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());

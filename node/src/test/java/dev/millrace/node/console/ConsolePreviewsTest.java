@@ -70,7 +70,7 @@ final class ConsolePreviewsTest {
       /files/{bucket}/purge-dialog /files/{bucket}/refusal /files/{bucket}/rename-dialog
       /files/{bucket}/run /files/{bucket}/share /files/{bucket}/share-dialog
       /files/{bucket}/upload-link /files/{bucket}/upload-link-dialog /files/{bucket}/zip
-      /find/selection/{action} /first-day/close /first-day/hide /first-day/key /first-run
+      /connect /find/selection/{action} /first-day/close /first-day/hide /first-day/key /first-run
       /invitation /jobs/{id}/cancel /links/{id} /links/{id}/keep /links/{id}/revoke /machines/add
       /machines/scrub /machines/volunteers /machines/volunteers/buckets/{bucket}/allow
       /machines/volunteers/buckets/{bucket}/deny /machines/volunteers/{name}/revoke

@@ -25,6 +25,7 @@ import dev.millrace.client.remote.RemoteLink;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.cluster.popular.PopularFiles;
 import dev.millrace.console.Console;
+import dev.millrace.console.connect.GatewayEndpoints;
 import dev.millrace.content.ChunkCluster;
 import dev.millrace.content.LinkNodes;
 import dev.millrace.content.PopularReads;
@@ -184,7 +185,11 @@ final class PopularFilesTest {
                 ApiServer.start(
                     config,
                     service,
-                    Console.routes(service, closer.add(new PlainSandbox()), Clock.system()),
+                    Console.routes(
+                        service,
+                        closer.add(new PlainSandbox()),
+                        GatewayEndpoints.PLAIN,
+                        Clock.system()),
                     Optional::empty))
             .port();
     owner = service.as(Caller.HOME);

@@ -51,17 +51,25 @@ public final class Pem {
 
   /// Replaces a file, which only its owner can read.
   public static void write(Path file, X509Certificate certificate) throws IOException {
+    PrivateFile.replace(file, encode(certificate).getBytes(ISO_8859_1));
+  }
+
+  static void write(Path file, String label, byte[] der) throws IOException {
+    PrivateFile.replace(file, encode(label, der).getBytes(ISO_8859_1));
+  }
+
+  /// The text of a PEM file with this certificate.
+  public static String encode(X509Certificate certificate) {
     try {
-      write(file, "CERTIFICATE", certificate.getEncoded());
+      return encode("CERTIFICATE", certificate.getEncoded());
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException("bug: a certificate that can't be encoded", e);
     }
   }
 
-  static void write(Path file, String label, byte[] der) throws IOException {
+  private static String encode(String label, byte[] der) {
     String lines = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
-    String text = "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
-    PrivateFile.replace(file, text.getBytes(ISO_8859_1));
+    return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
   }
 
   static String text(Path file) {

@@ -3,6 +3,7 @@ package dev.millrace.http.tls;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.MillraceException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -78,6 +79,20 @@ public final class ServerCertificates {
   /// The fingerprint of the certificate that browsers get. Throws CONFIGURATION.
   public synchronized Fingerprint fingerprint() {
     return Fingerprint.of(given == null ? own.certificate() : given.chain().getFirst());
+  }
+
+  /// The certificate that browsers get, followed by its issuers. Empty if a trusted authority has
+  /// issued it, because clients should then accept its renewals too. Throws CONFIGURATION.
+  public synchronized List<X509Certificate> privateChain() {
+    if (given == null) {
+      return List.of(own.certificate());
+    }
+    X509Certificate[] chain = given.chain().toArray(X509Certificate[]::new);
+    // UNKNOWN is the JDK's name for the key exchange of TLS 1.3.
+    var presented =
+        new ServerTrust.PresentedChain(
+            given.chain(), trust -> trust.checkServerTrusted(chain, "UNKNOWN"));
+    return presented.publiclyTrusted() ? List.of() : given.chain();
   }
 
   /// The authority of the internal certificate.

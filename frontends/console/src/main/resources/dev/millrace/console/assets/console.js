@@ -154,10 +154,16 @@ document.querySelector("#dialog")?.addEventListener("close", ({ target }) => {
 });
 
 on("click", "[data-copy]", async (button) => {
-  const input = find(document, `#${button.dataset.copy}`, HTMLInputElement);
-  input.select();
+  const source = find(document, `#${button.dataset.copy}`, HTMLElement);
+  const isInput = source instanceof HTMLInputElement;
+  if (isInput) {
+    source.select();
+  } else {
+    getSelection()?.selectAllChildren(source);
+  }
+  const text = isInput ? source.value : (source.textContent ?? "");
   // Over plain HTTP only the older call exists.
-  await (navigator.clipboard?.writeText(input.value) ?? document.execCommand("copy"));
+  await (navigator.clipboard?.writeText(text) ?? document.execCommand("copy"));
   button.textContent = "Copied";
 });
 

@@ -45,6 +45,7 @@ final class Chromium implements AutoCloseable {
         browser.newContext(
             new Browser.NewContextOptions()
                 .setBaseURL(address)
+                .setIgnoreHTTPSErrors(true) // Test nodes have self-signed certificates.
                 .setViewportSize(1360, 880)
                 .setTimezoneId("Europe/Berlin")));
   }

@@ -1,0 +1,50 @@
+package dev.millrace.console.connect;
+
+import dev.millrace.base.Url;
+import dev.millrace.http.Hosts;
+import dev.millrace.http.tls.Fingerprint;
+import dev.millrace.http.tls.Pem;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// An address for a client to connect to.
+///
+/// @param chain the certificates that the client must be told to trust, the server's first
+record ClientTarget(String url, List<X509Certificate> chain) {
+  Optional<String> fingerprint() {
+    return chain.stream().findFirst().map(it -> Fingerprint.of(it).text());
+  }
+
+  String pem() {
+    return chain.stream().map(Pem::encode).collect(Collectors.joining());
+  }
+
+  String host() {
+    return Url.parse(url).orElseThrow().host();
+  }
+
+  /// Whether a client that checks host names will accept the certificate. A self-signed certificate
+  /// lacks the names and addresses that the node was given after its first start.
+  boolean certificateCoversHost() {
+    if (chain.isEmpty()) {
+      return true;
+    }
+    try {
+      Collection<List<?>> names = chain.getFirst().getSubjectAlternativeNames();
+      return names != null && names.stream().anyMatch(name -> matches(String.valueOf(name.get(1))));
+    } catch (CertificateParsingException _) {
+      return false;
+    }
+  }
+
+  private boolean matches(String name) {
+    String host = host();
+    return Hosts.literal(host).isPresent()
+        ? Hosts.literal(host).equals(Hosts.literal(name))
+        : name.equalsIgnoreCase(host) || name.equalsIgnoreCase(host.replaceFirst("^[^.]+", "*"));
+  }
+}

@@ -1,0 +1,129 @@
+package dev.millrace.console.connect;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.KeyLimit;
+import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.http.Hosts;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// The Connect page. It creates a token or an access key, and shows it once, inside the snippets.
+public final class ConnectPages {
+  private enum Tool {
+    COMMAND_LINE,
+    PYTHON,
+    RCLONE
+  }
+
+  /// The form.
+  ///
+  /// @param uncoveredHost the S3 host, if rclone would reject the certificate for it
+  public record Choice(ClientSystem system, boolean localOnly, Optional<String> uncoveredHost) {}
+
+  /// The instructions.
+  ///
+  /// @param credential "token" or "access key"
+  public record Setup(
+      String title,
+      String credential,
+      String label,
+      boolean localOnly,
+      List<SetupSteps.Step> steps) {}
+
+  private final GatewayEndpoints endpoints;
+
+  private ConnectPages(GatewayEndpoints endpoints) {
+    this.endpoints = endpoints;
+  }
+
+  public static void addTo(Routes routes, GatewayEndpoints endpoints) {
+    ConnectPages pages = new ConnectPages(endpoints);
+    routes.get("/connect", pages::show);
+    routes.post("/connect", pages::create);
+  }
+
+  private void show(ConsoleRequest request) {
+    ClientTarget s3 = s3(request);
+    request.page(
+        "connect/connect",
+        new Choice(
+            ClientSystem.ofUserAgent(request.exchange().header("User-Agent").orElse("")),
+            Hosts.isLoopbackUrl(request.origin()),
+            s3.certificateCoversHost() ? Optional.empty() : Optional.of(s3.host())));
+  }
+
+  private void create(ConsoleRequest request) {
+    Form form = request.form();
+    Tool tool = chosen(form, "tool", Tool.values());
+    String label = form.required("label");
+    Optional<Long> lifeMillis = form.number("days").map(TimeUnit.DAYS::toMillis);
+    Optional<KeyLimit> limit = KeyLimit.parse(form.optional("only"), Optional.empty());
+    ClientTarget target =
+        tool == Tool.RCLONE ? s3(request) : endpoints.api(consoleUrl(request), isProxied(request));
+    var steps =
+        new SetupSteps(
+            chosen(form, "system", ClientSystem.values()),
+            target,
+            limit.map(it -> it.bucket().orElseThrow() + "/" + it.prefix()));
+    boolean local = Hosts.isLoopbackUrl(target.url());
+    var token = new AccountOperations.CreateToken(Optional.empty(), label, lifeMillis, limit);
+    var key =
+        new AccessKeyOperations.CreateKey(
+            Optional.empty(), label, lifeMillis, limit, Optional.empty());
+    request.page(
+        "connect/setup",
+        switch (tool) {
+          case COMMAND_LINE ->
+              new Setup(
+                  "Command line",
+                  "token",
+                  label,
+                  local,
+                  steps.commandLine(request.call(AccountOperations.CREATE_TOKEN, token).token()));
+          case PYTHON ->
+              new Setup(
+                  "Python",
+                  "token",
+                  label,
+                  local,
+                  steps.python(request.call(AccountOperations.CREATE_TOKEN, token).token()));
+          case RCLONE ->
+              new Setup(
+                  "Network drive",
+                  "access key",
+                  label,
+                  local,
+                  steps.rclone(request.call(AccessKeyOperations.CREATE, key)));
+        });
+  }
+
+  private ClientTarget s3(ConsoleRequest request) {
+    var keys =
+        request.call(AccessKeyOperations.LIST, new AccountOperations.OfUser(Optional.empty()));
+    return endpoints.s3(consoleUrl(request), isProxied(request), keys.endpoint());
+  }
+
+  private static String consoleUrl(ConsoleRequest request) {
+    return request.origin() + request.exchange().external("/").replaceFirst("/$", "");
+  }
+
+  /// The headers needn't be trustworthy, because they affect only the sender's own instructions.
+  private static boolean isProxied(ConsoleRequest request) {
+    return !request.exchange().headersWithPrefix("x-forwarded-").isEmpty();
+  }
+
+  private static <E extends Enum<E>> E chosen(Form form, String field, E[] options) {
+    String value = form.required(field);
+    return Stream.of(options)
+        .filter(option -> option.name().equals(value))
+        .findFirst()
+        .orElseThrow(
+            () -> MillraceException.invalid(field + ": unknown choice: select one from the list"));
+  }
+}

@@ -1,0 +1,121 @@
+package dev.millrace.console.connect;
+
+import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import java.util.List;
+import java.util.Optional;
+
+/// The instructions and ready-to-paste snippets for each client.
+///
+/// @param folder the bucket or folder that the credential is limited to
+public record SetupSteps(ClientSystem system, ClientTarget target, Optional<String> folder) {
+  private static final String CERTIFICATE_FILE = "\"$HOME/.millrace-certificate.pem\"";
+  private static final String MOUNT_POINT = "\"$HOME/millrace-drive\"";
+
+  /// One instruction.
+  ///
+  /// @param id names the snippet's element on the page
+  /// @param snippet empty if there is nothing to paste
+  public record Step(String id, String title, String text, String snippet) {}
+
+  List<Step> commandLine(String token) {
+    String login =
+        "echo %s | millrace login %s --token-stdin%s"
+            .formatted(
+                system.quote(token),
+                system.quote(target.url()),
+                target.fingerprint().map(it -> " --fingerprint " + it).orElse(""));
+    return List.of(
+        new Step(
+            "install",
+            "Install the client",
+            "Install Java 25 or later. Get the Millrace client ZIP from your administrator, extract it, and add its folder to your PATH.",
+            ""),
+        new Step(
+            "setup",
+            "Log in",
+            "Paste this into %s. If this computer also runs a Millrace node, first set MILLRACE_HOME to a new folder."
+                .formatted(system.terminal()),
+            login),
+        new Step(
+            "list",
+            "List your files",
+            "To keep uploading a folder, see --watch in “millrace help sync”.",
+            "millrace ls" + folder.map(it -> " " + system.quote(it)).orElse("")));
+  }
+
+  List<Step> python(String token) {
+    // A parsed URL, a token and a fingerprint contain neither quotes nor backslashes.
+    String code =
+        "import millrace\n\nmr = millrace.connect(\n    \"%s\",\n    token=\"%s\",\n%s)"
+            .formatted(
+                target.url(),
+                token,
+                target.fingerprint().map(it -> "    fingerprint=\"" + it + "\",\n").orElse(""));
+    String variables =
+        system.setVariable("MILLRACE_URL", target.url())
+            + "\n"
+            + system.setVariable("MILLRACE_TOKEN", token)
+            + target
+                .fingerprint()
+                .map(it -> "\n" + system.setVariable("MILLRACE_FINGERPRINT", it))
+                .orElse("");
+    return List.of(
+        new Step(
+            "install",
+            "Install the package",
+            "Get a copy of Millrace’s clients/python folder from your administrator, and run this inside it.",
+            "pip install \".[pandas]\""),
+        new Step("setup", "Connect", "Paste this into your script or notebook.", code),
+        new Step(
+            "variables",
+            "Keep the token out of shared code",
+            "If others will see your code, paste this into %s instead. Start Python from there, and call millrace.connect() without arguments."
+                .formatted(system.terminal()),
+            variables));
+  }
+
+  List<Step> rclone(IssuedAccessKey key) {
+    String setup =
+        "rclone config create millrace s3 provider=Other %s %s %s"
+            .formatted(
+                system.quote("endpoint=" + target.url()),
+                system.quote("access_key_id=" + key.accessKey()),
+                system.quote("secret_access_key=" + key.secretKey()));
+    String options = " --vfs-cache-mode writes --dir-cache-time 30s";
+    if (!target.chain().isEmpty()) {
+      setup = system.writeFile(CERTIFICATE_FILE, target.pem().strip()) + "\n" + setup;
+      options += " --ca-cert " + CERTIFICATE_FILE;
+    }
+    String remote = system.quote("millrace:" + folder.orElse(""));
+    String mount =
+        switch (system) {
+          case WINDOWS -> "rclone mount " + remote + " M: --network-mode";
+          case MACOS ->
+              "mkdir -p " + MOUNT_POINT + "\nrclone nfsmount " + remote + " " + MOUNT_POINT;
+          case LINUX -> "mkdir -p " + MOUNT_POINT + "\nrclone mount " + remote + " " + MOUNT_POINT;
+        };
+    String install =
+        switch (system) {
+          case WINDOWS ->
+              "Install rclone from rclone.org and WinFsp from winfsp.dev, and add rclone to your PATH.";
+          case MACOS -> "Install the current version from rclone.org.";
+          case LINUX -> "Install your distribution’s rclone and fuse3 packages.";
+        };
+    String place =
+        system == ClientSystem.WINDOWS ? "as drive M:" : "in millrace-drive in your home folder";
+    return List.of(
+        new Step("install", "Install rclone", install, ""),
+        new Step(
+            "setup",
+            "Add this server",
+            "Paste this into %s once. It creates or replaces the rclone remote named “millrace”."
+                .formatted(system.terminal()),
+            setup),
+        new Step(
+            "mount",
+            "Open the drive",
+            "Your files appear %s while this command runs. Changes are uploaded a few seconds after you close a file."
+                .formatted(place),
+            mount + options));
+  }
+}

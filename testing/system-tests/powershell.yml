@@ -1,0 +1,3 @@
+# Runs the Connect page's snippets for Windows.
+dependencies:
+  - powershell=7.6.6
