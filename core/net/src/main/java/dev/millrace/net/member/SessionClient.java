@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.crypto.SecretKey;
 import org.slf4j.Logger;
@@ -66,7 +67,7 @@ final class SessionClient implements Registration {
 
   /// @param generation of the master
   /// @param equipment as it was reported
-  private record Session(int generation, long openedNanos, Equipment equipment) {}
+  private record Session(int generation, long openedNanos, Equipment equipment, Bytes keyId) {}
 
   private final MemberSettings settings;
   private final NodeCredentials credentials;
@@ -158,6 +159,10 @@ final class SessionClient implements Registration {
     if (leaderless || credentials.isDue()) {
       sessions.clear();
     }
+    // A leader before release 0.6 sends no key id, so a failed task is the only sign of a mismatch.
+    if (credentials.seals().takeFailure()) {
+      map.leader().ifPresent(leader -> renewIf(leader, _ -> true));
+    }
     List<Member> masters = map.with(Role.MASTER);
     masters.stream().filter(master -> !hasSession(master)).forEach(port::expedite);
     List<Member> others = leaderless ? nextToAsk(map) : List.of();
@@ -179,6 +184,7 @@ final class SessionClient implements Registration {
 
   /// Opens a session by the exchange of HELLO, WELCOME, READY and OPEN.
   private void open(Member master) {
+    sessions.remove(master.id()); // The master may replace its key even if the handshake fails.
     Hello.Welcome welcome = hello(master);
     try {
       credentials.accept(welcome, port.messenger()::granted);
@@ -199,12 +205,15 @@ final class SessionClient implements Registration {
             settings.version(),
             settings.format(),
             facts.usage().get(),
-            facts.equipment().get());
+            facts.equipment().get(),
+            PulseKey.id(key));
     Ready.Open open = port.ask(master, Ready.EXCHANGE, ready, ASK_WITHIN);
     // The master's own start may have changed its address in the map meanwhile.
     String host = maps.map().member(master.id()).orElse(master).addresses().host();
     port.pulses().sendTo(master.id(), new InetSocketAddress(host, open.udpPort()), key);
-    sessions.put(master.id(), new Session(open.generation(), clock.nanoTime(), ready.equipment()));
+    sessions.put(
+        master.id(),
+        new Session(open.generation(), clock.nanoTime(), ready.equipment(), ready.keyId()));
     if (lastEchoNanos.put(master.id(), clock.nanoTime()) == null) {
       LOG.info("event=session-opened master={} generation={}", master.id(), welcome.generation());
     }
@@ -242,7 +251,16 @@ final class SessionClient implements Registration {
         sessions.remove(sender.id());
         port.changed().signal();
       }
+      renewIf(sender.id(), session -> PulseKey.differs(session.keyId(), probe.keyId()));
       subscribeIfSilent(sender, probe.publisherPort());
+    }
+  }
+
+  /// Drops a session whose key the master doesn't share. The next step opens a new one.
+  private void renewIf(NodeId master, Predicate<Session> mismatched) {
+    Session session = sessions.get(master);
+    if (session != null && mismatched.test(session) && sessions.remove(master, session)) {
+      LOG.info("event=session-key-mismatch master={}", master);
     }
   }
 

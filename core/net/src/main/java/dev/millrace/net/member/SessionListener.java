@@ -38,7 +38,7 @@ public final class SessionListener {
   /// The state of a session between WELCOME and READY.
   private record Handshake(int generation, String host, Bytes secret) {}
 
-  private record Session(int generation, Ready ready, SessionSeal seal) {}
+  private record Session(int generation, Ready ready, SessionSeal seal, Bytes keyId) {}
 
   private final NodeCredentials credentials;
   private final KnownMap maps;
@@ -116,15 +116,17 @@ public final class SessionListener {
 
   /// Asks a member how it is. Fails as [Messenger#ask].
   public Probe.Report probe(Member member, MapVersion map, Partitions partitions, Duration within) {
+    Optional<Session> session = current(member);
     return port.ask(
         member,
         Probe.EXCHANGE,
         new Probe(
             map,
             clock.currentMillis(),
-            session(member).isPresent(),
+            session.isPresent(),
             port.messenger().publisherPort(),
-            partitions),
+            partitions,
+            session.map(Session::keyId).orElse(Bytes.EMPTY)),
         within);
   }
 
@@ -197,15 +199,20 @@ public final class SessionListener {
         : offer(from, hello, member.generation(), certificates, leader.format());
   }
 
-  private Hello.Welcome offer(
+  /// HELLOs that queued up during a pause are answered in any order, and the node reads only one of
+  /// the responses. They all get the same secret, so it doesn't matter which.
+  private synchronized Hello.Welcome offer(
       Identity from, Hello hello, int generation, Certificates certificates, int format) {
-    Handshake handshake = new Handshake(generation, hello.addresses().host(), Entropy.secret());
+    Handshake pending = handshakes.get(from.node());
+    Bytes secret =
+        pending != null && pending.generation() == generation ? pending.secret() : Entropy.secret();
+    Handshake handshake = new Handshake(generation, hello.addresses().host(), secret);
     handshakes.put(from.node(), handshake);
     return new Hello.Welcome(certificates, generation, handshake.secret(), format);
   }
 
   Ready.Open ready(NodeId node, Ready ready) {
-    Handshake handshake = handshakes.remove(node);
+    Handshake handshake = handshakes.get(node);
     if (handshake == null) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_SESSION,
@@ -213,9 +220,15 @@ public final class SessionListener {
     }
     InetSocketAddress address = new InetSocketAddress(handshake.host(), ready.udpPort());
     SecretKey key = PulseKey.derive(handshake.secret(), ready.salt(), node, handshake.generation());
+    Bytes keyId = PulseKey.id(key);
     synchronized (this) {
+      if (PulseKey.differs(keyId, ready.keyId()) || !handshakes.remove(node, handshake)) {
+        throw new MillraceException(
+            ErrorCode.NO_SUCH_SESSION,
+            "node " + node.brief() + ": READY belongs to an earlier WELCOME: send HELLO again");
+      }
       port.pulses().listenTo(node, address, key);
-      sessions.put(node, new Session(handshake.generation(), ready, new SessionSeal(key)));
+      sessions.put(node, new Session(handshake.generation(), ready, new SessionSeal(key), keyId));
     }
     registrar().ifPresent(leader -> leader.opened(node, ready));
     return new Ready.Open(port.pulses().port(), credentials.start().generation());

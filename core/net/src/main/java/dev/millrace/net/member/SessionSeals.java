@@ -11,6 +11,7 @@ import dev.millrace.wire.seal.SessionSeal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The keys of this node's latest sessions with the masters. They open what a leader has sealed for
 /// this node. They exist only in memory. Thread-safe.
@@ -24,6 +25,13 @@ public final class SessionSeals {
   /// The last that was added or that opened something comes first. Replaced, and never changed.
   @GuardedBy("this")
   private List<Held> held = List.of();
+
+  private final AtomicBoolean failed = new AtomicBoolean();
+
+  /// Whether the keys of any task could not be decrypted since the last call.
+  boolean takeFailure() {
+    return failed.getAndSet(false);
+  }
 
   /// Adds the key of a new session.
   public synchronized void add(NodeId master, SessionSeal seal) {
@@ -60,6 +68,7 @@ public final class SessionSeals {
         return TaskKeys.CODEC.read(plain.get());
       }
     }
+    failed.set(true);
     throw new MillraceException(
         ErrorCode.UNAVAILABLE,
         "job %s: its keys are not encrypted for a session of this worker: order the task again"

@@ -1,11 +1,14 @@
 package dev.millrace.net.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.ClusterId;
+import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClusterMap;
@@ -98,9 +101,14 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
 
   /// The leader has probed the node all the time. Closing waits for a handshake that has begun.
   private void lastStepAfter(Duration time) {
+    lastStepAfter(time, said.getLast().keyId());
+  }
+
+  private void lastStepAfter(Duration time, Bytes leadersKeyId) {
     nanos.addAndGet(time.toNanos());
     sessionClient.probed(
-        maps.map().members().getFirst(), new Probe(maps.version(), 0, true, 0, Partitions.NONE));
+        maps.map().members().getFirst(),
+        new Probe(maps.version(), 0, true, 0, Partitions.NONE, leadersKeyId));
     sessionClient.step();
     sessionClient.close();
   }
@@ -120,6 +128,24 @@ final class SessionClientTest implements Clock, Members, Receiver, PulseListener
     Instant end = credentials.ownKey().newest().certificate().getNotAfter().toInstant();
     assertThat(Duration.between(Instant.ofEpochMilli(millis.get()), end))
         .isCloseTo(Duration.ofHours(hoursLeft), Duration.ofMinutes(2));
+  }
+
+  @Test
+  void aSessionIsRenewedWhenTheLeaderHasAnotherKey() {
+    lastStepAfter(Duration.ZERO, Entropy.secret());
+    assertThat(said).extracting(Ready::keyId).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 2"})
+  void withAnOlderLeaderOnlyUnreadableTaskKeysRenewASession(boolean unreadable, int keys) {
+    if (unreadable) {
+      assertThatThrownBy(
+              () -> credentials.seals().open(new JobId(new Id128(3, 3)), Entropy.secret()))
+          .isInstanceOf(MillraceException.class);
+    }
+    lastStepAfter(Duration.ofSeconds(5), Bytes.EMPTY);
+    assertThat(said).hasSize(keys);
   }
 
   @Test

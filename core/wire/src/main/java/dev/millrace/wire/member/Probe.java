@@ -1,5 +1,6 @@
 package dev.millrace.wire.member;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.model.cluster.Partitions;
@@ -14,8 +15,15 @@ import java.util.stream.Collectors;
 /// @param clockMillis the leader's time since 1970
 /// @param inSession false when the leader has no session with the node, which then opens one
 /// @param publisherPort where the leader publishes the version of its map; 0 while it does not
+/// @param keyId identifies the leader's session key; empty without a session, and before release
+///   0.6
 public record Probe(
-    MapVersion map, long clockMillis, boolean inSession, int publisherPort, Partitions partitions) {
+    MapVersion map,
+    long clockMillis,
+    boolean inSession,
+    int publisherPort,
+    Partitions partitions,
+    Bytes keyId) {
   /// This many cuts fit a message. A node finds further ones by trying.
   private static final int MAX_CUTS = 512;
 
@@ -28,6 +36,7 @@ public record Probe(
                   write(probe.partitions)
                       .setMap(probe.map.message())
                       .setClockMillis(probe.clockMillis)
+                      .setKeyId(ValueCodec.write(probe.keyId))
                       .setInSession(probe.inSession)
                       .setPublisherPort(probe.publisherPort)
                       .build(),
@@ -37,7 +46,8 @@ public record Probe(
                       message.getClockMillis(),
                       message.getInSession(),
                       message.getPublisherPort(),
-                      partitionsOf(message))),
+                      partitionsOf(message),
+                      ValueCodec.read(message.getKeyId()))),
           MessageType.DONE,
           Codec.of(
               MemberProto.Report.parser(),

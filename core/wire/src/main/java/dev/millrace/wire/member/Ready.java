@@ -15,6 +15,7 @@ import dev.millrace.wire.proto.MemberProto;
 /// @param udpPort where it gets its echoes
 /// @param version of Millrace
 /// @param format the highest feature format that it knows
+/// @param keyId identifies the session key that the node derived; empty before release 0.6
 public record Ready(
     Bytes salt,
     int udpPort,
@@ -22,7 +23,8 @@ public record Ready(
     String version,
     int format,
     NodeUsage usage,
-    Equipment equipment) {
+    Equipment equipment,
+    Bytes keyId) {
   public static final ControlExchange<Ready, Open> EXCHANGE =
       new ControlExchange<>(
           MessageType.READY,
@@ -32,6 +34,7 @@ public record Ready(
                   MemberProto.Ready.newBuilder()
                       .setSalt(ValueCodec.write(ready.salt))
                       .setUdpPort(ready.udpPort)
+                      .setKeyId(ValueCodec.write(ready.keyId))
                       .setPid(ready.pid)
                       .setVersion(ready.version)
                       .setFormat(ready.format)
@@ -53,7 +56,8 @@ public record Ready(
                           message.getCores(),
                           message.getMemoryBytes(),
                           message.getProgramsMap(),
-                          message.getSandboxMap()))),
+                          message.getSandboxMap()),
+                      ValueCodec.read(message.getKeyId()))),
           MessageType.OPEN,
           Codec.of(
               MemberProto.Open.parser(),

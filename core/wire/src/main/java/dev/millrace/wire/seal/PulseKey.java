@@ -11,7 +11,22 @@ import javax.crypto.spec.SecretKeySpec;
 public final class PulseKey {
   private static final byte[] PURPOSE = "millrace session v1".getBytes(StandardCharsets.US_ASCII);
 
+  private static final byte[] ID_PURPOSE =
+      "millrace session key id v1".getBytes(StandardCharsets.US_ASCII);
+
   private PulseKey() {}
+
+  /// A value that both sides compare to confirm that they have the same key. It doesn't reveal the
+  /// key.
+  public static Bytes id(SecretKey key) {
+    return Bytes.copyOf(
+        Primitives.hkdf(key.getEncoded(), PURPOSE, ID_PURPOSE, Primitives.KEY_BYTES));
+  }
+
+  /// Whether a peer's key id contradicts ours. Peers before release 0.6 send an empty one.
+  public static boolean differs(Bytes ownId, Bytes peerId) {
+    return peerId.length() > 0 && !peerId.equals(ownId);
+  }
 
   /// HKDF-SHA256 of the master's secret and the node's salt. The info is `millrace session v1`, the
   /// node's id and its generation in 4 bytes, big-endian.

@@ -23,6 +23,7 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.member.Enrollment;
 import dev.millrace.net.member.Entropy;
+import dev.millrace.net.member.SessionListener;
 import dev.millrace.net.messenger.LocalIdentity;
 import dev.millrace.net.messenger.Members;
 import dev.millrace.net.messenger.Receiver;
@@ -51,6 +52,8 @@ import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.seal.MasterKeys;
 import dev.millrace.wire.seal.Permit;
+import dev.millrace.wire.seal.PulseKey;
+import dev.millrace.wire.seal.SessionSeal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -62,7 +65,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import javax.crypto.SecretKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -472,17 +477,20 @@ final class MembershipTest {
             keys.curveSecret(),
             LocalIdentity.NOT_GRANTED);
     Identity master = Identity.of(Lab.CLUSTER, first.sees(first));
-    Hello hello =
-        new Hello(
-            Call.VERSION,
-            Call.VERSION + 1,
-            FeatureFormat.newest(),
-            node.currentMillis(),
-            keys.tlsPublic(),
-            node.addresses,
-            Map.of(),
-            new Hello.Rejoin(new NodeStart(1, Entropy.secret(), false), 1));
-    Ready ready = new Ready(Entropy.secret(), 9, 1, "", 6, Lab.USAGE, Lab.EQUIPMENT);
+    Bytes nonce = Entropy.secret();
+    Function<Boolean, Hello> hellos =
+        granted ->
+            new Hello(
+                Call.VERSION,
+                Call.VERSION + 1,
+                FeatureFormat.newest(),
+                node.currentMillis(),
+                keys.tlsPublic(),
+                node.addresses,
+                Map.of(),
+                new Hello.Rejoin(new NodeStart(1, nonce, granted), 1));
+    Hello hello = hellos.apply(false);
+    Ready ready = new Ready(Entropy.secret(), 9, 1, "", 6, Lab.USAGE, Lab.EQUIPMENT, Bytes.EMPTY);
     AnswersProbes receiver = new AnswersProbes();
     try (ZmqMessenger messenger =
         new ZmqMessenger(self, Optional.empty(), receiver, receiver, node)) {
@@ -492,10 +500,23 @@ final class MembershipTest {
           .hasMessageContaining("not granted");
       assertThatThrownBy(() -> carrier.apply(Message.of(MessageType.HELLO, Bytes.EMPTY)))
           .hasMessageContaining("damaged");
-      messenger.granted(Hello.EXCHANGE.ask(hello, carrier).generation());
+      Hello.Welcome welcome = Hello.EXCHANGE.ask(hello, carrier);
+      messenger.granted(welcome.generation());
+      SecretKey key =
+          PulseKey.derive(welcome.secret(), ready.salt(), node.id, welcome.generation());
+      // A delayed HELLO arrives before the READY, which has no key id, as in release 0.5.
+      Hello.EXCHANGE.ask(hello, carrier);
       Ready.EXCHANGE.ask(ready, carrier);
+      assertLeaderUses(key, node);
       assertThatThrownBy(() -> Ready.EXCHANGE.ask(ready, carrier))
           .hasMessageContaining("without a WELCOME");
+      Hello.EXCHANGE.ask(hellos.apply(true), carrier);
+      Ready stale =
+          new Ready(ready.salt(), 9, 1, "", 6, Lab.USAGE, Lab.EQUIPMENT, PulseKey.id(key));
+      assertThatThrownBy(() -> Ready.EXCHANGE.ask(stale, carrier))
+          .hasMessageContaining("earlier WELCOME");
+      assertLeaderUses(key, node);
+      await("probes identify the key", () -> receiver.keyId.equals(PulseKey.id(key)));
       Hello.Introduction asMaster = new Hello.Introduction(first.id, master.curveKey(), hello);
       assertThatThrownBy(() -> Hello.INTRODUCE.ask(asMaster, carrier))
           .hasMessageContaining("does not lead");
@@ -508,12 +529,25 @@ final class MembershipTest {
     }
   }
 
+  private void assertLeaderUses(SecretKey key, Node node) {
+    SessionListener listener = first.membership().sessionListener();
+    await("the session is open", () -> listener.seal(node.id).isPresent());
+    JobId job = new JobId(new Id128(1, 1));
+    Bytes sealed = listener.seal(node.id).orElseThrow().seal(job, new byte[1], new SecureRandom());
+    assertThat(new SessionSeal(key).open(job, sealed)).isPresent();
+  }
+
   private static final class AnswersProbes implements Members, Receiver {
+    volatile Bytes keyId = Bytes.EMPTY;
+
     @Override
     public Message answer(Identity from, Message request, Duration within) {
       return Probe.EXCHANGE.answer(
           request,
-          probe -> new Probe.Report(1, probe.clockMillis(), 0, Lab.USAGE, LocalProblems.NONE));
+          probe -> {
+            keyId = probe.keyId();
+            return new Probe.Report(1, probe.clockMillis(), 0, Lab.USAGE, LocalProblems.NONE);
+          });
     }
 
     @Override
