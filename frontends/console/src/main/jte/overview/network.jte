@@ -13,7 +13,7 @@
         <pre class="job-log">[api]
 host = "0.0.0.0"</pre>
       </li>
-      <li>Delete the <code>tls</code> folder in the same directory, so that Millrace creates a new self-signed certificate that covers its network address.</li>
+      <li>If you use the default self-signed certificate, delete the <code>tls</code> folder in the same directory. Millrace then creates a new certificate that covers its network address.</li>
       <li>Restart Millrace. It prints its new address and its certificate fingerprint.</li>
       <li>Open that address on another computer. When the browser warns about the certificate, check that the fingerprint matches before you continue.</li>
       <li>Copy your links again from <a href="/links">Shared links</a>, so that they use the new address.</li>

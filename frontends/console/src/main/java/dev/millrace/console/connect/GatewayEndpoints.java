@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 ///
 /// @param privateChain the gateway's certificate and its issuers; empty if clients already trust it
 public record GatewayEndpoints(Supplier<List<X509Certificate>> privateChain, S3Address s3Address) {
-  /// For a gateway that has no certificate.
+  /// The endpoints of a gateway that has no certificate.
   public static final GatewayEndpoints PLAIN = new GatewayEndpoints(List::of, S3Address.CONFIGURED);
 
   /// Where the S3 endpoint is.

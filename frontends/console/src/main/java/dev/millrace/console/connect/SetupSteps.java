@@ -40,7 +40,11 @@ public record SetupSteps(ClientSystem system, ClientTarget target, Optional<Stri
             "list",
             "List your files",
             "To keep uploading a folder, see --watch in “millrace help sync”.",
-            "millrace ls" + folder.map(it -> " " + system.quote(it)).orElse("")));
+            "millrace ls"
+                + folder
+                    .filter(system::passesToLauncher)
+                    .map(it -> " " + system.quote(it))
+                    .orElse("")));
   }
 
   List<Step> python(String token) {

@@ -45,6 +45,13 @@ final class GatewayEndpointsTest {
   }
 
   @Test
+  void aFolderNameNeverBecomesABatchCommand() {
+    var target = new ClientTarget("https://ward", List.of());
+    var steps = new SetupSteps(ClientSystem.WINDOWS, target, Optional.of("lab/R&D/"));
+    assertThat(steps.commandLine("token").getLast().snippet()).isEqualTo("millrace ls");
+  }
+
+  @Test
   void theNodesCertificateIsNotPinnedBehindAProxy() {
     assertThat(endpoints(S3Address.SAME_HOST).api("https://ward/files", true).fingerprint())
         .isEmpty();

@@ -16,7 +16,7 @@ final class LossStreak {
   /// it.
   static final Duration UNHEALTHY_AFTER = Duration.ofSeconds(20);
 
-  /// Without new tasks, nothing shows whether the cause is still there.
+  /// A report expires, because an idle worker can't show that it has recovered.
   static final Duration REPORTED_FOR = Duration.ofHours(1);
 
   private static final int MAX_ERROR_CHARS = 400;
