@@ -14,47 +14,49 @@
   <p class="sr-only" id="job-state" role="status">${summary.state()}</p>
   <div class="status status--${summary.tone()}" id="job-status">
     <span class="status__mark">@template.frame.icon(summary.icon())</span>
-    @if(summary.analysisFailed())
-      <p class="status-line">Failed <span>· The recording could not be analysed</span></p>
-    @elseif(succeeded)
-      <p class="status-line">Done <span>· ${job.reusedFrom().isPresent() ? "Reused an earlier result" : "Took " + JobSummary.duration(job.endedMillis() - job.createdMillis())}</span></p>
-      @for(var note : progress.notes())
-        <p class="status__detail">${summary.plain(note)}.</p>
-      @endfor
-    @elseif(job.state() == JobState.CANCELLED)
-      <p class="status-line">Cancelled <span>· No result was stored</span></p>
-    @elseif(summary.ended())
-      <p class="status-line">Failed <span>· Your input files are unchanged</span></p>
-      @if(job.failures().isEmpty())
-        !{var failure = job.failure().orElse("");}
-        !{var plain = summary.plain(failure);}
-        <p class="status__detail job-text">${formats.name(plain)}</p>
-        @if(!plain.equals(failure))
-          <details class="status__detail job-text"><summary>Full message</summary>${formats.name(failure)}</details>
+    <div>
+      @if(summary.analysisFailed())
+        <p class="status-line">Failed <span>· The recording could not be analysed</span></p>
+      @elseif(succeeded)
+        <p class="status-line">Done <span>· ${job.reusedFrom().isPresent() ? "Reused an earlier result" : "Took " + JobSummary.duration(job.endedMillis() - job.createdMillis())}</span></p>
+        @for(var note : progress.notes())
+          <p class="status__detail">${summary.plain(note)}.</p>
+        @endfor
+      @elseif(job.state() == JobState.CANCELLED)
+        <p class="status-line">Cancelled <span>· No result was stored</span></p>
+      @elseif(summary.ended())
+        <p class="status-line">Failed <span>· Your input files are unchanged</span></p>
+        @if(job.failures().isEmpty())
+          !{var failure = job.failure().orElse("");}
+          !{var plain = summary.plain(failure);}
+          <p class="status__detail job-text">${formats.name(plain)}</p>
+          @if(!plain.equals(failure))
+            <details class="status__detail job-text"><summary>Full message</summary>${formats.name(failure)}</details>
+          @endif
+        @else
+          <details class="status__detail job-text"><summary>Technical details</summary>${formats.name(job.failure().orElse(""))}</details>
         @endif
+      @elseif(summary.waiting().isPresent())
+        <p class="status-line">Waiting <span>· No machine is available for this job</span></p>
+        <p class="status__detail">The job will resume automatically. You can close this page.</p>
+        <details class="status__detail"><summary>Technical details</summary>The job is waiting because ${summary.waiting().get()}.</details>
+      @elseif(summary.remaining().isPresent())
+        <p class="status-line">Running <span>· ${summary.timeLeft()}${summary.range().map(range -> " (" + range + ")").orElse("")}</span></p>
+        <p class="status__detail">Expected to finish at about ${formats.clock(request.clock().currentMillis() + summary.remaining().get().millis())}. The job keeps running if you close this page.</p>
       @else
-        <details class="status__detail job-text"><summary>Technical details</summary>${formats.name(job.failure().orElse(""))}</details>
+        <p class="status-line">Running <span>· ${summary.timeLeft()}</span></p>
+        <p class="status__detail">The job keeps running if you close this page.</p>
       @endif
-    @elseif(summary.waiting().isPresent())
-      <p class="status-line">Waiting <span>· No machine is available for this job</span></p>
-      <p class="status__detail">The job will resume automatically. You can close this page.</p>
-      <details class="status__detail"><summary>Technical details</summary>The job is waiting because ${summary.waiting().get()}.</details>
-    @elseif(summary.remaining().isPresent())
-      <p class="status-line">Running <span>· ${summary.timeLeft()}${summary.range().map(range -> " (" + range + ")").orElse("")}</span></p>
-      <p class="status__detail">Expected to finish at about ${formats.clock(request.clock().currentMillis() + summary.remaining().get().millis())}. The job keeps running if you close this page.</p>
-    @else
-      <p class="status-line">Running <span>· ${summary.timeLeft()}</span></p>
-      <p class="status__detail">The job keeps running if you close this page.</p>
-    @endif
-    @if(summary.ended() && view.usage().isKnown())
-      <p class="status__detail" id="job-usage">CPU time: ${JobSummary.measured(view.usage().cpuMillis())}@if(view.usage().peakMemoryBytes() > 0) · Peak memory per task: ${formats.size(view.usage().peakMemoryBytes())}@endif</p>
-    @endif
-    @if(job.sandboxLevel().isPresent())
-      <p class="status__detail" id="job-sandbox">Sandbox level: ${job.sandboxLevel().get().label()}</p>
-    @endif
-    @if(progress.volunteers().isPresent())
-      <p class="status__detail" id="job-volunteers">${progress.volunteers().get().describe()}.</p>
-    @endif
+      @if(summary.ended() && view.usage().isKnown())
+        <p class="status__detail" id="job-usage">CPU time: ${JobSummary.measured(view.usage().cpuMillis())}@if(view.usage().peakMemoryBytes() > 0) · Peak memory per task: ${formats.size(view.usage().peakMemoryBytes())}@endif</p>
+      @endif
+      @if(job.sandboxLevel().isPresent())
+        <p class="status__detail" id="job-sandbox">Sandbox level: ${job.sandboxLevel().get().label()}</p>
+      @endif
+      @if(progress.volunteers().isPresent())
+        <p class="status__detail" id="job-volunteers">${progress.volunteers().get().describe()}.</p>
+      @endif
+    </div>
   </div>
   @if(!summary.ended())
     <div class="job-progress" id="job-progress">

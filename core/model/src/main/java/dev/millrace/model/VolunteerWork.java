@@ -26,6 +26,6 @@ public record VolunteerWork(int pieces, int unchecked) {
   /// Describes the share in a phrase for people.
   public String describe() {
     return "%s%s from volunteers, %s not checked"
-        .formatted(pieces, pieces == 1 ? " piece" : " pieces", unchecked);
+        .formatted(pieces, pieces == 1 ? " task" : " tasks", unchecked);
   }
 }

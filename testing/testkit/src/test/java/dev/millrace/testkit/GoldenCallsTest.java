@@ -12,6 +12,7 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.wire.catalog.CallCodec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +47,8 @@ final class GoldenCallsTest {
               + Pattern.quote("details=" + ObjectDetails.NONE)
               + "|"
               + Pattern.quote("settings=" + BucketSettings.VERSIONED)
+              + "|"
+              + Pattern.quote("usage=" + ResourceUsage.NONE)
               + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence|origin|sandbox)=Optional.empty)");
 
   /// @param text the value as text, so that the test detects two exchanged fields of the same type

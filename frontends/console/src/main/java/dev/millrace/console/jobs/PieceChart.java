@@ -58,10 +58,6 @@ public final class PieceChart {
     return history.totalAttempts() <= JobHistory.PAGE_ATTEMPTS;
   }
 
-  public int running() {
-    return history.nodes().stream().mapToInt(NodeWork::running).sum();
-  }
-
   public int finished() {
     return history.nodes().stream().mapToInt(NodeWork::finished).sum();
   }
