@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -21,6 +23,12 @@ public interface TaskContext {
   ///
   /// @throws dev.millrace.base.MillraceException CANCELLED
   void check();
+
+  /// Parks the task's thread until [#check] is due, or until another thread unparks it. Like
+  /// [LockSupport#park()], it may return earlier.
+  default void park() {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+  }
 
   /// Begins a file, when the answer consists of files. Everything that is written to the task's
   /// output from now on belongs to this file, until the next file begins or the task ends. A task

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class Attempt implements RunningProgram {
   private static final Logger LOG = LoggerFactory.getLogger(Attempt.class);
 
-  /// How often to check the limits of which the kernel sends no notice.
+  /// The shortest time between two checks of the limits.
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /// How often to look for killed processes. A process in a system call finishes this call before
@@ -113,7 +113,7 @@ final class Attempt implements RunningProgram {
 
   private void watch() {
     try {
-      while (!parts.process().waitFor(TICK_NANOS, TimeUnit.NANOSECONDS)) {
+      while (!parts.process().waitFor(nanosUntilCheck(), TimeUnit.NANOSECONDS)) {
         look();
       }
       sweep();
@@ -123,6 +123,15 @@ final class Attempt implements RunningProgram {
       kill();
       end.completeExceptionally(e);
     }
+  }
+
+  /// The wait is never longer than a whole time limit, because that may restart in the meantime.
+  private synchronized long nanosUntilCheck() {
+    long leftNanos =
+        Math.min(
+            TimeUnit.MILLISECONDS.toNanos(limitMillis) - runNanos(),
+            TimeUnit.MILLISECONDS.toNanos(parts.limits().timeMillis()));
+    return Math.clamp(leftNanos, TICK_NANOS, parts.group().pollInterval().toNanos());
   }
 
   private void look() {

@@ -100,6 +100,7 @@ final class CgroupsV1 implements ControlGroups {
   }
 
   private final class Group implements ControlGroup {
+    private final KernelFiles counters = new KernelFiles();
     private static final long NO_OWN_QUOTA = -1;
     private static final String MEMORY_LIMIT = "memory.limit_in_bytes";
 
@@ -186,45 +187,48 @@ final class CgroupsV1 implements ControlGroups {
     @Override
     public long cpuNanos() {
       return has(Controller.CPUACCT)
-          ? ControlFiles.number(file(Controller.CPUACCT, "cpuacct.usage"))
+          ? counters.number(file(Controller.CPUACCT, "cpuacct.usage"))
           : 0;
     }
 
     @Override
     public long memoryBytes() {
       return has(Controller.MEMORY)
-          ? ControlFiles.withoutPageCache(file(Controller.MEMORY, "memory.usage_in_bytes"))
+          ? ControlFiles.withoutPageCache(
+              counters, file(Controller.MEMORY, "memory.usage_in_bytes"))
           : 0;
     }
 
     @Override
     public long memoryPeakBytes() {
       return has(Controller.MEMORY)
-          ? ControlFiles.withoutPageCache(file(Controller.MEMORY, "memory.max_usage_in_bytes"))
+          ? ControlFiles.withoutPageCache(
+              counters, file(Controller.MEMORY, "memory.max_usage_in_bytes"))
           : 0;
     }
 
     @Override
     public boolean ranOutOfMemory() {
       return has(Controller.MEMORY)
-          && ControlFiles.number(file(Controller.MEMORY, "memory.oom_control"), "oom_kill") > 0;
+          && counters.number(file(Controller.MEMORY, "memory.oom_control"), "oom_kill") > 0;
     }
 
     @Override
     public boolean reachedProcessLimit() {
       return has(Controller.PIDS)
-          && ControlFiles.number(file(Controller.PIDS, "pids.events"), "max") > 0;
+          && counters.number(file(Controller.PIDS, "pids.events"), "max") > 0;
     }
 
     @Override
     public long throttledPeriods() {
       return has(Controller.CPU)
-          ? ControlFiles.number(file(Controller.CPU, "cpu.stat"), "nr_throttled")
+          ? counters.number(file(Controller.CPU, "cpu.stat"), "nr_throttled")
           : 0;
     }
 
     @Override
     public boolean remove() {
+      counters.close();
       boolean removed = true;
       for (Path folder : folders) {
         removed &= ControlFiles.remove(folder);

@@ -122,6 +122,7 @@ final class CgroupsV2 implements ControlGroups {
   }
 
   private final class Group implements ControlGroup {
+    private final KernelFiles counters = new KernelFiles();
     private final Path folder;
 
     Group(Path folder) {
@@ -180,36 +181,37 @@ final class CgroupsV2 implements ControlGroups {
 
     @Override
     public long cpuNanos() {
-      return ControlFiles.number(file("cpu.stat"), "usage_usec") * 1000;
+      return counters.number(file("cpu.stat"), "usage_usec") * 1000;
     }
 
     @Override
     public long memoryBytes() {
-      return ControlFiles.withoutPageCache(file("memory.current"));
+      return ControlFiles.withoutPageCache(counters, file("memory.current"));
     }
 
     @Override
     public long memoryPeakBytes() {
-      return ControlFiles.withoutPageCache(file("memory.peak")); // from Linux 5.19 on
+      return ControlFiles.withoutPageCache(counters, file("memory.peak")); // from Linux 5.19 on
     }
 
     @Override
     public boolean ranOutOfMemory() {
-      return ControlFiles.number(file("memory.events"), "oom_kill") > 0;
+      return counters.number(file("memory.events"), "oom_kill") > 0;
     }
 
     @Override
     public boolean reachedProcessLimit() {
-      return ControlFiles.number(file("pids.events"), "max") > 0;
+      return counters.number(file("pids.events"), "max") > 0;
     }
 
     @Override
     public long throttledPeriods() {
-      return ControlFiles.number(file("cpu.stat"), "nr_throttled");
+      return counters.number(file("cpu.stat"), "nr_throttled");
     }
 
     @Override
     public boolean remove() {
+      counters.close();
       return ControlFiles.remove(folder);
     }
   }

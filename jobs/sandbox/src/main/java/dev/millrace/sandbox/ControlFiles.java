@@ -58,18 +58,22 @@ final class ControlFiles {
 
   /// The number after `name` in a file of lines `name number`, or 0.
   static long number(Path file, String name) {
-    return read(file)
-        .lines()
-        .filter(line -> line.startsWith(name + " "))
-        .mapToLong(line -> parse(line.substring(name.length() + 1)))
-        .findFirst()
-        .orElse(0);
+    return parse(read(file), name);
+  }
+
+  static long parse(String lines, String name) {
+    for (String line : lines.split("\n", -1)) {
+      if (line.startsWith(name + " ")) {
+        return parse(line.substring(name.length() + 1));
+      }
+    }
+    return 0;
   }
 
   /// The memory usage in a file, less the group's current page cache. The kernel reclaims the cache
   /// before it enforces a limit, so a program that only reads a large file needs little memory.
-  static long withoutPageCache(Path usage) {
-    long bytes = number(usage);
+  static long withoutPageCache(KernelFiles counters, Path usage) {
+    long bytes = counters.number(usage);
     if (bytes < SMALL_USAGE_BYTES) {
       return bytes;
     }
@@ -77,7 +81,7 @@ final class ControlFiles {
     return Math.max(0, bytes - number(stat, "active_file") - number(stat, "inactive_file"));
   }
 
-  private static long parse(String text) {
+  static long parse(String text) {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {

@@ -2,6 +2,7 @@ package dev.millrace.sandbox;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /// The control group of one attempt. It limits what the processes of the attempt can use, and
@@ -36,6 +37,12 @@ interface ControlGroup {
   /// The limit for which the program must be killed now, if any.
   default EndRules.Cause poll() {
     return ranOutOfMemory() ? EndRules.Cause.OUT_OF_MEMORY : EndRules.Cause.NONE;
+  }
+
+  /// The time until the next [#poll]. The kernel enforces a cgroup's limits by itself, so polling
+  /// only ends the processes that survived an OOM kill.
+  default Duration pollInterval() {
+    return Duration.ofSeconds(1);
   }
 
   /// Processor time used so far.

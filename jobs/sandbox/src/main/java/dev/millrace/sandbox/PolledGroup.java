@@ -7,6 +7,7 @@ import dev.millrace.sandbox.launcher.ProcessTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,12 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PolledGroup implements ControlGroup {
   /// A folder on disk is measured once in this many polls, because all its files must be listed.
   private static final int POLLS_PER_WALK = 20;
+
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(50);
+  private static final Duration IDLE_INTERVAL = Duration.ofMillis(250);
+
+  /// A program is idle when it has used no CPU time during this many polls.
+  private static final int POLLS_UNTIL_IDLE = 40;
 
   private static final int SIGCONT = 18;
   private static final int SIGSTOP = 19;
@@ -38,6 +45,9 @@ final class PolledGroup implements ControlGroup {
 
   @GuardedBy("this")
   private long cpuNanos;
+
+  @GuardedBy("this")
+  private long lastBusyPoll;
 
   private volatile long polledMemoryBytes;
   private final AtomicLong memoryPeakBytes = new AtomicLong();
@@ -100,8 +110,17 @@ final class PolledGroup implements ControlGroup {
     List<ProcessStat> members = ProcessStat.of(ProcessTree.descendants(root.pid()));
     members.forEach(
         member -> known.computeIfAbsent(member.id(), id -> ProcessHandle.of(id).orElse(null)));
-    cpuNanos = Math.max(cpuNanos, reaped + members.stream().mapToLong(ProcessStat::cpuNanos).sum());
+    long usedNanos = reaped + members.stream().mapToLong(ProcessStat::cpuNanos).sum();
+    if (usedNanos > cpuNanos || members.stream().anyMatch(member -> member.state() == 'R')) {
+      lastBusyPoll = polls.get();
+    }
+    cpuNanos = Math.max(cpuNanos, usedNanos);
     return members;
+  }
+
+  @Override
+  public synchronized Duration pollInterval() {
+    return polls.get() - lastBusyPoll < POLLS_UNTIL_IDLE ? BUSY_INTERVAL : IDLE_INTERVAL;
   }
 
   @Override
@@ -130,8 +149,8 @@ final class PolledGroup implements ControlGroup {
     if (memoryBytes > limits.memoryBytes()) {
       return Cause.OUT_OF_MEMORY;
     }
-    if (onDisk.isPresent()
-        && polls.getAndIncrement() % POLLS_PER_WALK == 1
+    if (polls.getAndIncrement() % POLLS_PER_WALK == 1
+        && onDisk.isPresent()
         && Folders.exceeds(onDisk.get(), limits.scratchBytes())) {
       return Cause.OUT_OF_SCRATCH;
     }

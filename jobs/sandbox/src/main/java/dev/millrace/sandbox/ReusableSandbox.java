@@ -45,6 +45,7 @@ final class ReusableSandbox implements AutoCloseable {
   private final List<ReusablePipe> pipes;
   private final BufferedReader statuses;
   private final Path firstProcess;
+  private final KernelFiles proc;
   private final SandboxState unused;
 
   @GuardedBy("this")
@@ -75,7 +76,8 @@ final class ReusableSandbox implements AutoCloseable {
       throw new IOException("its first process has ended: " + attempt.await());
     }
     this.firstProcess = attempt.firstProcess();
-    this.unused = SandboxState.read(firstProcess, pipes);
+    this.proc = undo.close(new KernelFiles());
+    this.unused = SandboxState.read(firstProcess, pipes, proc);
   }
 
   /// Sets up a sandbox with the files and the limits of `request`.
@@ -143,7 +145,8 @@ final class ReusableSandbox implements AutoCloseable {
 
   private boolean isClean() {
     try {
-      return !attempt.hasReachedLimit() && SandboxState.read(firstProcess, pipes).equals(unused);
+      return !attempt.hasReachedLimit()
+          && SandboxState.read(firstProcess, pipes, proc).equals(unused);
     } catch (IOException | DirectoryIteratorException _) {
       return false;
     }

@@ -27,10 +27,14 @@ record SandboxState(Map<Path, List<Object>> files, List<String> inherited, Strin
 
   private static final int POLICY = 40;
 
+  private static final int S_IFMT = 0170000;
+  private static final int S_IFDIR = 0040000;
+
   /// Reads the state. No process but the first may run in the sandbox.
   ///
   /// @param first the folder of the first process in `/proc`
-  static SandboxState read(Path first, List<ReusablePipe> pipes) throws IOException {
+  static SandboxState read(Path first, List<ReusablePipe> pipes, KernelFiles proc)
+      throws IOException {
     Map<Path, List<Object>> files = new HashMap<>();
     for (String folder : WRITABLE) {
       add(first.resolve("root/" + folder), files);
@@ -38,20 +42,17 @@ record SandboxState(Map<Path, List<Object>> files, List<String> inherited, Strin
     for (ReusablePipe pipe : pipes) {
       files.put(pipe.path(), List.of(Files.getPosixFilePermissions(pipe.path())));
     }
-    String[] status = Files.readString(first.resolve("stat")).split(" ", -1);
+    String[] status = proc.read(first.resolve("stat")).split(" ", -1);
     return new SandboxState(
         files,
-        List.of(Files.readString(first.resolve("limits")), status[NICE], status[POLICY]),
-        Files.readString(first.resolve("net/dev")));
+        List.of(proc.read(first.resolve("limits")), status[NICE], status[POLICY]),
+        proc.read(first.resolve("net/dev")));
   }
 
   private static void add(Path file, Map<Path, List<Object>> files) throws IOException {
-    files.put(
-        file,
-        List.of(
-            Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS),
-            Libc.attributeBytes(file)));
-    if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+    int mode = (int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS);
+    files.put(file, List.of(mode, Libc.attributeBytes(file)));
+    if ((mode & S_IFMT) == S_IFDIR) {
       try (DirectoryStream<Path> folder = Files.newDirectoryStream(file)) {
         for (Iterator<Path> entries = folder.iterator();
             entries.hasNext() && files.size() < MAX_FILES; ) {

@@ -361,6 +361,11 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
+    public void park() {
+      pipeline.park();
+    }
+
+    @Override
     public void beginFile(String name) {
       output.beginFile(name);
       output.digest.ifPresent(digest -> digest.beginFile(name));

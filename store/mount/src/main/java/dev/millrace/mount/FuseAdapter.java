@@ -11,6 +11,7 @@ import static dev.millrace.mount.Errno.ESTALE;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.mount.FileTree.Handle;
 import java.nio.ByteBuffer;
@@ -90,17 +91,22 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public Set<Operation> supportedOperations() {
-    return EnumSet.complementOf(
-        EnumSet.of(
-            Operation.ACCESS,
-            Operation.DESTROY,
-            Operation.FSYNCDIR,
-            Operation.OPEN_DIR,
-            Operation.RELEASE_DIR,
-            Operation.GET_XATTR,
-            Operation.SET_XATTR,
-            Operation.LIST_XATTR,
-            Operation.REMOVE_XATTR));
+    Set<Operation> operations =
+        EnumSet.complementOf(
+            EnumSet.of(
+                Operation.ACCESS,
+                Operation.DESTROY,
+                Operation.FSYNCDIR,
+                Operation.OPEN_DIR,
+                Operation.RELEASE_DIR,
+                Operation.GET_XATTR,
+                Operation.SET_XATTR,
+                Operation.LIST_XATTR,
+                Operation.REMOVE_XATTR));
+    if (!writable) {
+      operations.remove(Operation.FLUSH); // saves a request at every close
+    }
+    return operations;
   }
 
   @Override

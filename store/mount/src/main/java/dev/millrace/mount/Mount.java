@@ -30,6 +30,9 @@ public final class Mount implements AutoCloseable {
     /// Commands of jobs read files that never change. Under root they run as another user, so the
     /// folder above the mount must keep all others out.
     COMMANDS("ro,kernel_cache,attr_timeout=60,entry_timeout=60"),
+    /// Like [#COMMANDS], for folders whose files are replaced between two commands. The kernel must
+    /// not serve one command the names or contents that it cached for another.
+    COMMANDS_UNCACHED("ro,attr_timeout=0,entry_timeout=0"),
 
     /// Commands keep their temporary files, with the same rule for the folder above. The kernel
     /// takes the names of a hard link for two files, so it must keep no attributes.
@@ -95,7 +98,7 @@ public final class Mount implements AutoCloseable {
     List<String> options = new ArrayList<>(FuseLibrary.threadOptions());
     options.add("fsname=millrace,subtype=" + MountPoint.SUBTYPE);
     options.add(use.options);
-    if ((use == Use.COMMANDS || use == Use.SCRATCH) && ProcessUser.isRoot()) {
+    if (use != Use.READING && use != Use.WRITING && ProcessUser.isRoot()) {
       options.add("allow_other");
     }
     return String.join(",", options);

@@ -69,6 +69,11 @@ final class OneInputContext implements TaskContext {
   }
 
   @Override
+  public void park() {
+    real.park();
+  }
+
+  @Override
   public JobId job() {
     return real.job();
   }

@@ -2,6 +2,7 @@ package dev.millrace.worker.executable;
 
 import dev.millrace.base.BlockInput;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
@@ -21,13 +22,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a program. Three threads copy its input, its output and its standard error. The
 /// task's own thread watches the run, so a cancelled task ends whatever the program does.
 final class ProgramRun {
   private static final int PIPE_BYTES = (int) (64 * ByteUnits.KIB);
-  private static final long LOOK_MILLIS = 20;
+  private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// These threads block in pipes, so they are platform threads. The worker's places bound their
   /// number.
@@ -74,7 +76,7 @@ final class ProgramRun {
   private volatile boolean delivering;
 
   private volatile boolean tooMuch;
-  private Runnable guard = () -> {};
+  private @Nullable Runnable guard;
 
   /// @param outputBytes that it may write
   ProgramRun(RunningProgram running, TaskContext context, long outputBytes) {
@@ -159,17 +161,17 @@ final class ProgramRun {
   }
 
   private void watch() {
-    try {
-      boolean ended = false;
-      while (!ended) {
-        context.check();
+    do {
+      context.check();
+      Check.that(!Thread.interrupted(), "a task was interrupted");
+      if (guard != null) {
         guard.run();
-        throwFailure();
-        ended = carried.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        LockSupport.parkNanos(GUARD_NANOS);
+      } else if (carried.getCount() > 0 && failure.get() == null) {
+        context.park();
       }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("bug: a task was interrupted", e);
-    }
+      throwFailure();
+    } while (carried.getCount() > 0);
   }
 
   private void throwFailure() {
@@ -184,6 +186,7 @@ final class ProgramRun {
   }
 
   private void carry(String name, Carrier carrier) {
+    Thread watcher = Thread.currentThread();
     CARRIERS.execute(() -> {
       try {
         carrier.run();
@@ -197,6 +200,9 @@ final class ProgramRun {
         running.kill();
       } finally {
         carried.countDown();
+        if (carried.getCount() == 0 || failure.get() != null) {
+          LockSupport.unpark(watcher);
+        }
       }
     });
   }

@@ -198,9 +198,8 @@ final class Shell {
       if (!hasNamespaces() && RealPaths.affects(request)) {
         context.add(RunNotes.REAL_PATHS, 1);
       }
-      // The folder with a run's own input can't be taken out of a sandbox again.
       RunningProgram running =
-          input.isPresent() || !context.inputGroup().isEmpty()
+          shown.isSingleUse()
               ? sandbox.start(request)
               : sandbox.start(request, context.job().toString());
       ended = new ProgramRun(running, context, limits.outputBytes()).run(feed, sink);

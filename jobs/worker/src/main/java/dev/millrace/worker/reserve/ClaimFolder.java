@@ -48,6 +48,10 @@ final class ClaimFolder {
     throw new IOException("no folder for reservations can be made in " + parents);
   }
 
+  ClaimWatcher watcher() {
+    return new ClaimWatcher(path);
+  }
+
   void add(ClaimFile file) throws IOException {
     Files.createFile(path.resolve(file.name()));
   }

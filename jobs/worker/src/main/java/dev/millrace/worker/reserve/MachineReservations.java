@@ -3,7 +3,6 @@ package dev.millrace.worker.reserve;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.Clock;
-import dev.millrace.base.Waits;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.task.ResourceClaim;
 import dev.millrace.model.task.Resources;
@@ -11,7 +10,6 @@ import dev.millrace.net.Registration;
 import dev.millrace.sandbox.MachineSize;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,7 +21,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /// time, at least one sees the other and steps back.
 public final class MachineReservations implements Reservations {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-  private static final Duration POLL = Duration.ofMillis(20);
 
   /// One part in this many of the memory is left to the system and the nodes.
   private static final int KEPT_PARTS = 10;
@@ -83,10 +80,10 @@ public final class MachineReservations implements Reservations {
       return () -> folder.remove(granted);
     }
     folder.add(waiting);
-    try {
+    try (ClaimWatcher watcher = folder.watcher()) {
       while (!(grantable(folder, waiting) && confirm(folder, granted))) {
         whileWaiting.run();
-        Waits.pause("room for a command", POLL);
+        watcher.await();
       }
       return () -> folder.remove(granted);
     } finally {

@@ -27,6 +27,6 @@ public interface Reservations {
   /// Waits until there is room, and keeps it until the result is closed.
   ///
   /// @param demand at most the capacity
-  /// @param whileWaiting called many times a second; it ends the wait by throwing
+  /// @param whileWaiting called at least twice a second; it ends the wait by throwing
   Registration reserve(Resources demand, Runnable whileWaiting) throws IOException;
 }

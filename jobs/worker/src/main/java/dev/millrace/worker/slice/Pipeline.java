@@ -5,7 +5,9 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.Priority;
 import dev.millrace.program.ExternalWork;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt of a task as it passes through the gate. It belongs to the thread that enters, which
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// enter … yieldIfDue … outside(…) … yieldIfDue … leave
 /// ```
 public final class Pipeline {
+  private static final long MIN_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_PARK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   final JobId job;
   final Priority priority;
 
@@ -33,6 +38,7 @@ public final class Pipeline {
   volatile int slot;
 
   private final SliceGate gate;
+  private volatile @Nullable Thread parked;
   private @Nullable Thread owner;
   private @Nullable ExternalWork externalWork;
   private OptionalLong threadCpuNanos = OptionalLong.empty();
@@ -68,6 +74,23 @@ public final class Pipeline {
         && gate.asksToGiveWay(this, takeCpuNanos())) {
       giveWay();
     }
+  }
+
+  /// Parks the thread until it should call [#yieldIfDue], or until the pipeline is abandoned. It
+  /// may return earlier.
+  public void park() {
+    parked = Thread.currentThread();
+    SliceQueue.Entry current = entry;
+    long nanos =
+        gate.contended() && current != null ? current.lookNanos() - gate.now() : MAX_PARK_NANOS;
+    if (!abandoned) {
+      LockSupport.parkNanos(Math.clamp(nanos, MIN_PARK_NANOS, MAX_PARK_NANOS));
+    }
+    parked = null;
+  }
+
+  void unpark() {
+    LockSupport.unpark(parked);
   }
 
   private void giveWay() {

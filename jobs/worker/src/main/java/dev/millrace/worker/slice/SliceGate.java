@@ -194,6 +194,7 @@ public final class SliceGate {
     lock.lock();
     try {
       pipeline.abandoned = true;
+      pipeline.unpark();
       pipeline.changed.signal();
     } finally {
       lock.unlock();
@@ -250,6 +251,9 @@ public final class SliceGate {
     }
     queue.plan(now);
     contended = queue.contended();
+    if (contended) {
+      pipelines.values().forEach(Pipeline::unpark);
+    }
   }
 
   /// Checks all that must hold.

@@ -33,6 +33,9 @@ public final class LazyMount implements AutoCloseable {
   private @Nullable Mount mount;
 
   @GuardedBy("this")
+  private int generation;
+
+  @GuardedBy("this")
   private long nextTryNanos = Clock.system().nanoTime();
 
   public LazyMount(FileTree tree, MountPoint point, Mount.Use use, Supplier<Owner> owner) {
@@ -58,6 +61,11 @@ public final class LazyMount implements AutoCloseable {
     return mounted() || (Clock.system().nanoTime() - nextTryNanos >= 0 && mount().isEmpty());
   }
 
+  /// The number of times that it has mounted.
+  synchronized int generation() {
+    return generation;
+  }
+
   /// Tries whether FUSE works, and returns the reason when it does not.
   synchronized Optional<MillraceException> test() {
     if (mounted()) {
@@ -78,6 +86,7 @@ public final class LazyMount implements AutoCloseable {
     close();
     try {
       mount = Mount.start(tree, point, use, owner, LazyMount::log);
+      generation++;
       outcomes.accept(Optional.empty());
       nextTryNanos = Clock.system().nanoTime();
       return Optional.empty();

@@ -2,6 +2,8 @@ package dev.millrace.worker.view;
 
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -64,12 +66,34 @@ final class PlacedView implements AutoCloseable {
     }
   }
 
+  /// Takes the files of a view without subfolders away, but keeps the folder for [#next].
+  ///
+  /// @return false if the folder can't be used again
+  boolean empty() {
+    boolean mounted = mount.hide(name);
+    view.close();
+    if (!copied) {
+      return mounted;
+    }
+    try {
+      for (String path : view.paths()) {
+        Files.delete(copy.resolve(path));
+      }
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Places another view in this folder, which must have been emptied.
+  PlacedView next(View other) {
+    return new PlacedView(other, name, mount, copy.resolveSibling(""));
+  }
+
   @Override
   public void close() {
     mount.hide(name);
     view.close();
-    if (copied) {
-      Folders.remove(copy);
-    }
+    Folders.remove(copy);
   }
 }

@@ -18,7 +18,18 @@ public final class RunFiles implements AutoCloseable {
   private final List<ReadOnlyFolder> folders = new ArrayList<>();
   private final Map<String, String> environment = new HashMap<>();
 
+  private boolean singleUse;
+
   public RunFiles() {}
+
+  void markSingleUse() {
+    singleUse = true;
+  }
+
+  /// Whether no later run gets the same folders, so that it's pointless to keep the sandbox.
+  public boolean isSingleUse() {
+    return singleUse;
+  }
 
   /// @param end runs when the run has ended, also when this call fails
   void add(PlacedView placed, String inside, TaskContext context, Runnable end) {

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -53,6 +54,11 @@ final class View implements FileTree, AutoCloseable {
     this.paths = new TreeSet<>(paths);
     this.finder = finder;
     this.cache = cache;
+  }
+
+  View(Map<String, StoredFile> files, BlockCache cache) {
+    this(files.keySet(), path -> Objects.requireNonNull(files.get(path)), cache);
+    given.putAll(files);
   }
 
   Collection<String> paths() {

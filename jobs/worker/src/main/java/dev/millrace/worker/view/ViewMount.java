@@ -13,36 +13,38 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// The one FUSE mount of a worker. Each [View] is a folder in it. Its root lists nothing, and a
-/// sandbox gets only the folders of its run. Thread-safe.
+/// A FUSE mount of a worker. Each [View] is a folder in it. Its root lists nothing, and a sandbox
+/// gets only the folders of its run. Thread-safe.
 final class ViewMount implements FileTree, AutoCloseable {
   private final MountPoint point;
   private final LazyMount mount;
   private final Map<String, View> views = new ConcurrentHashMap<>();
 
-  ViewMount(MountPoint point, Consumer<Optional<String>> outcomes) {
+  ViewMount(MountPoint point, Mount.Use use, Consumer<Optional<String>> outcomes) {
     this.point = point;
-    this.mount = new LazyMount(this, point, Mount.Use.COMMANDS, Owner::ofThisProcess, outcomes);
+    this.mount = new LazyMount(this, point, use, Owner::ofThisProcess, outcomes);
   }
 
   /// Shows a view until it is hidden. Mounts at the first call.
   ///
-  /// @param name never used before, because the kernel remembers what it has seen
+  /// @param name if the kernel caches this mount, a name that no other view has had
   /// @return its folder; absent when FUSE does not work
   Optional<Path> add(String name, View view) {
     if (!mount.ensure()) {
       return Optional.empty();
     }
     views.put(name, view);
-    return Optional.of(point.path().resolve(name));
+    // Sandboxes are reused by path, and one that shows an earlier mount can't read anything.
+    return Optional.of(point.path().resolve(name + "." + mount.generation()));
   }
 
   Optional<MillraceException> test() {
     return mount.test();
   }
 
-  void hide(String name) {
-    views.remove(name);
+  /// Returns whether the view was shown.
+  boolean hide(String name) {
+    return views.remove(name) != null;
   }
 
   @Override
@@ -61,7 +63,7 @@ final class ViewMount implements FileTree, AutoCloseable {
   }
 
   private View view(String path) {
-    View view = views.get(path.split("/", 2)[0]);
+    View view = views.get(path.split("[./]", 2)[0]);
     if (view == null) {
       throw Errno.ENOENT.refusal();
     }

@@ -9,6 +9,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.BucketTree;
+import dev.millrace.mount.Mount;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.program.Placeholder;
 import dev.millrace.program.StoredFile;
@@ -19,8 +20,10 @@ import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxReport.Property;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,32 +39,49 @@ import org.slf4j.LoggerFactory;
 /// Shows stored files to the commands of a worker. It changes nothing on the machine before its
 /// first use. Thread-safe. See decision 53.
 ///
-/// An input has a view for its one run. The files of `--with` have one view for their job, so that
-/// all runs share the kernel's cache, or the copy.
+/// An input has a view for its one run. Small inputs of a job take turns in the same folders, so
+/// that their runs can reuse sandboxes (decision 208). The files of `--with` have one view for
+/// their job, so that all runs share the kernel's cache, or the copy.
 public final class Views implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
   private static final String INPUT_FOLDER = "/input";
   private static final String WITH_FOLDER = "/with";
   private static final String COMPANION = "MILLRACE_COMPANION";
   private static final String MOUNT = "mount";
+  private static final String UNCACHED_MOUNT = "mount-uncached";
   private static final int NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
+
+  /// Above this size, an input gains more from the kernel's cache than from a reused sandbox.
+  private static final long SMALL_INPUT_BYTES = 8 * ByteUnits.MIB;
 
   /// Views of jobs without a run. The bound is for jobs whose end a failed balancer never told.
   private static final int MAX_IDLE = 8;
 
   /// What exists after the first use.
-  private record Place(Path folder, ViewMount mount, BlockCache cache, SecureRandom random) {}
+  private record Place(
+      Path folder, ViewMount mount, ViewMount uncached, BlockCache cache, SecureRandom random) {
+    PlacedView add(View view, ViewMount target) {
+      // No one can guess it, so a folder that an administrator shares does not reveal it.
+      byte[] name = new byte[NAME_BYTES];
+      random.nextBytes(name);
+      return new PlacedView(view, Text.hex(name), target, folder);
+    }
+  }
 
-  /// The view of one job. Its fields are guarded by the lock of [Views].
+  /// The views of one job. Its fields are guarded by the lock of [Views].
   private static final class OfJob {
-    final PlacedView placed;
+    final Deque<PlacedView> emptyInputs = new ArrayDeque<>();
+    @Nullable PlacedView with;
     int runs;
     boolean ended;
     boolean usedLately;
 
-    OfJob(PlacedView placed) {
-      this.placed = placed;
+    void close() {
+      emptyInputs.forEach(PlacedView::close);
+      if (with != null) {
+        with.close();
+      }
     }
   }
 
@@ -145,16 +166,55 @@ public final class Views implements AutoCloseable {
   }
 
   private void addInput(RunFiles files, InputFile file, TaskContext context) {
-    PlacedView placed = place(List.of(file.name()), _ -> file);
+
     files.set(Placeholder.VARIABLE, INPUT_FOLDER + "/" + file.name());
+    addInputs(files, Map.of(file.name(), file), context, file::close);
+  }
+
+  private void addInputs(
+      RunFiles files, Map<String, StoredFile> byName, TaskContext context, Runnable end) {
+    Place here = place();
+    View view = new View(byName, here.cache());
+    if (byName.values().stream().mapToLong(StoredFile::sizeBytes).sum() > SMALL_INPUT_BYTES) {
+      PlacedView placed = here.add(view, here.mount());
+      files.markSingleUse();
+      files.add(
+          placed,
+          INPUT_FOLDER,
+          context,
+          () -> {
+            placed.close();
+            end.run();
+          });
+      return;
+    }
+    OfJob job = beginRun(context.job());
+    PlacedView placed = takeFolder(job, view);
     files.add(
         placed,
         INPUT_FOLDER,
         context,
         () -> {
-          placed.close();
-          file.close();
+          returnFolder(job, placed);
+          end.run();
+          endRun(job);
         });
+  }
+
+  private synchronized PlacedView takeFolder(OfJob job, View view) {
+    return job.emptyInputs.isEmpty()
+        ? place().add(view, place().uncached())
+        : job.emptyInputs.pop().next(view);
+  }
+
+  private void returnFolder(OfJob job, PlacedView placed) {
+    if (placed.empty()) {
+      synchronized (this) {
+        job.emptyInputs.push(placed);
+      }
+    } else {
+      placed.close();
+    }
   }
 
   /// Shows an input beside its companions, also when it comes on standard input.
@@ -173,34 +233,32 @@ public final class Views implements AutoCloseable {
           i == 0 ? Placeholder.VARIABLE : COMPANION + (i == 1 ? "" : "_" + i),
           INPUT_FOLDER + "/" + name);
     }
-    PlacedView placed = place(byName.keySet(), name -> Objects.requireNonNull(byName.get(name)));
-    files.add(placed, INPUT_FOLDER, context, placed::close);
+    addInputs(files, byName, context, () -> {});
   }
 
   private void addWith(RunFiles files, WithPaths with, TaskContext context) {
     Function<String, StoredFile> finder =
         path -> context.openWith(Objects.requireNonNull(with.files().get(path)));
     OfJob job;
+    PlacedView placed;
     synchronized (this) {
-      job =
-          jobs.computeIfAbsent(context.job(), _ -> new OfJob(place(with.files().keySet(), finder)));
-      job.runs++;
-      job.ended = false;
+      var _ = place(); // fails before the run is counted
+      job = beginRun(context.job());
+      if (job.with == null) {
+        job.with = place(with.files().keySet(), finder);
+      }
+      placed = job.with;
     }
     // The newest attempt has the newest permit.
-    job.placed.view().findBy(finder);
+    placed.view().findBy(finder);
     files.set("MILLRACE_WITH", WITH_FOLDER);
-    files.add(job.placed, WITH_FOLDER, context, () -> endRun(job));
+    files.add(placed, WITH_FOLDER, context, () -> endRun(job));
   }
 
   private synchronized PlacedView place(
       Collection<String> paths, Function<String, StoredFile> finder) {
     Place here = place();
-    View view = new View(paths, finder, here.cache());
-    // No one can guess it, so a folder that an administrator shares does not reveal it.
-    byte[] name = new byte[NAME_BYTES];
-    here.random().nextBytes(name);
-    return new PlacedView(view, Text.hex(name), here.mount(), here.folder());
+    return here.add(new View(paths, finder, here.cache()), here.mount());
   }
 
   private synchronized Place place() {
@@ -208,8 +266,17 @@ public final class Views implements AutoCloseable {
     if (made == null) {
       remove(sandbox.viewFolder());
       Path folder = sandbox.viewFolder();
-      ViewMount mount = new ViewMount(new MountPoint(folder.resolve(MOUNT)), mountOutcomes);
-      made = new Place(folder, mount, new BlockCache(CACHE_BYTES), new SecureRandom());
+      made =
+          new Place(
+              folder,
+              new ViewMount(
+                  new MountPoint(folder.resolve(MOUNT)), Mount.Use.COMMANDS, mountOutcomes),
+              new ViewMount(
+                  new MountPoint(folder.resolve(UNCACHED_MOUNT)),
+                  Mount.Use.COMMANDS_UNCACHED,
+                  mountOutcomes),
+              new BlockCache(CACHE_BYTES),
+              new SecureRandom());
       place = made;
     }
     return made;
@@ -234,6 +301,13 @@ public final class Views implements AutoCloseable {
     dropUnused();
   }
 
+  private synchronized OfJob beginRun(JobId id) {
+    OfJob job = jobs.computeIfAbsent(id, _ -> new OfJob());
+    job.runs++;
+    job.ended = false;
+    return job;
+  }
+
   private void endRun(OfJob job) {
     synchronized (this) {
       job.runs--;
@@ -254,7 +328,7 @@ public final class Views implements AutoCloseable {
       }
       jobs.values().removeAll(dropped);
     }
-    dropped.forEach(job -> job.placed.close());
+    dropped.forEach(OfJob::close);
   }
 
   /// Mounts once, for `doctor`.
@@ -288,9 +362,10 @@ public final class Views implements AutoCloseable {
   }
 
   private static void remove(Path folder) {
-    MountPoint point = new MountPoint(folder.resolve(MOUNT));
-    point.removeDeadMount();
-    if (!point.mounted()) {
+    List<MountPoint> points =
+        Stream.of(MOUNT, UNCACHED_MOUNT).map(folder::resolve).map(MountPoint::new).toList();
+    points.forEach(MountPoint::removeDeadMount);
+    if (points.stream().noneMatch(MountPoint::mounted)) {
       Folders.remove(folder);
     }
   }
@@ -298,10 +373,11 @@ public final class Views implements AutoCloseable {
   /// No run may be under way.
   @Override
   public synchronized void close() {
-    jobs.values().forEach(job -> job.placed.close());
+    jobs.values().forEach(OfJob::close);
     jobs.clear();
     if (place != null) {
       place.mount().close();
+      place.uncached().close();
       remove(place.folder());
       place = null;
     }

@@ -72,6 +72,24 @@ final class MachineReservationsTest {
   }
 
   @Test
+  void aLongWaitEndsWhenTheRoomIsFreed() throws IOException {
+    var first = worker().reserve(LARGE, () -> {});
+    var waits = new AtomicInteger();
+    try (var _ =
+        worker()
+            .reserve(
+                LARGE,
+                () -> {
+                  if (waits.incrementAndGet() == 12) {
+                    first.close();
+                  }
+                })) {
+      assertThat(waits).hasValue(12);
+    }
+    assertThat(hasRoom()).isTrue();
+  }
+
+  @Test
   void theClaimOfAKilledProcessIsVoid() throws Exception {
     Process other = new ProcessBuilder("cat").start();
     try {

@@ -97,6 +97,31 @@ final class SliceGateTest {
     assertThat(waits.get()).isTrue();
   }
 
+  /// Without a wake-up, each round would wait for the fallback, and the test would hang.
+  @Test
+  void aParkedPipelineWakesWhenItIsAbandonedOrAnotherWantsItsSlot() throws Exception {
+    for (int i = 0; i < 40; i++) {
+      Pipeline parked = pipeline(1);
+      FutureTask<Boolean> woken =
+          start(() -> {
+            parked.enter();
+            parked.park();
+            parked.leave();
+          });
+      while (threads.getLast().getState() != Thread.State.TIMED_WAITING && !woken.isDone()) {
+        Thread.onSpinWait();
+      }
+      if (i % 2 == 0) {
+        parked.abandon();
+      } else {
+        Pipeline other = pipeline(2);
+        other.enter();
+        other.leave();
+      }
+      assertThat(woken.get()).isTrue();
+    }
+  }
+
   @Test
   void yieldingDoesNothingWhileNoOneWaits() {
     Pipeline only = enteredLarge(1);

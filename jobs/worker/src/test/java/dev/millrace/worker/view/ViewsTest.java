@@ -38,8 +38,11 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -66,6 +69,8 @@ final class ViewsTest {
   private Views views;
   private volatile Optional<String> refusal = Optional.empty();
   private long job;
+  private String name = "";
+  private volatile int shift;
   private volatile boolean damaged;
 
   @BeforeAll
@@ -82,10 +87,12 @@ final class ViewsTest {
     fetchedBytes.set(0);
     damaged = false;
     job++;
+    name = "it's a.bin";
+    shift = 0;
   }
 
   @AfterAll
-  void close() {
+  void close() { views.close();
     assertThat(views.test().holds()).isTrue();
     Path folder = sandbox.viewFolder();
     views.close();
@@ -98,6 +105,7 @@ final class ViewsTest {
     assertThat(views.test().holds()).isTrue();
     if (!fuse) {
       Files.createFile(sandbox.viewFolder().resolve("mount/in-the-way"));
+      Files.createDirectories(sandbox.viewFolder().resolve("mount-uncached/in-the-way"));
       assertThat(views.test().holds()).isFalse();
       assertThat(views.test().needed()).isFalse();
       assertThat(views.test().detail()).contains("copy whole files to scratch");
@@ -113,7 +121,7 @@ final class ViewsTest {
     fetchedBytes.addAndGet(length);
     byte[] bytes = new byte[length];
     for (int i = 0; i < length; i++) {
-      bytes[i] = (byte) ('a' + (offset + i) % 26);
+      bytes[i] = (byte) ('a' + (shift + offset + i) % 26);
     }
     return bytes;
   }
@@ -122,7 +130,7 @@ final class ViewsTest {
     private final Segment whole;
 
     Input(long sizeBytes) {
-      this.whole = new Segment(0, "mr://lab/raw/it's a.bin", 0, sizeBytes);
+      this.whole = new Segment(0, "mr://lab/raw/" + name, 0, sizeBytes);
     }
 
     @Override
@@ -212,6 +220,32 @@ final class ViewsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void runsThatReuseASandboxSeeOnlyTheirOwnInput(boolean fuse) throws IOException {
+    useFuse(fuse);
+    String command =
+        """
+        for f in /input/{0,1,2}; do if [ -e $f ]; then stat -c '%n %s' $f; fi; done
+        ls /input; cat {}; echo " $$"
+        """;
+    var random = new Random(Long.getLong("millrace.seed", 1));
+    Set<String> processIds = new HashSet<>();
+    for (int i = 0; i < 40; i++) {
+      name = Integer.toString(random.nextInt(3));
+      shift = i;
+      int size = List.of(0, 7, 7, 4096, 200_000).get(random.nextInt(5));
+      String expected =
+          "/input/%s %d\n%s\n%s ".formatted(name, size, name, new String(bytes(0, size), UTF_8));
+      String output = run(command, size);
+      assertThat(output).startsWith(expected);
+      processIds.add(output.substring(expected.length()));
+    }
+    assertThat(processIds)
+        .as("a new sandbox starts with the same process id")
+        .hasSizeGreaterThan(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void aCommandSeesItsFilesAndCannotChangeThem(boolean fuse) throws IOException {
     useFuse(fuse);
     String command =
@@ -263,7 +297,8 @@ final class ViewsTest {
 
     views.endJob(new Context().job());
     try (Stream<Path> left = Files.list(sandbox.viewFolder())) {
-      assertThat(left.map(Path::getFileName)).containsExactly(Path.of("mount"));
+      assertThat(left.map(Path::getFileName))
+          .containsOnly(Path.of("mount"), Path.of("mount-uncached"));
     }
   }
 
@@ -291,9 +326,11 @@ final class ViewsTest {
     useFuse(false);
     run("cat /with/lab/a", 0, "a");
     views.removeIdle();
-    assertThat(sandbox.viewFolder().toFile().list()).hasSize(2);
+    assertThat(sandbox.viewFolder().toFile().list())
+        .as("two mount points, /input and /with")
+        .hasSize(4);
     views.removeIdle();
-    assertThat(sandbox.viewFolder().toFile().list()).containsExactly("mount");
+    assertThat(sandbox.viewFolder().toFile().list()).containsOnly("mount", "mount-uncached");
     views.close();
   }
 }

@@ -1,0 +1,65 @@
+package dev.millrace.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Reads small files in `/proc` and in cgroups again and again. It keeps them open, because opening
+/// costs several times as much as reading. Thread-safe.
+final class KernelFiles implements Closeable {
+  @GuardedBy("this")
+  private final Map<Path, RandomAccessFile> open = new HashMap<>();
+
+  @GuardedBy("this")
+  private final byte[] buffer = new byte[4096];
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  /// The current text of a file, up to 4 KiB.
+  synchronized String read(Path path) throws IOException {
+    if (closed) {
+      return Files.readString(path);
+    }
+    RandomAccessFile file = open.get(path);
+    if (file == null) {
+      // house: an interrupt would close a channel
+      file = new RandomAccessFile(path.toFile(), "r");
+      open.put(path, file);
+    }
+    file.seek(0);
+    return new String(buffer, 0, Math.max(0, file.read(buffer)), UTF_8);
+  }
+
+  /// Like [ControlFiles#number(Path)].
+  long number(Path path) {
+    return ControlFiles.parse(readOrEmpty(path).strip());
+  }
+
+  /// Like [ControlFiles#number(Path, String)].
+  long number(Path path, String name) {
+    return ControlFiles.parse(readOrEmpty(path), name);
+  }
+
+  private String readOrEmpty(Path path) {
+    try {
+      return read(path);
+    } catch (IOException _) {
+      return ""; // the group is gone, or this kernel has no such file
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    open.values().forEach(Undo::closeQuietly);
+    open.clear();
+  }
+}
