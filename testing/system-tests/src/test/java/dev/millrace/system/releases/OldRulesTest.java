@@ -1,5 +1,7 @@
 package dev.millrace.system.releases;
 
+import org.junit.jupiter.params.provider.CsvSource;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +12,7 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobState;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
@@ -30,8 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// An analysis rule of an earlier release recomputes its results. `homes/rules/make` writes the
-/// homes.
+/// The rules of an earlier release recompute their results. `homes/rules/make` writes the homes.
 @Tag("slow")
 @Timeout(300)
 final class OldRulesTest {
@@ -62,7 +64,7 @@ final class OldRulesTest {
               Files.PutRequest.of(WARD, new ObjectKey("in/z-new.csv")),
               file(node, "in/quiet-1.csv").stream(0));
       node.call(RuleOperations.RESUME_RULE, BEDS);
-      List<JobId> jobs = settle(node);
+      List<JobId> jobs = settle(node, BEDS);
       assertThat(jobs).hasSize(13);
       assertThat(node.jobs().progress(jobs.getFirst()).job().spec().outputKey().value())
           .isEqualTo("out/z-new");
@@ -77,16 +79,33 @@ final class OldRulesTest {
               new FileAnalyses(node.catalog()), _ -> Optional.of(RuleOperations.FindingDetail.LINK))
           .send("test", Set.of("test"), (_, text, _) -> messages.add(text));
       assertThat(messages).hasSize(2);
-      assertThat(settle(node)).isEmpty();
+      assertThat(settle(node, BEDS)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"each, each/same.csv", "summary, summary/summary.csv"})
+  @Tag("needs:sandbox")
+  void aQueryRuleRecomputesItsResultOnce(String name, String output) throws IOException {
+    var rule = new RuleOperations.RuleName(name);
+    try (EmbeddedNode node = EmbeddedNode.open(new OldHome("rules/0.5.0").unpack(work))) {
+      ObjectRef old = file(node, output).ref();
+node.call(RuleOperations.RESUME_RULE, rule);
+settle(node, rule);
+ObjectRef recomputed = file(node, output).ref();
+assertThat(recomputed).isNotEqualTo(old);
+assertThat(file(node, output).stream(0)).hasContent("n\n40");
+settle(node, rule);
+assertThat(file(node, output).ref()).isEqualTo(recomputed);
     }
   }
 
   /// Runs the rule until it is idle, and returns its jobs in the order of their start.
-  private static List<JobId> settle(EmbeddedNode node) {
+  private static List<JobId> settle(EmbeddedNode node, RuleOperations.RuleName rule) {
     Set<JobId> jobs = new LinkedHashSet<>();
-    while (node.call(RuleOperations.ADVANCE_RULE, BEDS).state()
+    while (node.call(RuleOperations.ADVANCE_RULE, rule).state()
         == RuleOperations.RuleState.WORKING) {
-      for (JobId job : node.call(RuleOperations.GET_RULE, BEDS).jobs()) {
+      for (JobId job : node.call(RuleOperations.GET_RULE, rule).jobs()) {
         jobs.add(job);
         var progress = node.jobs().progress(job);
         while (!progress.job().state().ended()) {
