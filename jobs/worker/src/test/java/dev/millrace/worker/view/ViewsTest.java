@@ -92,7 +92,8 @@ final class ViewsTest {
   }
 
   @AfterAll
-  void close() { views.close();
+  void close() {
+    views.close();
     assertThat(views.test().holds()).isTrue();
     Path folder = sandbox.viewFolder();
     views.close();

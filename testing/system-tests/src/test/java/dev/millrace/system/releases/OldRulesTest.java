@@ -1,7 +1,5 @@
 package dev.millrace.system.releases;
 
-import org.junit.jupiter.params.provider.CsvSource;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +10,6 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
-import dev.millrace.model.JobState;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
@@ -31,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The rules of an earlier release recompute their results. `homes/rules/make` writes the homes.
@@ -90,13 +88,13 @@ final class OldRulesTest {
     var rule = new RuleOperations.RuleName(name);
     try (EmbeddedNode node = EmbeddedNode.open(new OldHome("rules/0.5.0").unpack(work))) {
       ObjectRef old = file(node, output).ref();
-node.call(RuleOperations.RESUME_RULE, rule);
-settle(node, rule);
-ObjectRef recomputed = file(node, output).ref();
-assertThat(recomputed).isNotEqualTo(old);
-assertThat(file(node, output).stream(0)).hasContent("n\n40");
-settle(node, rule);
-assertThat(file(node, output).ref()).isEqualTo(recomputed);
+      node.call(RuleOperations.RESUME_RULE, rule);
+      settle(node, rule);
+      ObjectRef recomputed = file(node, output).ref();
+      assertThat(recomputed).isNotEqualTo(old);
+      assertThat(file(node, output).stream(0)).hasContent("n\n40");
+      settle(node, rule);
+      assertThat(file(node, output).ref()).isEqualTo(recomputed);
     }
   }
 
