@@ -111,6 +111,7 @@ final class LocalAttempt implements Runnable {
   ///
   /// @param computesHere false if it only relays the task to another machine
   Optional<RunningTask> running(LogRequest logs, boolean computesHere) {
+    meter.tick();
     if (!meter.hasStarted()) {
       return Optional.empty();
     }
@@ -122,7 +123,7 @@ final class LocalAttempt implements Runnable {
             parts.node(),
             log.input(),
             meter.elapsedMillis(),
-            meter.load().filter(_ -> computesHere),
+            computesHere ? meter.load() : Optional.empty(),
             log.read(logs.offsets().getOrDefault(order.attempt(), 0L), logs.maxBytes())));
   }
 
@@ -363,6 +364,7 @@ final class LocalAttempt implements Runnable {
     @Override
     public void park() {
       pipeline.park();
+      meter.tick();
     }
 
     @Override

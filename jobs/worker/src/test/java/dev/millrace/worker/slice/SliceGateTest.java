@@ -100,7 +100,7 @@ final class SliceGateTest {
   /// Without a wake-up, each round would wait for the fallback, and the test would hang.
   @Test
   void aParkedPipelineWakesWhenItIsAbandonedOrAnotherWantsItsSlot() throws Exception {
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < 60; i++) {
       Pipeline parked = pipeline(1);
       FutureTask<Boolean> woken =
           start(() -> {
