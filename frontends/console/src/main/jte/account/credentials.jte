@@ -3,7 +3,7 @@
 @param String kind
 @param String url = "/account"
 <div class="scroll" tabindex="0" role="group" aria-label="List of ${kind}s">
-  <table class="table">
+  <table class="table table--stacked">
     <thead>
       <tr><th scope="col">Name</th><th scope="col">Address</th><th scope="col">Created</th><th scope="col">Expires</th><th scope="col"><span class="sr-only">Action</span></th></tr>
     </thead>
@@ -13,8 +13,8 @@
         <tr>
           <th scope="row">${name}@if(credential.limit().isPresent())<br><span class="muted">Restricted to: ${request.formats().name(credential.limit().get().text())}</span>@endif</th>
           <td>${credential.address()}</td>
-          <td>${request.formats().time(credential.createdMillis())}</td>
-          <td>${credential.expiresMillis().map(request.formats()::time).orElse("Never")}</td>
+          <td data-label="Created">${request.formats().time(credential.createdMillis())}</td>
+          <td data-label="Expires">${credential.expiresMillis().map(request.formats()::time).orElse("Never")}</td>
           <td class="num">
             @if(credential.current())
               <span class="badge badge--live">Current</span>

@@ -5,7 +5,9 @@
 @param String url
 <section class="card" aria-labelledby="policies">
   <div class="card__head"><h2 id="policies">Policies</h2><button class="button push" type="button" hx-get="${url}/attach">@template.frame.icon("plus")Attach policy</button></div>
-  @if(!policies.isEmpty())
+  @if(policies.isEmpty())
+    <p class="card--padded muted">No policies are attached.</p>
+  @else
     <div class="scroll" tabindex="0" role="group" aria-label="Policies">
       <table class="table">
         <thead>

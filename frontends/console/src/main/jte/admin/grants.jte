@@ -9,7 +9,7 @@
     <p class="card--padded muted">No permissions on any bucket or folder.</p>
   @else
     <div class="scroll" tabindex="0" role="group" aria-label="Permissions">
-      <table class="table">
+      <table class="table table--stacked">
         <thead>
           <tr><th scope="col">Bucket or folder</th><th scope="col">Permissions</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
         </thead>

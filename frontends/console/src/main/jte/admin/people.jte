@@ -16,7 +16,7 @@
   <section class="card" aria-labelledby="accounts">
     <div class="card__head"><h2 id="accounts">Accounts</h2></div>
     <div class="scroll" tabindex="0" role="group" aria-label="Accounts">
-      <table class="table">
+      <table class="table table--stacked">
         <thead>
           <tr><th scope="col">Name</th><th scope="col">Role</th><th scope="col">Groups</th><th scope="col">Last signed in</th></tr>
         </thead>
@@ -25,8 +25,8 @@
             <tr>
               <th scope="row"><a href="${PeoplePages.url(user.name())}">${user.name()}</a>@if(!user.enabled()) <span class="badge badge--warn">Disabled</span>@elseif(!user.active()) <span class="badge badge--warn">Suspended</span>@endif@if(user.external().isPresent()) <span class="badge">Company</span>@endif@if(user.fullName().isPresent())<br><span class="muted small">${user.fullName().get()}</span>@endif</th>
               <td>${user.role() == Role.ADMINISTRATOR ? "Administrator" : user.mayRunCommands() ? "User, can run commands" : "User"}</td>
-              <td>${String.join(", ", user.groups())}</td>
-              <td>${user.signedInMillis().map(formats::time).orElse("Never")}</td>
+              <td data-label="Groups">${String.join(", ", user.groups())}</td>
+              <td data-label="Last signed in">${user.signedInMillis().map(formats::time).orElse("Never")}</td>
             </tr>
           @endfor
         </tbody>
@@ -39,7 +39,7 @@
       <p class="card--padded muted">A group gives the same permissions to several people, such as all the nurses on a ward.</p>
     @else
       <div class="scroll" tabindex="0" role="group" aria-label="Groups">
-        <table class="table">
+        <table class="table table--stacked">
           <thead>
             <tr><th scope="col">Name</th><th scope="col">Members</th><th scope="col">Has access to</th></tr>
           </thead>
@@ -47,8 +47,8 @@
             @for(var group : view.groups())
               <tr>
                 <th scope="row"><a href="${GroupPages.url(group.name())}">${group.name()}</a></th>
-                <td>${formats.number(group.members().size())}</td>
-                <td>${formats.name(String.join(", ", group.grants().stream().map(grant -> grant.place()).toList()))}</td>
+                <td data-label="Members">${formats.number(group.members().size())}</td>
+                <td data-label="Has access to">${formats.name(String.join(", ", group.grants().stream().map(grant -> grant.place()).toList()))}</td>
               </tr>
             @endfor
           </tbody>

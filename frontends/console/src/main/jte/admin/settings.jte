@@ -13,7 +13,7 @@
   <section class="card" aria-labelledby="buckets">
     <div class="card__head"><h2 id="buckets">Buckets</h2></div>
     <div class="scroll" tabindex="0" role="group" aria-label="Buckets">
-      <table class="table">
+      <table class="table table--stacked">
         <thead>
           <tr><th scope="col">Name</th><th scope="col">Copies</th><th scope="col">Keep files</th><th scope="col">Keep old versions</th><th scope="col">Usage</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
         </thead>
@@ -27,10 +27,10 @@
               @if(policy instanceof StoragePolicy.Erasure)
                 <td>${policy.members()} shards: <br><span class="muted small">it ${PolicyAdvice.describe(policy)}</span></td>
               @else
-                <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? " (automatic)" : ""}</td>
+                <td data-label="Copies">${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? " (automatic)" : ""}</td>
               @endif
-              <td>@for(var line : entry.files())<div>${line}</div> @endfor</td>
-              <td>@for(var line : entry.oldVersions())<div>${line}</div> @endfor</td>
+              <td data-label="Keep files">@for(var line : entry.files())<div>${line}</div> @endfor</td>
+              <td data-label="Keep old versions">@for(var line : entry.oldVersions())<div>${line}</div> @endfor</td>
               <td>@template.files.bucketUse(formats = request.formats(), usage = usages.get(entry.bucket().name()))</td>
               <td class="num">
                 @if(view.domains().isPresent())

@@ -38,7 +38,7 @@
     @template.files.listing(request = request, view = view)
     @if(writes)
       <div data-upload-bucket="${folder.bucket().value()}" data-upload-folder="${Url.encode(folder.prefix())}">
-        <label class="dropzone">@template.frame.icon("upload")<span>Drop files or folders here, or <b>choose files</b></span><input class="sr-only" id="choose-files" type="file" multiple></label>
+        <label class="dropzone" hidden="${view.deleted()}">@template.frame.icon("upload")<span>Drop files or folders here, or <b>choose files</b></span><input class="sr-only" id="choose-files" type="file" multiple></label>
         <input id="choose-folder" type="file" webkitdirectory hidden>
       </div>
     @endif

@@ -5,7 +5,7 @@
   <span class="notice__mark">@template.frame.icon("error")</span>
   <div class="notice__text">
     @template.frame.problem(request = request, view = view)
-    <div class="row"><a class="button" href="/">Go to Overview</a></div>
+    @if(view.buttons().isEmpty())<div class="row"><a class="button" href="/">Go to Overview</a></div>@endif
   </div>
 </div>
 `;}

@@ -28,14 +28,14 @@
       <div class="card scroll" tabindex="0" role="group" aria-label="Files">
         <table class="table table--dense">
           <thead>
-            <tr><th scope="col">Name</th><th class="num" scope="col">Size</th></tr>
+            <tr><th scope="col">Name</th><th class="num wide-only" scope="col">Size</th></tr>
           </thead>
           <tbody>
             @for(String folder : Names.sorted(listing.folders(), it -> it))
-              <tr><th scope="row"><a class="file file--folder" href="${view.pageOf(folder)}">@template.frame.icon("folder")<span>${formats.name(Shared.nameOf(folder))}</span></a></th><td></td></tr>
+              <tr><th scope="row"><a class="file file--folder" href="${view.pageOf(folder)}">@template.frame.icon("folder")<span>${formats.name(Shared.nameOf(folder))}</span></a></th><td class="wide-only"></td></tr>
             @endfor
             @for(var file : Names.sorted(listing.files(), it -> it.path()))
-              <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(Shared.nameOf(file.path()))}</span></a></th><td class="num">${formats.size(file.sizeBytes())}</td></tr>
+              <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(Shared.nameOf(file.path()))}<small aria-hidden="true">${formats.size(file.sizeBytes())}</small></span></a></th><td class="num wide-only">${formats.size(file.sizeBytes())}</td></tr>
             @endfor
           </tbody>
         </table>

@@ -150,7 +150,7 @@ class ConsoleJobsTest {
     console.put("ada", "in.txt", "x\n");
     int before = console.node().jobs().list().size();
 
-    assertThat(refusal("program", "count")).contains("Input: none given");
+    assertThat(refusal("program", "count")).contains("Select at least one input");
     assertThat(refusal("program", "count", "path", "ada/gone")).contains("gone");
     assertThat(refusal("program", "count", "path", "ada/in.txt", "output", "ada/in.txt"))
         .contains("also the input");
@@ -387,10 +387,10 @@ class ConsoleJobsTest {
     console.put("admin", "words.txt", "x\n");
     String noted = run(admin, "program", "--exec", "command", "cat > a", "path", "admin/words.txt");
     assertThat(admin.get(noted).one("#job-status").text())
-        .contains("unless you choose “The result is the files");
+        .contains("unless you choose “Collect files");
     String failed = run(admin, "program", "--exec", "command", "grep y", "path", "admin/words.txt");
     assertThat(admin.get(failed).one("#failures").text())
-        .contains("write 0,1 under “Exit statuses")
+        .contains("enter 0,1 under “Success exit codes")
         .doesNotContain("--");
     console.put("ada", "in.txt", "x\n");
     assertThat(refusal("program", "decompress", "unpack", "on", "path", "ada/in.txt"))

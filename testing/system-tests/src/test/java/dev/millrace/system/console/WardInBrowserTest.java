@@ -67,7 +67,7 @@ final class WardInBrowserTest extends AbstractConsoleTest {
             "the message",
             () ->
                 chat.values("text").stream()
-                    .filter(it -> it.contains("needs a look"))
+                    .filter(it -> it.contains("needs review"))
                     .findAny()
                     .orElse(""),
             it -> !it.isEmpty());
