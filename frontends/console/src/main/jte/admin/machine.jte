@@ -37,7 +37,7 @@
       <h3>Disk space</h3>
       @for(var disk : machine.disks())
         <div class="machine__space">
-          <p><span><b>${formats.size(disk.freeBytes())}</b> free of ${formats.size(disk.capacityBytes())}${disk.writable() ? "" : ", not accepting files"}</span></p>
+          <p><span><b>${formats.size(disk.freeBytes())}</b> free<br>of ${formats.size(disk.capacityBytes())}${disk.writable() ? "" : ", not accepting files"}</span></p>
           <meter aria-label="Space used at ${disk.path()}" title="${disk.path()}" max="100" high="85" optimum="0" value="${100 - 100 * disk.freeBytes() / Math.max(1, disk.capacityBytes())}"></meter>
         </div>
       @endfor

@@ -30,7 +30,7 @@ final class ConsoleMachinesTest {
       assertThat(
               Await.until("a sample", () -> admin.get(live).text(), it -> !it.contains("No data")))
           .contains("1 machine online", "Running tasks 0", "/s write", "/s in")
-          .containsPattern("CPU \\d+% Memory [\\d.]+ .iB of");
+          .containsPattern("CPU \\d+% Memory [\\d.]+ .iB \\(\\d+%");
       assertThat(admin.get(live + "/history?seconds=60").body()).contains("\"cpuPercent\"");
       assertThat(admin.get("/api/v1/resources?historySeconds=-1").status()).isEqualTo(400);
       String table = admin.get(live).one("[id^=table-]").attr("hx-get");

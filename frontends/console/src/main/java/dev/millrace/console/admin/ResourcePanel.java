@@ -29,8 +29,9 @@ public enum ResourcePanel {
       case MEMORY ->
           List.of(
               formats.size(sample.memoryUsedBytes())
-                  + " of "
-                  + formats.size(sample.memoryTotalBytes()));
+                  + " (%s%%)"
+                      .formatted(
+                          100 * sample.memoryUsedBytes() / Math.max(1, sample.memoryTotalBytes())));
       case DISK ->
           List.of(
               formats.size(sample.disk().inBytesPerSecond()) + "/s read",

@@ -187,6 +187,7 @@ async function update() {
 }
 
 on("change", "#resource-range", () => void update());
+matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => void update());
 for (const type of ["resize", "visibilitychange", "htmx:afterSettle", "htmx:historyRestore"]) {
   window.addEventListener(type, () => void update());
 }
