@@ -284,7 +284,7 @@ final class ClusterNode implements AutoCloseable {
     return () ->
         membership().awaitOpen(Duration.ZERO) && check.current().atLeast(Availability.CATALOG)
             ? Optional.empty()
-            : Optional.of("it does not reach a leading master");
+            : Optional.of("it can't reach the leader");
   }
 
   private <T> T atLeader(Function<MasterRole, Optional<T>> duty) {
@@ -292,7 +292,8 @@ final class ClusterNode implements AutoCloseable {
         .flatMap(duty)
         .orElseThrow(() ->
             new MillraceException(
-                ErrorCode.NOT_LEADER, "node: it is not the leading master: ask that one"));
+                ErrorCode.NOT_LEADER,
+                "node: it is not the leading master: send the request to the leader"));
   }
 
   /// The gateway ends first, then the balancer and the master, while the parts that they use still

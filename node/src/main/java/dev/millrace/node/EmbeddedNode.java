@@ -193,7 +193,7 @@ public final class EmbeddedNode implements Millrace {
     if (disks.usage().chunks() > 0 && CatalogFolder.isMissingOrEmpty(home.catalog())) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,
-          "catalog %s: it is missing, and the volumes are not empty: put it back, or restore it with 'millrace catalog restore' or 'millrace catalog rebuild'"
+          "catalog %s: it is missing, but the disks contain data: put it back, or restore it with 'millrace catalog restore' or 'millrace catalog rebuild'"
               .formatted(home.catalog()));
     }
   }

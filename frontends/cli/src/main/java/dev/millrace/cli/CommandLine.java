@@ -63,14 +63,18 @@ public final class CommandLine {
     } catch (OutOfMemoryError e) {
       Session.complain(
           terminal,
-          "limits: %s: raise the limits of this user (ulimit -u, ulimit -v), or -Xmx in MILLRACE_JAVA_OPTS"
+          "limits: %s: raise this user's limits (ulimit -u, ulimit -v), or -Xmx in MILLRACE_JAVA_OPTS"
               .formatted(e.getMessage()));
       trace(e, terminal);
       return ExitStatus.FAILED;
     } catch (RuntimeException | Error e) {
       Session.complain(
           terminal,
-          "internal error: " + e + ": please report it with the output of " + DEBUG + "=1");
+          "internal error: "
+              + e
+              + ": please run the command again with "
+              + DEBUG
+              + "=1 and report the output");
       trace(e, terminal);
       return ExitStatus.FAILED;
     }
@@ -106,7 +110,7 @@ public final class CommandLine {
   private static void run(Command command, Arguments arguments, Session session) {
     try {
       for (String option : arguments.ignoredOptions()) {
-        session.remark(option + " has no effect with this action, and is ignored: see --help");
+        session.remark(option + " has no effect with this action and was ignored: see --help");
       }
       command.run(arguments, session);
     } catch (MillraceException e) {

@@ -485,7 +485,7 @@ final class PopularFilesTest {
       if (Arrays.equals(kept, BYTES)) {
         assertThat(get(url)).contains("resuming after 4.77 MiB", "0 B through the gateway");
       } else {
-        assertThat(run(1, "get", url, "-o", "got")).contains("were damaged");
+        assertThat(run(1, "get", url, "-o", "got")).contains("was damaged");
         assertThat(get(url)).doesNotContain("resuming");
       }
     }
@@ -513,7 +513,7 @@ final class PopularFilesTest {
     assertThat(temp.resolve("empty")).isEmptyFile();
     assertThat(temp.resolve("d.zip")).content(ISO_8859_1).startsWith("PK").contains("small");
     assertThat(run(2, "get", "http://127.0.0.1:" + port + "/files/lab"))
-        .contains("not one share link");
+        .contains("expected one share link");
     assertThat(run(2, "get", url, "--range", "1-2")).contains("does not work with a URL");
   }
 }

@@ -126,8 +126,8 @@ final class RowsTest {
         "a/1 | --env a=2 | 1 | both --env and --rows set it",
         "a/1 | --unpack | 1 | its tasks have no input",
         "a/1 | --split lines | 2 | inputs are not split when you use --rows",
-        "a/1 | bad.csv | 2 | the rows are the inputs",
-        "a/1 | -o bad.csv | 2 | is input and output"
+        "a/1 | bad.csv | 2 | can't be combined with input files",
+        "a/1 | -o bad.csv | 2 | is both an input and the output"
       })
   void whatIsWrongIsRefused(String table, String options, int status, String message)
       throws IOException {

@@ -219,7 +219,7 @@ final class RecoveryTest {
   void aHomeThatLostItsCatalogDoesNotStartEmpty() throws IOException {
     remove(home.resolve("catalog"));
     assertThat(failureOf(() -> EmbeddedNode.open(home)))
-        .hasMessageContaining("it is missing, and the volumes are not empty")
+        .hasMessageContaining("it is missing, but the disks contain data")
         .hasMessageContaining("millrace catalog restore")
         .extracting(e -> e.code())
         .isEqualTo(ErrorCode.CORRUPT_CATALOG);

@@ -117,7 +117,7 @@ public final class RunCommand implements Command {
     InstructionInfo instruction = jobs.instruction(words.getFirst());
     RunArguments sorted = ProgramArguments.sort(words.subList(1, words.size()), instruction);
     if (sorted.inputs().isEmpty()) {
-      throw noInput("; 'millrace run " + instruction.name() + " --help' explains the program");
+      throw noInput("; see 'millrace run " + instruction.name() + " --help'");
     }
     Arguments all = arguments.with(sorted.flags(), sorted.values());
     var running =
@@ -301,7 +301,7 @@ public final class RunCommand implements Command {
 
   private static UsageException noInput(String more) {
     return new UsageException(
-        "no input given: name files, mr://BUCKET/KEY, or - for standard input" + more);
+        "no input given: specify files, mr://BUCKET/KEY, or - for standard input" + more);
   }
 
   private static void check(Running running, Session session) {
@@ -311,7 +311,7 @@ public final class RunCommand implements Command {
     }
     if (!running.inputs().isEmpty() && running.rows().isPresent()) {
       throw new UsageException(
-          "--rows: the rows are the inputs: leave out '%s', or show it to each run with --with or --ship"
+          "--rows: it can't be combined with input files: remove '%s', or make it available to each task with --with or --ship"
               .formatted(Text.printable(running.inputs().getFirst())));
     }
     boolean toStandardOutput = output.isEmpty() || output.get().equals("-");
@@ -326,19 +326,23 @@ public final class RunCommand implements Command {
       throw new UsageException("with --json the result can't go to standard output: add -o OUT");
     }
     if (running.inputs().stream().filter("-"::equals).count() > 1) {
-      throw new UsageException("standard input is given twice: leave one '-' out");
+      throw new UsageException("standard input is given twice: use '-' only once");
     }
     if (running.has(RunArguments.PRUNE) && !running.each()) {
-      throw new UsageException("option '--prune' works only with --each: leave it out");
+      throw new UsageException(
+          "option '--prune' works only with --each: add --each or remove the option");
     }
     if (running.each() && running.inputs().contains("-")) {
-      throw new UsageException("--each: standard input has no name for its output: name a file");
+      throw new UsageException(
+          "--each: standard input has no file name to use for the output: specify a file");
     }
     if (!toStandardOutput && !running.each()) { // there the name of each output is checked
       for (String input : running.rows().map(List::of).orElse(running.inputs())) {
         if (same(input, output.get(), running.filter(), session)) {
           throw new UsageException(
-              "'" + Text.printable(input) + "' is input and output: choose another output");
+              "'"
+                  + Text.printable(input)
+                  + "' is both an input and the output: choose another output");
         }
       }
     }
@@ -346,8 +350,7 @@ public final class RunCommand implements Command {
 
   private static void checkDetached(Optional<String> output, Session session) {
     if (output.isPresent() && !output.get().startsWith(ObjectName.SCHEME)) {
-      throw new UsageException(
-          "with --detach this command does not receive the result: write -o mr://BUCKET/KEY");
+      throw new UsageException("--detach requires an output in the store: use -o mr://BUCKET/KEY");
     }
     if (!session.millrace().remote()) {
       throw new MillraceException(

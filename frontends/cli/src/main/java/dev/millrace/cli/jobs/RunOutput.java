@@ -44,7 +44,7 @@ interface RunOutput extends AutoCloseable {
     throw new UsageException(
         "the result consists of files"
             + typed.map(place -> ", and '" + Text.printable(place) + "' can't hold them").orElse("")
-            + ": name a folder for them with -o mr://BUCKET/PREFIX/");
+            + ": specify an output folder with -o mr://BUCKET/PREFIX/");
   }
 
   /// Opens the target from the command line, before anything is stored or run.
@@ -61,7 +61,7 @@ interface RunOutput extends AutoCloseable {
       ObjectName name = ObjectName.parse(typed.get());
       if (name.folder()) {
         throw new UsageException(
-            "the result is one object, and '%s' is a folder: write a complete key"
+            "the result is a single file, but '%s' is a folder: add a file name"
                 .formatted(typed.get()));
       }
       return new Published(name);

@@ -194,7 +194,7 @@ final class JobViewTest {
   @Test
   void detachingNeedsANodeAndAnOutputInTheStore() {
     assertThat(shell.run("run", "--detach", "wait", "f", "-o", "out").err())
-        .contains("write -o mr://");
+        .contains("use -o mr://");
     shell.millrace.remote = false;
     assertThat(shell.run("run", "--detach", "--exec", "cat", "f").err()).contains("millrace up");
     assertThat(shell.millrace.jobs.list()).isEmpty();

@@ -174,7 +174,8 @@ final class RunTest {
     }
     Outcome noFiles = shell.run("run", "--exec", "cat", "f", "-o", "mr://box/p/");
     assertThat(noFiles.status()).isEqualTo(2);
-    assertThat(noFiles.err()).contains("the result is one object, and 'mr://box/p/' is a folder");
+    assertThat(noFiles.err())
+        .contains("the result is a single file, but 'mr://box/p/' is a folder");
     Outcome reduced =
         shell.run("run", "--exec", "x", "--files", "--reduce", "y", "f", "-o", "mr://box/p/");
     assertThat(reduced.status()).isEqualTo(2);
@@ -193,7 +194,7 @@ final class RunTest {
     assertThat(outcome.status()).as("%s", words).isEqualTo(2);
     assertThat(outcome.err())
         .contains("the result consists of files")
-        .contains("name a folder for them with -o mr://BUCKET/PREFIX/");
+        .contains("specify an output folder with -o mr://BUCKET/PREFIX/");
   }
 
   @Test
@@ -355,7 +356,7 @@ final class RunTest {
             "millrace: sha265: neither a file nor one of md5, sha256: did you mean 'sha256'?\n");
     assertThat(shell.run("run", "count").err())
         .contains("no input given")
-        .contains("'millrace run count --help' explains the program");
+        .contains("see 'millrace run count --help'");
     assertThat(shell.millrace.puts()).isEqualTo(0);
   }
 
@@ -364,7 +365,8 @@ final class RunTest {
     Files.createSymbolicLink(folder.resolve("same"), folder.resolve("f"));
     Outcome outcome = shell.run("run", "count", "f", "-o", "same");
     assertThat(outcome.status()).isEqualTo(2);
-    assertThat(outcome.err()).contains("'f' is input and output: choose another output");
+    assertThat(outcome.err())
+        .contains("'f' is both an input and the output: choose another output");
     shell.store("box", "x", "1");
     assertThat(shell.run("run", "count", "mr://box/x", "-o", "mr://box/x").status()).isEqualTo(2);
     assertThat(folder.resolve("f")).hasContent("one\ntwo\n");

@@ -325,7 +325,7 @@ final class MembershipTest {
     fresh.join(first.token(Role.STORAGE));
     fresh.start().awaitOpen();
     String advice =
-        "node %s runs in its place: if that machine was reinstalled, run 'millrace remove %s --lost'"
+        "node %s is now running in its place: if that machine was reinstalled, run 'millrace remove %s --lost'"
             .formatted(fresh.id.brief(), old.id.brief());
     await(
         "the advice",
