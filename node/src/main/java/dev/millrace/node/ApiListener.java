@@ -183,7 +183,7 @@ final class ApiListener implements AutoCloseable {
         return Optional.empty();
       }
       return Optional.of(
-          "Keep a copy of the master key (%s) in another place: without it no file can be read."
+          "Keep a copy of the master key (%s) somewhere safe. Without it, your files can't be read."
               .formatted(state.keyFile().orElse("MILLRACE_MASTER_KEYS")));
     } catch (MillraceException e) {
       LOG.info("event=no-key-reminder reason=\"{}\"", e.getMessage());
@@ -204,7 +204,7 @@ final class ApiListener implements AutoCloseable {
               .call(AccountOperations.SETUP_CODE, Operation.NONE)
               .code()
               .map(code ->
-                  "Make the first administrator at " + publicUrl() + "/first-run?code=" + code)
+                  "Create the first administrator at " + publicUrl() + "/first-run?code=" + code)
               .orElse("Sign in at " + publicUrl()));
     } catch (MillraceException e) {
       LOG.info("event=no-first-run-link reason=\"{}\"", e.getMessage());
@@ -237,7 +237,7 @@ final class ApiListener implements AutoCloseable {
     } catch (UnknownHostException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          setting + " '" + host + "': no such host: write an address of this machine",
+          setting + " '" + host + "': no such host: use an address of this machine",
           e);
     }
   }

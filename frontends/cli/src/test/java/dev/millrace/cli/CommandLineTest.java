@@ -142,7 +142,7 @@ final class CommandLineTest {
     Outcome outcome = shell.run("ls");
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.err())
-        .startsWith("millrace: limits: unable to create native thread: raise the limits")
+        .startsWith("millrace: limits: unable to create native thread: raise this user's limits")
         .hasLineCount(1);
     shell.failure =
         () -> {

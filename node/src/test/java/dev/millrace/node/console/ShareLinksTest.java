@@ -71,7 +71,8 @@ final class ShareLinksTest {
 
     assertThat(stranger.get(url).status()).isEqualTo(410);
     assertThat(stranger.get(url, "Range", "bytes=1-").status()).isEqualTo(410);
-    assertThat(stranger.get(url, BROWSER).text()).contains("used up. Ask the sender");
+    assertThat(stranger.get(url, BROWSER).text())
+        .contains("reached its download limit. Ask the sender");
     assertThat(stranger.get(url + "0", BROWSER).status()).isEqualTo(404);
   }
 

@@ -410,7 +410,7 @@ final class PopularFilesTest {
     }
     String once = share(KEY.value(), 0, 1, "");
     assertThat(get(once)).doesNotContain("from node");
-    assertThat(run(1, "get", once, "-o", "again")).contains("used up");
+    assertThat(run(1, "get", once, "-o", "again")).contains("reached its download limit");
   }
 
   /// The bytes that a visitor gets with this plan alone.

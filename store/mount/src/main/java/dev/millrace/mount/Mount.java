@@ -90,7 +90,7 @@ public final class Mount implements AutoCloseable {
       guard.destroyForcibly();
       throw FuseLibrary.missing(
           "the mount on " + point + " was refused (" + e.getMessage() + ")",
-          "use a folder of your own; a container or a service needs the right to mount");
+          "use a folder that you own; a container or service also needs permission to mount");
     }
   }
 

@@ -84,7 +84,7 @@ public final class Pem {
     } catch (AccessDeniedException e) {
       throw wrong(file, "permission denied: let this user read it", e);
     } catch (IOException e) {
-      throw wrong(file, "it can't be read (" + e.getMessage() + "): name a PEM file", e);
+      throw wrong(file, "it can't be read (" + e.getMessage() + "): specify a PEM file", e);
     }
   }
 

@@ -124,7 +124,7 @@ public final class Enrollment {
     if (!map.cluster().equals(token.cluster())) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
-          "join token: it is for cluster %s, and this home belongs to cluster %s: join with an empty home"
+          "join token: it is for cluster %s, but this home belongs to cluster %s: join with an empty home"
               .formatted(token.cluster(), map.cluster()));
     }
     List<String> warnings = new ArrayList<>();
@@ -175,11 +175,11 @@ public final class Enrollment {
       throw new MillraceException(
           ErrorCode.HOME_IN_USE,
           owner
-              + ": if this PC is a clone, move the copied home aside, and join with an empty one and its own --label machine=NAME; if the node itself has moved here, leave out --join");
+              + ": if this PC is a clone, move the copied home aside, and join with an empty one and its own --label machine=NAME; if the node itself has moved here, omit --join");
     }
     return otherHost && !followsMasters
         ? Optional.of(
-            owner + ", which moves to this address: a new machine must join with an empty home")
+            owner + ", which is moving to this address: a new machine must join with an empty home")
         : Optional.empty();
   }
 
@@ -202,10 +202,11 @@ public final class Enrollment {
   /// A failure only warns: the token may be older than the map, and the node must start then.
   private static Optional<String> updateMap(
       MemberSettings settings, JoinToken token, KnownMap known, Clock clock) {
-    String unused = "join token: its addresses of the masters were not used, because ";
+    String unused = "join token: the master addresses in it were not used, because ";
     if (clock.currentMillis() >= token.expiresMillis()) {
       return Optional.of(
-          unused + "it has expired: if the masters have moved, make another with 'millrace token'");
+          unused
+              + "it has expired: if the masters have moved, create another with 'millrace token'");
     }
     Path folder = settings.folder();
     try (JoinClient joinClient = new JoinClient(settings, keys(folder), token, clock)) {
@@ -216,7 +217,7 @@ public final class Enrollment {
           ? Optional.empty()
           : Optional.of(
               unused
-                  + "none answers this node there: check that they run, and that this node was not removed");
+                  + "no master is responding at those addresses: check that the masters are running and that this node hasn't been removed");
     }
   }
 

@@ -237,7 +237,7 @@ public final class SessionListener {
   private MillraceException notLeader() {
     return new MillraceException(
         ErrorCode.NOT_LEADER,
-        "node %s: it does not lead: try again when the masters have a leader"
+        "node %s: it is not the leader: try again when the masters have a leader"
             .formatted(credentials.identity().node().brief()));
   }
 }

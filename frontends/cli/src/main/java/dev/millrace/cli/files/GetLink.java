@@ -73,9 +73,9 @@ final class GetLink {
         arguments.words().stream()
             .anyMatch(word -> word.startsWith("http://") || word.startsWith("https://"));
     if (link) {
-      arguments.refuse(OTHERS, "option '%s' does not work with a URL: leave it out");
+      arguments.refuse(OTHERS, "option '%s' does not work with a URL: remove the option");
     } else {
-      arguments.refuse(OWN, "option '%s' works only with a URL: leave it out");
+      arguments.refuse(OWN, "option '%s' works only with a URL: remove the option");
     }
     return link;
   }
@@ -85,7 +85,7 @@ final class GetLink {
     Matcher url = LINK.matcher(given.map(Url::rest).orElse(""));
     if (arguments.words().size() > 1 || !url.matches()) {
       throw new UsageException(
-          "not one share link: name a single URL such as https://HOST/s/TOKEN");
+          "expected one share link: specify a single URL such as https://HOST/s/TOKEN");
     }
     Optional<String> output = arguments.value("-o").filter(name -> !name.equals("-"));
     if (output.isEmpty() && session.json()) {
@@ -135,7 +135,7 @@ final class GetLink {
     }
     if (server.getScheme().equals("http") && !Hosts.isLoopback(Endpoint.of(server).host())) {
       throw new UsageException(
-          "a password is not sent without encryption: begin the URL with https://");
+          "refusing to send a password over an unencrypted connection: begin the URL with https://");
     }
     return Optional.of(Passwords.read(arguments, session));
   }
@@ -152,10 +152,10 @@ final class GetLink {
     if (!given.map(seen.fingerprint()::equals).orElse(seen.trusted())) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "server %s: its certificate %s, with the fingerprint %s: if the sender confirms this one, give it with --fingerprint"
+          "server %s: its certificate %s (fingerprint %s): confirm this fingerprint with the sender, then pass it with --fingerprint"
               .formatted(
                   server,
-                  given.isPresent() ? "is another one" : "can't be verified",
+                  given.isPresent() ? "doesn't match" : "can't be verified",
                   seen.fingerprint()));
     }
     return CertificateTrust.of(server, Optional.of(seen.fingerprint()));

@@ -76,7 +76,7 @@ public final class ResumableFile implements AutoCloseable {
     } catch (OverlappingFileLockException _) {
       throw new MillraceException(
           ErrorCode.BUSY,
-          PathNames.shown(target) + ": another command is downloading it: wait for that one");
+          PathNames.shown(target) + ": another command is downloading it: wait for it to finish");
     } catch (IOException e) {
       throw LocalErrors.writing(target, e);
     }
@@ -102,8 +102,7 @@ public final class ResumableFile implements AutoCloseable {
         Files.delete(part);
         throw new MillraceException(
             ErrorCode.CORRUPT_DATA,
-            PathNames.shown(target)
-                + ": the bytes of the earlier attempt were damaged: get it again");
+            PathNames.shown(target) + ": the partial download was damaged: download it again");
       }
       channel.force(true);
       Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -25,7 +25,8 @@ final class Refusals {
 
   static MillraceException usedUp() {
     return new MillraceException(
-        ErrorCode.LINK_ENDED, "link: all its downloads are used up: ask the sender for a new one");
+        ErrorCode.LINK_ENDED,
+        "link: it has reached its download limit: ask the sender for a new one");
   }
 
   static MillraceException full() {

@@ -41,7 +41,7 @@ final class NodeProblems {
                   node + " is lost",
                   afterReinstall(member, all).orElse(startOrRemove)
                       + (member.has(Role.STORAGE)
-                          ? "; after cluster.repair-after, other machines rebuild its copies if they can"
+                          ? "; after the cluster.repair-after delay, other machines rebuild its copies if they can"
                           : ""),
                   false));
       case SUSPECT ->
@@ -85,13 +85,13 @@ final class NodeProblems {
                 || it.addresses().host().equals(lost.addresses().host()))
         .findFirst()
         .map(it ->
-            "node %s runs in its place: if that machine was reinstalled, run 'millrace remove %s --lost'"
+            "node %s is now running in its place: if that machine was reinstalled, run 'millrace remove %s --lost'"
                 .formatted(it.id().brief(), lost.id().brief()));
   }
 
   private static Problem slowDisk(String node, String path, Duration delay) {
     return new Problem(
-        "disk %s of %s takes %s s or more for one read or write"
+        "disk %s of %s takes %s s or more for a single read or write"
             .formatted(path, node, delay.toSeconds()),
         "check that disk, its cable and the kernel's log; to replace the machine, see 'Adding and retiring PCs' in docs/cluster.md",
         delay.compareTo(DiskProbe.HUNG) < 0);

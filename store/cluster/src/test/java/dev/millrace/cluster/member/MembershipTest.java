@@ -312,7 +312,7 @@ final class MembershipTest {
     node.join(token);
     node.start().awaitOpen().stop().addresses = new Addresses("127.0.0.2", 1, 2, 0, 0);
 
-    assertThat(node.join(token).warnings()).singleElement().asString().contains("moves to");
+    assertThat(node.join(token).warnings()).singleElement().asString().contains("is moving to");
     assertThat(node.home.toFile().list()).containsOnly("node-keys", "certificates", "start", "map");
   }
 
@@ -519,7 +519,7 @@ final class MembershipTest {
       await("probes identify the key", () -> receiver.keyId.equals(PulseKey.id(key)));
       Hello.Introduction asMaster = new Hello.Introduction(first.id, master.curveKey(), hello);
       assertThatThrownBy(() -> Hello.INTRODUCE.ask(asMaster, carrier))
-          .hasMessageContaining("does not lead");
+          .hasMessageContaining("is not the leader");
 
       await(
           "it is open by its answers",

@@ -138,7 +138,7 @@ final class OldPcsTest {
           put(other, 10_000);
         }
         put(hung, 10_000);
-        awaitProblem(hung, "for one read or write");
+        awaitProblem(hung, "for a single read or write");
       } finally {
         hung.disk().thaw();
       }
@@ -152,7 +152,7 @@ final class OldPcsTest {
     set(slow, FaultLibrary.Setting.SYNC_DELAY_MILLIS, 4000);
     try {
       put(Await.until("another leader", machines::leader, it -> !it.equals(slow)), 10_000);
-      awaitProblem(slow, "for one read or write");
+      awaitProblem(slow, "for a single read or write");
     } finally {
       set(slow, FaultLibrary.Setting.SYNC_DELAY_MILLIS, 0);
     }

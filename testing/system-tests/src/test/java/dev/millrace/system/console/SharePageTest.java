@@ -42,7 +42,7 @@ final class SharePageTest extends AbstractConsoleTest {
       window.follow("night");
       assertThat(window.download(window.find(AriaRole.LINK, "pulse.csv"))).hasContent("55\n");
       window.open(url);
-      window.see("used up");
+      window.see("reached its download limit");
       window.check("share-used-up");
     }
   }
