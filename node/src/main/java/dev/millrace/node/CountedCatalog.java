@@ -49,7 +49,7 @@ final class CountedCatalog implements Catalog {
     try {
       if (shut) {
         throw new MillraceException(
-            ErrorCode.UNAVAILABLE, "node: it is closing: try again when it runs");
+            ErrorCode.UNAVAILABLE, "node: it is shutting down: try again after it restarts");
       }
       return count(command);
     } finally {

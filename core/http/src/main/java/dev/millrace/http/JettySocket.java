@@ -75,7 +75,7 @@ final class JettySocket implements FrameHandler, TextSocket {
 
   private static MillraceException notAHandshake(@Nullable Throwable cause) {
     return MillraceException.invalid(
-        "request: not the handshake of a WebSocket: let proxies pass the headers Upgrade and Connection",
+        "request: not a WebSocket handshake: configure your proxy to forward the Upgrade and Connection headers",
         cause);
   }
 

@@ -186,7 +186,7 @@ final class FailoverTest {
   @Test
   void aDiskIsNeverAddedToAnotherMachine() {
     assertThatThrownBy(() -> client.admin().addDisk("/mnt/second"))
-        .hasMessageContaining("that node's machine");
+        .hasMessageContaining("acts on the local node");
     assertThat(backend.admin.nodes().getFirst().disks()).isEmpty();
   }
 

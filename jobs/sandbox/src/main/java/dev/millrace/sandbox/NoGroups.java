@@ -72,6 +72,6 @@ record NoGroups(String detail, String remedy) implements ControlGroups {
   static MillraceException noFreezer() {
     return new MillraceException(
         ErrorCode.UNAVAILABLE,
-        "pause of a program: this machine has no freezer for control groups: let it run, or cancel it");
+        "pausing a program: this machine has no cgroup freezer: let it run, or cancel it");
   }
 }

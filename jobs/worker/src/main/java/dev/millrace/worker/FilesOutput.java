@@ -135,7 +135,7 @@ final class FilesOutput extends TaskOutput {
     if (tableBytes > LocalAttempt.STATE_BYTES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "piece %s: the names of its files take more than the %s allowed for a piece: write fewer, or with shorter names"
+          "piece %s: the names of its files take more than the %s allowed for a piece: write fewer files, or use shorter names"
               .formatted(order.task(), ByteUnits.format(LocalAttempt.STATE_BYTES)));
     }
   }

@@ -247,7 +247,7 @@ public final class BackupAdmin {
             .filter(it -> request.equals(StartBackupTask.get(request.target(), it)))
             .orElseThrow(() ->
                 MillraceException.invalid(
-                    "backup: 'files' and the action 'get' belong together: give both, and the target"));
+                    "backup: invalid request to restore files: send exactly the action 'get', 'target' and 'files'"));
     var _ = FileSelection.of(files);
     files.cutoff().ifPresent(_ -> changes.requireFormat(FeatureFormat.RELEASE_06));
     // A node of 0.3.0 can't read the record of this task, and one of 0.4.0 would ignore the
@@ -270,7 +270,7 @@ public final class BackupAdmin {
     }
     request.keep().ifPresent(SnapshotRetention::parse);
     if (request.readPercent().filter(percent -> percent < 0 || percent > 100).isPresent()) {
-      throw MillraceException.invalid("share to read: it is not a percentage: choose 0 to 100");
+      throw MillraceException.invalid("amount of data to verify: it is not a valid percentage: choose 0 to 100");
     }
     if (request.force().isPresent() && request.forget().isEmpty()) {
       throw MillraceException.invalid("backup: force is only for forget: remove it");
@@ -279,7 +279,7 @@ public final class BackupAdmin {
       if (request.action() != BackupAction.PRUNE
           || (request.dryRun().isPresent() && request.forget().isPresent())) {
         throw MillraceException.invalid(
-            "backup: dryRun and forget are for a prune: give it one of them");
+            "backup: dryRun and forget apply only to the action 'prune', and can't be combined: send only one, with that action");
       }
       // A master of 0.3.0 would ignore them, and prune.
       changes.requireFormat(FeatureFormat.MOVES);

@@ -107,7 +107,7 @@ final class WebTokens {
   static MillraceException refusal(String why) {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED,
-        "token of the provider: %s: sign in again, or ask an administrator"
+        "identity provider's token: %s: sign in again, or ask an administrator"
             .formatted(Text.printable(why)));
   }
 }

@@ -44,7 +44,7 @@ public final class VolumePlacement {
     if (draws.size() < wanted) {
       throw new MillraceException(
           ErrorCode.DISK_FULL,
-          "volume for %s: too little space: it needs %s more than the head-room (storage.head-room) on %s, and "
+          "volume for %s: too little space: it needs %s free in addition to the reserved space (storage.head-room) on %s, and "
                   .formatted(
                       policy,
                       ByteUnits.format(MIN_ROOM_BYTES),

@@ -119,7 +119,7 @@ final class VolumePlacementTest {
                 Set.of(),
                 new SplittableRandom(1)))
         .hasMessage(
-            "volume for replicated(2): too little space: it needs 64.0 MiB more than the head-room"
+            "volume for replicated(2): too little space: it needs 64.0 MiB free in addition to the reserved space"
                 + " (storage.head-room) on 2 nodes, and only one has it: free space, add a disk or"
                 + " add a node");
   }

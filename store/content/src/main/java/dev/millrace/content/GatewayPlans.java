@@ -274,6 +274,6 @@ public final class GatewayPlans implements Plans {
 
   private static MillraceException unknown(Id128 plan) {
     return new MillraceException(
-        ErrorCode.UNAVAILABLE, "plan " + plan + ": not known at this gateway: begin the put again");
+        ErrorCode.UNAVAILABLE, "plan " + plan + ": not known at this gateway: restart the upload");
   }
 }

@@ -289,7 +289,7 @@ public final class BlockCache {
 
   private static MillraceException endedEarly() {
     return new MillraceException(
-        ErrorCode.IO_ERROR, "stored file: fewer bytes came than were asked for: read it again");
+        ErrorCode.IO_ERROR, "stored file: fewer bytes were received than requested: read it again");
   }
 
   /// Cuts a stream into the blocks of a run. Not thread-safe.

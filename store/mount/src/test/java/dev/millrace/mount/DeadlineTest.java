@@ -45,9 +45,9 @@ final class DeadlineTest {
                   Waits.uninterrupted(answered::await);
                   return "late";
                 }))
-        .hasMessageContaining("the mount has ended");
+        .hasMessageContaining("the mount has stopped");
     answered.countDown();
     assertThatThrownBy(() -> deadline.call("lab/b", _ -> "answer"))
-        .hasMessageContaining("the mount has ended");
+        .hasMessageContaining("the mount has stopped");
   }
 }

@@ -98,7 +98,7 @@ public final class Disks implements ChunkStore {
   private static MillraceException copy(DiskStore disk, DiskStore other, String what) {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
-        "disk %s: %s is on %s too: take one of the two copies out"
+        "disk %s: %s is on %s too: disconnect one of the two copies"
             .formatted(disk.path(), what, other.path()));
   }
 

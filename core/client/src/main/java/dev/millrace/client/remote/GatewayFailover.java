@@ -86,7 +86,7 @@ final class GatewayFailover implements Dispatch {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.PRECONDITION_FAILED,
-                "home: this command applies to a single node, and none is running here: run it on that node's machine, using that node's home"));
+                "home: this command acts on the local node, but no node is running in this home: run it on the machine of the node that you want to manage, using that node's home"));
   }
 
   @Override

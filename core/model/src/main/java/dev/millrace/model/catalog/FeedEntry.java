@@ -162,7 +162,7 @@ public record FeedEntry(
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,
-          "feed of changes: an entry is damaged: run 'millrace catalog restore'",
+          "change feed: an entry is damaged: run 'millrace catalog restore'",
           e);
     }
   }

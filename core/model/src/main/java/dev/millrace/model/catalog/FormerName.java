@@ -153,7 +153,7 @@ public record FormerName(
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,
-          "record of a move: it is damaged: run 'millrace catalog restore'",
+          "catalog: a move record is damaged: run 'millrace catalog restore'",
           e);
     }
   }

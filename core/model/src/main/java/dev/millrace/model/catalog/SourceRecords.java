@@ -247,7 +247,7 @@ public final class SourceRecords {
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,
-          "record of sources: it is damaged: run 'millrace catalog restore'",
+          "catalog: the record of which files a job or copy read is damaged: run 'millrace catalog restore'",
           e);
     }
     return sources;

@@ -17,7 +17,7 @@ public record StoredRegistry(long revision, Bytes content) {
     if (revision != expectedRevision) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "registry of the cluster: it has changed in the meantime: try again");
+          "cluster registry: it has changed in the meantime: try again");
     }
   }
 }

@@ -74,7 +74,7 @@ final class KnownMap {
       }
     }
     throw new MillraceException(
-        ErrorCode.UNAVAILABLE, "cluster map: parts of it did not come: try again");
+        ErrorCode.UNAVAILABLE, "cluster map: it was only partly received: try again");
   }
 
   ClusterMap map() {

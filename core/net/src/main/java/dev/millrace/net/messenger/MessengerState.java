@@ -107,7 +107,7 @@ final class MessengerState {
 
   private MillraceException busy() {
     return new MillraceException(
-        ErrorCode.BUSY, "node " + self + ": works on too many requests: try again later");
+        ErrorCode.BUSY, "node " + self + ": it is handling too many requests: try again later");
   }
 
   private Message answer(Sender from, Call call, Message request) {

@@ -58,7 +58,7 @@ final class ChunkHttp {
   /// The failure for a body that is not the one that was proven.
   static MillraceException changed(ChunkId chunk) {
     return new MillraceException(
-        ErrorCode.UNAVAILABLE, "chunk " + chunk + ": it was changed on its way: send it again");
+        ErrorCode.UNAVAILABLE, "chunk " + chunk + ": it was altered in transit: send it again");
   }
 
   /// The CRC32C of a body that has `head`, then the sealed frames of the chunks.

@@ -186,7 +186,7 @@ public final class ChunkRoutes implements HttpHandler {
   private MillraceException tooBusy() {
     return new MillraceException(
         ErrorCode.BUSY,
-        "node " + view.self().brief() + ": it serves as many chunks as it can: try again soon");
+        "node " + view.self().brief() + ": it has reached its limit of concurrent chunk transfers: try again soon");
   }
 
   /// A request that is permitted.

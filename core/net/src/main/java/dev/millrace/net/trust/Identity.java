@@ -81,7 +81,7 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
       X509Certificate certificate, @Nullable Throwable cause) {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED,
-        "certificate of '%s': not one of a node: join the cluster with a token"
+        "certificate of '%s': not a node certificate: join the cluster with a token"
             .formatted(certificate.getSubjectX500Principal()),
         cause);
   }

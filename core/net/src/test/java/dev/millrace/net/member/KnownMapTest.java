@@ -97,7 +97,7 @@ final class KnownMapTest {
         .hasMessageContaining("no master has signed");
     assertThatThrownBy(
             () -> fetch(List.of(), new SignedMap(real.head(), real.signature(), forged.entries())))
-        .hasMessageContaining("did not come");
+        .hasMessageContaining("only partly received");
   }
 
   @Test

@@ -56,7 +56,7 @@ final class TrustTest {
     }
     assertThatThrownBy(() -> Identity.of(root.credential().certificate()))
         .isInstanceOf(MillraceException.class)
-        .hasMessageContaining("not one of a node");
+        .hasMessageContaining("not a node certificate");
   }
 
   @Test

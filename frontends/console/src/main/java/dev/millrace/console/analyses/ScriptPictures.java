@@ -22,7 +22,7 @@ final class ScriptPictures {
   static void send(ConsoleRequest request) {
     String file = request.query().required("file");
     if (!file.matches("pictures/\\d{1,9}\\.png")) {
-      throw invalid("file: not a picture of a result: open its report");
+      throw invalid("file: not an image from an analysis result: open the analysis report");
     }
     byte[] bytes =
         ResultFolder.of(request).source(request.millrace(), file).bytes(0, Script.MAX_BYTES);

@@ -55,7 +55,7 @@ public final class ChartReader {
   public ChartView view(double fromSeconds, double toSeconds, int columns) {
     if (!(fromSeconds <= toSeconds)) {
       throw MillraceException.invalid(
-          "chart: the times are not a range: give the earlier one first");
+          "chart: invalid time range: specify the earlier time first");
     }
     try {
       return viewOf(

@@ -79,7 +79,7 @@ public record Preview(
     }
     return Optional.of(
         layout.table().file()
-            + ": none of its first rows has a valid time: choose the column of the time, or check the file");
+            + ": none of its first rows has a valid time: choose the time column, or check the file");
   }
 
   private static List<String> times(Sample sample, Header header, Timing timing) {

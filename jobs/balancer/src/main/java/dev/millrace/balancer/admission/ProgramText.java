@@ -60,7 +60,7 @@ public final class ProgramText {
   private static void checkLine(String what, String text) {
     if (utf8(text) > RECORD_END_BYTES) {
       throw MillraceException.invalid(
-          "%s: it has more than %s bytes: give the beginning of that line only"
+          "%s: it has more than %s bytes: specify only the beginning of that line"
               .formatted(what, RECORD_END_BYTES));
     }
   }

@@ -95,7 +95,7 @@ public final class SnapshotWriter {
         if (revision(new Queries(tables).answer(TASK)) < renewal) {
           throw new MillraceException(
               ErrorCode.UNAVAILABLE,
-              "backup: the catalog gave an old checkpoint: check the disk of the home, and run it again");
+              "backup: the catalog returned an outdated checkpoint: check the disk that holds the home, and run it again");
         }
         Snapshot snapshot =
             write(new RowExport(tables), inspection.index(), known, createdMillis, foreign);

@@ -34,7 +34,7 @@ record StoredGrant(long bucketId, Grant grant) {
     if (next.size() >= MAX_GRANTS) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "grants of '%s': more than %s: use groups, or grant a folder above"
+          "grants of '%s': more than %s: use groups, or grant access to a parent folder"
               .formatted(request.name(), MAX_GRANTS));
     }
     next.add(new StoredGrant(bucketId, new Grant(request.bucket().value(), prefix, rights)));

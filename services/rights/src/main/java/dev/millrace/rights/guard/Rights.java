@@ -142,7 +142,7 @@ final class Rights {
     if (parts.size() > LISTED_JOBS) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "listing of %s: it would cover more than %s of your jobs: give the id of a job as the prefix, or its beginning"
+          "listing of %s: it would cover more than %s of your jobs: use a job ID, or the start of one, as the prefix"
               .formatted(bucket, LISTED_JOBS));
     }
     return parts;

@@ -78,7 +78,7 @@ final class Findings {
     if (versions.size() > mostVersions) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
-          "erase: it leads to more than %s versions: erase the folders inside one by one, or leave common files out with --except"
+          "erase: it affects more than %s versions: erase the folders inside one by one, or leave common files out with --except"
               .formatted(mostVersions));
     }
   }

@@ -90,7 +90,7 @@ final class OpenIdSignInTest extends AbstractSignInTest {
             "events",
             Map.of())
         .forEach((claim, value) ->
-            assertRefused(() -> withClaims(Map.of(claim, value)), "token of the provider"));
+            assertRefused(() -> withClaims(Map.of(claim, value)), "identity provider's token"));
     assertRefused(() -> finish(begin(), begin().seed()), "another window");
     assertRefused(() -> finish(begin(), ""), "another window");
     assertThat(stored("user")).isEmpty();
@@ -108,12 +108,12 @@ final class OpenIdSignInTest extends AbstractSignInTest {
             header("none") + "." + parts[1] + ".",
             header("HS256") + "." + parts[1] + "." + parts[2],
             valid.replace(parts[1], otherClaims))) {
-      assertRefused(() -> poll(Map.of("id_token", token)), "token of the provider");
+      assertRefused(() -> poll(Map.of("id_token", token)), "identity provider's token");
     }
     provider.rotateKey();
     store.clock.advanceMillis(5000);
     assertThat(poll(Map.of("id_token", provider.token(Map.of()))).session()).isPresent();
-    assertRefused(() -> poll(Map.of("id_token", valid)), "token of the provider");
+    assertRefused(() -> poll(Map.of("id_token", valid)), "identity provider's token");
   }
 
   @Test

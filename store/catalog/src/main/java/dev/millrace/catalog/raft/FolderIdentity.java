@@ -123,7 +123,7 @@ record FolderIdentity(
     if (!withLife && !lines[0].equals(FORMAT_WITHOUT_LIFE)) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,
-          "catalog %s: '%s' is of a newer version of Millrace: start that version or a later one"
+          "catalog %s: '%s' was written by a newer version of Millrace: start that version or a later one"
               .formatted(file, Text.printable(lines[0])));
     }
     if (lines.length != 7 + (withLife ? 1 : 0) + (ofMaster ? 1 : 0)) {

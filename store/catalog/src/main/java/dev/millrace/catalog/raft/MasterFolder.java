@@ -123,7 +123,7 @@ final class MasterFolder {
     if (!identity.inCluster() || identity.life() < lineage) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,
-          "catalog %s: it is not of the cluster's lineage %s: start the other masters, which replace it"
+          "catalog %s: it is a standalone catalog, or predates the cluster's last recovery (lineage %s): start the other masters so that the current catalog can be copied from them"
               .formatted(folder, lineage));
     }
     if (identity.state() == FolderIdentity.State.FOUNDING) {

@@ -48,7 +48,7 @@ final class FolderIdentityTest {
   void aLaterFormatIsRefusedAndDamageIsSaid() throws IOException {
     write("millrace-catalog 4\nwhatever\n");
     assertThatThrownBy(() -> FolderIdentity.read(temp))
-        .hasMessageContaining("of a newer version of Millrace");
+        .hasMessageContaining("by a newer version of Millrace");
     assertThatThrownBy(() -> CatalogFolder.lineage(temp)).isInstanceOf(MillraceException.class);
     Files.writeString(FolderIdentity.file(temp), "millrace-catalog 2\nlife 4\ncrc32c 00000000\n");
     assertThatThrownBy(() -> FolderIdentity.read(temp)).hasMessageContaining("it is damaged");
