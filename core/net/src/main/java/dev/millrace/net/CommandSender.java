@@ -9,7 +9,6 @@ import dev.millrace.base.Waits;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
-import dev.millrace.net.duty.DutyRun;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,7 +46,6 @@ public final class CommandSender {
 
   /// Executes a command; fails as [Catalog#execute].
   public <R> R execute(CatalogCommand<R> command) {
-    DutyRun.progressed();
     long endNanos = clock.nanoTime() + BUDGET.toNanos();
     CommandNumbers numbers = session(null);
     try {

@@ -10,7 +10,7 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.ResourceOperations;
 import dev.millrace.client.operation.ResourceOperations.ResourceQuery;
 import dev.millrace.model.cluster.NodeResources;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

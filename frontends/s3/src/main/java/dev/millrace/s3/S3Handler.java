@@ -106,7 +106,8 @@ final class S3Handler implements HttpHandler {
       S3Exception failure,
       Map<String, String> headers) {
     if (exchange.committed()) {
-      throw new MillraceException(ErrorCode.IO_ERROR, "response: it was interrupted: try again", failure);
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "response: it was interrupted: try again", failure);
     }
     Predicate<String> shown = name -> !name.isEmpty() && Text.printable(name).equals(name);
     XmlWriter document =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.RecordJson;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.Checkout;
 import java.nio.file.Files;
 import java.nio.file.Path;

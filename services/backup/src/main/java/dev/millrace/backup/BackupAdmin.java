@@ -270,7 +270,8 @@ public final class BackupAdmin {
     }
     request.keep().ifPresent(SnapshotRetention::parse);
     if (request.readPercent().filter(percent -> percent < 0 || percent > 100).isPresent()) {
-      throw MillraceException.invalid("amount of data to verify: it is not a valid percentage: choose 0 to 100");
+      throw MillraceException.invalid(
+          "amount of data to verify: it is not a valid percentage: choose 0 to 100");
     }
     if (request.force().isPresent() && request.forget().isEmpty()) {
       throw MillraceException.invalid("backup: force is only for forget: remove it");

@@ -50,7 +50,8 @@ public interface ContentStore {
   /// writer has finished. A store that takes no uploads fails with UNSUPPORTED.
   default ContentWriter write(WriteOrder order, ResumableMd5 md5) {
     throw new MillraceException(
-        ErrorCode.UNSUPPORTED, "upload: this store doesn't support resumable uploads: upload the file in one request");
+        ErrorCode.UNSUPPORTED,
+        "upload: this store doesn't support resumable uploads: upload the file in one request");
   }
 
   /// Opens content that was written with a customer's key.
@@ -67,7 +68,8 @@ public interface ContentStore {
 
   private static MillraceException noCustomerKeys() {
     return new MillraceException(
-        ErrorCode.UNSUPPORTED, "customer-provided key (SSE-C): this store doesn't support it: omit the key");
+        ErrorCode.UNSUPPORTED,
+        "customer-provided key (SSE-C): this store doesn't support it: omit the key");
   }
 
   /// What is known to be lost of the stored bytes.

@@ -60,7 +60,8 @@ public final class Deadline implements AutoCloseable {
   public <T> T call(String what, Function<Progress, T> work) {
     if (calls.size() >= MAX_CALLS) {
       throw new MillraceException(
-          ErrorCode.BUSY, what + ": too many requests are waiting for the store: see 'millrace health'");
+          ErrorCode.BUSY,
+          what + ": too many requests are waiting for the store: see 'millrace health'");
     }
     Call<T> call = new Call<>(what);
     calls.add(call);
@@ -80,7 +81,8 @@ public final class Deadline implements AutoCloseable {
   }
 
   private static MillraceException ended(String what) {
-    return new MillraceException(ErrorCode.CANCELLED, what + ": the mount has stopped: mount it again");
+    return new MillraceException(
+        ErrorCode.CANCELLED, what + ": the mount has stopped: mount it again");
   }
 
   private final class Call<T> implements Progress {

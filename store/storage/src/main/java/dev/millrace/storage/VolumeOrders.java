@@ -129,7 +129,9 @@ final class VolumeOrders implements Registration {
     if (!free.tryAcquire()) {
       throw new MillraceException(
           ErrorCode.BUSY,
-          "node " + view.self().brief() + ": too many requests are waiting for its disks: try again");
+          "node "
+              + view.self().brief()
+              + ": too many requests are waiting for its disks: try again");
     }
     try {
       return work.get();

@@ -61,8 +61,7 @@ public final class ConnectionTimeout implements AutoCloseable {
             1, Thread.ofPlatform().name("http-limits").daemon().factory());
     timer.setRemoveOnCancelPolicy(true);
     // The timer thread is woken whenever a new task is the earliest. This keeps an earlier one in
-    // the
-    // queue, which saves a context switch per request.
+    // the queue, which saves a context switch per request.
     // house: it does no work
     var _ = timer.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.SECONDS);
     return timer;

@@ -125,6 +125,7 @@ public final class RemoteCatalog implements Catalog {
 
   @Override
   public <R> R execute(CatalogCommand<R> command) {
+    DutyRun.progressed();
     R result = sender.execute(command);
     if (command instanceof CatalogCommand.DeleteBucket
         || command instanceof CatalogCommand.SetBucketPolicy) {

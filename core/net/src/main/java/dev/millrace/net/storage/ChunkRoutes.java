@@ -186,7 +186,9 @@ public final class ChunkRoutes implements HttpHandler {
   private MillraceException tooBusy() {
     return new MillraceException(
         ErrorCode.BUSY,
-        "node " + view.self().brief() + ": it has reached its limit of concurrent chunk transfers: try again soon");
+        "node "
+            + view.self().brief()
+            + ": it has reached its limit of concurrent chunk transfers: try again soon");
   }
 
   /// A request that is permitted.

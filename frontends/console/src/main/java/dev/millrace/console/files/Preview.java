@@ -207,7 +207,7 @@ public sealed interface Preview {
     return converts(key.value());
   }
 
-  /// The same check for a plain file name.
+  /// Whether a file with this name can be converted to a preview image.
   public static boolean converts(String name) {
     return name.matches("(?is).*\\.(?:png|jpe?g|gif|bmp|tiff?)");
   }

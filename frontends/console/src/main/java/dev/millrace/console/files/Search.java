@@ -132,7 +132,7 @@ public record Search(
     return walk(request, LONGEST_WALK, action);
   }
 
-  /// The same walk, which starts no further step after `timeLimit`.
+  /// Passes the matches to `action`, but starts no further step after `timeLimit`.
   boolean walk(ConsoleRequest request, Duration timeLimit, Consumer<List<Match>> action) {
     long startNanos = request.clock().nanoTime();
     Optional<String> after = Optional.empty();

@@ -54,8 +54,7 @@ public final class ChartReader {
   /// @throws MillraceException `INVALID_ARGUMENT` if the times are not a range
   public ChartView view(double fromSeconds, double toSeconds, int columns) {
     if (!(fromSeconds <= toSeconds)) {
-      throw MillraceException.invalid(
-          "chart: invalid time range: specify the earlier time first");
+      throw MillraceException.invalid("chart: invalid time range: specify the earlier time first");
     }
     try {
       return viewOf(

@@ -107,7 +107,8 @@ final class ChartTest {
   void anEmptySeriesHasNoColumns() throws IOException {
     ChartReader reader = new ChartReader(Source.of("c", chart(0, i -> i, i -> i)));
     assertThat(reader.view(-1e300, 1e300, 800).columns()).isEmpty();
-    assertThatThrownBy(() -> reader.view(1, Double.NaN, 800)).hasMessageContaining("invalid time range");
+    assertThatThrownBy(() -> reader.view(1, Double.NaN, 800))
+        .hasMessageContaining("invalid time range");
   }
 
   @ParameterizedTest

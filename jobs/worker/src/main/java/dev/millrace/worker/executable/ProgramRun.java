@@ -14,13 +14,13 @@ import dev.millrace.sandbox.SandboxEnd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// task's own thread watches the run, so a cancelled task ends whatever the program does.
 final class ProgramRun {
   private static final int PIPE_BYTES = (int) (64 * ByteUnits.KIB);
-  private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final Duration GUARD_INTERVAL = Duration.ofMillis(20);
 
   /// These threads block in pipes, so they are platform threads. The worker's places bound their
   /// number.
@@ -166,7 +166,7 @@ final class ProgramRun {
       Check.that(!Thread.interrupted(), "a task was interrupted");
       if (guard != null) {
         guard.run();
-        LockSupport.parkNanos(GUARD_NANOS);
+        Waits.pause("a program", GUARD_INTERVAL);
       } else if (carried.getCount() > 0 && failure.get() == null) {
         context.park();
       }

@@ -27,7 +27,8 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
     KeyScope to = place(request.to());
     if (RecordJson.bytes(request).length > MAX_REQUEST_BYTES) {
       throw new MillraceException(
-          ErrorCode.TOO_LARGE, "selection: it has too many items: select fewer, or select their folder");
+          ErrorCode.TOO_LARGE,
+          "selection: it has too many items: select fewer, or select their folder");
     }
     if (to.bucket().system()) {
       throw invalid(request.to(), "this bucket is reserved for Millrace: choose another");

@@ -13,6 +13,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.CommandSender;
 import dev.millrace.net.Term;
+import dev.millrace.net.duty.DutyRun;
 import dev.millrace.wire.peer.MasterCalls.Seat;
 import dev.millrace.wire.peer.MasterCalls.State;
 import java.time.Duration;
@@ -94,6 +95,7 @@ final class LeaderTerm implements Term, CatalogMaster {
     return new Catalog() {
       @Override
       public <R> R execute(CatalogCommand<R> command) {
+        DutyRun.progressed();
         return sender.execute(command);
       }
 

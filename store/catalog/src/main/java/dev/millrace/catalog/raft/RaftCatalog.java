@@ -172,6 +172,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   @Override
   public <R> R execute(CatalogCommand<R> command) {
+    DutyRun.progressed();
     return sender.execute(command);
   }
 

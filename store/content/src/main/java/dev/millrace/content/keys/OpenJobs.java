@@ -38,7 +38,9 @@ final class OpenJobs {
     if (job.state().ended()) {
       throw new MillraceException(
           ErrorCode.CANCELLED,
-          "job " + id + ": it has already ended, so its tasks can no longer get encryption keys: run it again");
+          "job "
+              + id
+              + ": it has already ended, so its tasks can no longer get encryption keys: run it again");
     }
     rows.put(id, new Row(job, clock.nanoTime()));
     return job;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Redundancy;
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.cluster.Cluster;
 import dev.millrace.system.cluster.Machine;
 import dev.millrace.system.cluster.Machines;
+import dev.millrace.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

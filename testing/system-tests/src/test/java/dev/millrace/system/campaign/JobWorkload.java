@@ -11,7 +11,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.system.campaign.S3Gateway.Answer;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.system.campaign.KeyOperation.Outcome;
 import dev.millrace.system.campaign.Register.Tagged;
 import dev.millrace.system.campaign.S3Gateway.Answer;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

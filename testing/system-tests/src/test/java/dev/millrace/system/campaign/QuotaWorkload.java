@@ -8,7 +8,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Listed;
 import dev.millrace.system.campaign.S3Gateway.Answer;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

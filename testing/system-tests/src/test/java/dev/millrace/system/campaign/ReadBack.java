@@ -7,7 +7,7 @@ import dev.millrace.model.ByteRange;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashSet;

@@ -9,7 +9,7 @@ import dev.millrace.base.Failures;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;

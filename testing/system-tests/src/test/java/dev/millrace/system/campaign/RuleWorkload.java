@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.model.BucketName;
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -10,6 +10,7 @@ import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Outcome;
 import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

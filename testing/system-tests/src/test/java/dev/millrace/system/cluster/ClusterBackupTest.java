@@ -14,6 +14,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

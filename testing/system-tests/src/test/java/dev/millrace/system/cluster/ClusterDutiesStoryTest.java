@@ -10,6 +10,7 @@ import dev.millrace.home.RunningNode;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyScope;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FakeWebhook;
 import java.net.URI;
 import java.net.http.HttpClient;

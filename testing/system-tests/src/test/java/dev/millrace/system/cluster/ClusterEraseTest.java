@@ -11,6 +11,7 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.s3.OutsideTools;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FakeWebhook;
 import java.io.InputStream;
 import java.nio.file.Path;

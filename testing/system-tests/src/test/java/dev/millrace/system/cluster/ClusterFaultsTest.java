@@ -19,6 +19,7 @@ import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.system.process.LoopDisk;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -21,6 +21,7 @@ import dev.millrace.system.cluster.Probe.Phase;
 import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.LoopDisk;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.util.List;

@@ -14,6 +14,7 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.util.List;

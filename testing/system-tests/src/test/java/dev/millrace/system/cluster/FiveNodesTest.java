@@ -9,6 +9,7 @@ import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

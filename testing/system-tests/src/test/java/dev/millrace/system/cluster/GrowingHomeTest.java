@@ -6,6 +6,7 @@ import dev.millrace.model.cluster.Liveness;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.Digests;
 import dev.millrace.system.process.LoopDisk;
+import dev.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

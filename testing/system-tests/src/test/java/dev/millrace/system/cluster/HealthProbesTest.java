@@ -1,5 +1,6 @@
 package dev.millrace.system.cluster;
 
+import dev.millrace.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -8,6 +8,7 @@ import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.system.process.Digests;
 import dev.millrace.system.process.LoopDisk;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.ClusterAdmin;
+import dev.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

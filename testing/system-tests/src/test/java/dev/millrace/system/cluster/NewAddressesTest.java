@@ -3,6 +3,7 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

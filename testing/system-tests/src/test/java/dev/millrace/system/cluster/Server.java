@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.LoopDisk;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.TestTags;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,6 +9,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;

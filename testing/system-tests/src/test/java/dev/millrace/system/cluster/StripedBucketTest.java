@@ -12,6 +12,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,7 @@ import dev.millrace.model.cluster.ProcessTable;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.LoopDisk;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

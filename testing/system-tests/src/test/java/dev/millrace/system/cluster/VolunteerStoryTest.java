@@ -12,6 +12,7 @@ import dev.millrace.client.operation.VolunteerOperations.Volunteer;
 import dev.millrace.client.operation.VolunteerOperations.Volunteers;
 import dev.millrace.system.process.Cli;
 import dev.millrace.tables.Source;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.millrace.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

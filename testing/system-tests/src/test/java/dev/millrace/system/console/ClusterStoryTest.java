@@ -3,9 +3,9 @@ package dev.millrace.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Route;
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.cluster.Server;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static dev.millrace.system.signin.OutsideServer.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.s3.OutsideTools;
 import dev.millrace.system.signin.OutsideServer;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.millrace.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,8 +2,8 @@ package dev.millrace.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FakeWebhook;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.program.Instructions;
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FakeWebhook;
 import dev.millrace.testkit.FreePorts;
 import java.nio.file.Files;

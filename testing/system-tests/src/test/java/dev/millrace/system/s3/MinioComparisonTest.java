@@ -3,9 +3,9 @@ package dev.millrace.system.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.home.RunningNode;
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.cluster.Server;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;

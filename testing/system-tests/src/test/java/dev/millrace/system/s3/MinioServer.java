@@ -1,6 +1,6 @@
 package dev.millrace.system.s3;
 
-import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package dev.millrace.system.signin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

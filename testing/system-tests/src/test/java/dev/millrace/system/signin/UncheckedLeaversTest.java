@@ -4,9 +4,9 @@ import static dev.millrace.system.signin.OutsideServer.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
-import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
+import dev.millrace.testkit.Await;
 import dev.millrace.testkit.FakeOpenIdProvider;
 import dev.millrace.testkit.FreePorts;
 import dev.millrace.testkit.OpenIdProfile;

@@ -1,4 +1,4 @@
-package dev.millrace.system.cluster;
+package dev.millrace.testkit;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Waits for what other processes do.
+/// Polls until another process or thread has done something.
 public final class Await {
   private static final Duration LIMIT =
       Duration.ofSeconds(Long.getLong("millrace.cluster.timeout", 180));
@@ -23,7 +23,7 @@ public final class Await {
     return until(what, LIMIT, question, wanted);
   }
 
-  /// The same, for what is known to take long.
+  /// Waits for something that is known to take long.
   public static <T> T until(String what, Duration limit, Callable<T> question, Predicate<T> wanted)
       throws Exception {
     long startNanos = Clock.system().nanoTime();
@@ -44,7 +44,7 @@ public final class Await {
     throw new AssertionError(what + ": not within " + limit.toSeconds() + " s; last seen: " + last);
   }
 
-  static long millisSince(long startNanos) {
+  public static long millisSince(long startNanos) {
     return TimeUnit.NANOSECONDS.toMillis(Clock.system().nanoTime() - startNanos);
   }
 }
