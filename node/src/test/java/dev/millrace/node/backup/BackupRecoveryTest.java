@@ -368,7 +368,7 @@ final class BackupRecoveryTest {
     shell.snapshot();
     assertThat(shell.ok("backup status"))
         .contains("can still be restored from disk first")
-        .doesNotContain("blue can still");
+        .doesNotContain("can still be restored from disk blue");
     swap("blue", "first");
     shell.snapshot();
     assertThat(shell.ok("backup status")).doesNotContain("can still");

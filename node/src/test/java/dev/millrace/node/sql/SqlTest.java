@@ -196,7 +196,7 @@ final class SqlTest {
     shell.write("~ward/own/cleaned.csv", AbstractRulesTest.TABLE);
     shell.run(0, "analyse ~ward/bed.csv -o ~ward/results/");
     assertThat(sql(0, "--csv", "select count(*) from '~ward/**.csv'"))
-        .contains("\n4\n", "left out, because it is an analysis result");
+        .contains("\n4\n", "left out, because an analysis wrote it");
     assertThat(rows("", "select count(distinct filename) from '~ward/**/cleaned.csv'"))
         .isEqualTo("2");
     assertThat(rows("", "select count(*) from '~ward/results/*.csv'")).isEqualTo("1");
