@@ -19,9 +19,10 @@ public record Quota(
   /// From this share on, people are warned.
   public static final double NEARLY_FULL = 0.9;
 
+  /// Also matches the wording of 0.5.0, which remains in stored jobs and rules.
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "quota of [^:]+: [^:]+, so (?:([\\d.]+ \\w+) more don't fit|(\\d+) more can't be): ");
+          "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");
 
   /// The room that was lacking, if a message is a refusal of [#require]. A failed job keeps nothing
   /// else. The bytes are rounded up, because the message has only three digits.

@@ -43,7 +43,7 @@ public final class OptionLabels {
               "allow more with --[a-z-]+(?:, or (?:with )?--[a-z]+(?: for shared memory)?)?",
               "ask an administrator to run it with a higher limit"),
           new Phrase(" \\(files in /tmp count, [^)]*\\)", " (files in /tmp count)"),
-          new Phrase(": --(?:header-prefix|keep-braces|prune) .*", ""),
+          new Phrase(": (?:use )?--(?:header-prefix|keep-braces|prune) .*", ""),
           new Phrase(", (?:without )?--header-prefix|ship it with --ship, or ", ""),
           new Phrase("let --exec", "let the command"),
           new Phrase("(?<=\\boption )--([a-z][a-z-]*)", "“$1”"),

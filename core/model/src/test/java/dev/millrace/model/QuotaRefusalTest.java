@@ -1,0 +1,32 @@
+package dev.millrace.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.millrace.model.quota.Quota;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class QuotaRefusalTest {
+  @Test
+  void theRefusedChangeIsParsedFromTheMessage() {
+    var quota = new Quota(Optional.of(10L), Optional.of(1L), "", "anna");
+    QuotaScope scope = QuotaScope.ofAccount("1");
+    for (StorageUse change : List.of(StorageUse.ofVersions(11, 0), StorageUse.ofVersions(0, 2))) {
+      Throwable refusal = catchThrowable(() -> quota.require(scope, StorageUse.NONE, change));
+      assertThat(Quota.refused(String.valueOf(refusal.getMessage()))).contains(change);
+    }
+  }
+
+  @Test
+  void messagesStoredByEarlierReleasesAreParsed() {
+    String prefix = "quota of bucket 'lab': ";
+    assertThat(Quota.refused(prefix + "0 B of 10 B are used, so 11 B more don't fit: delete"))
+        .contains(StorageUse.ofVersions(11, 0));
+    assertThat(Quota.refused(prefix + "0 of 1 files are stored, so 2 more can't be: delete"))
+        .contains(StorageUse.ofVersions(0, 2));
+  }
+}
