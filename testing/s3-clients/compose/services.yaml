@@ -109,7 +109,7 @@ services:
     command: server /data
     environment: {}
     x-key: minioadmin:minioadmin
-    x-says: [Everyone knows that key]
+    x-says: [That key is publicly known]
 
   bitnami:
     environment:

@@ -65,8 +65,7 @@ final class ClusterDutiesStoryTest {
         Files.createDirectory(token);
         Await.until("the alert", () -> chat.values("alert"), it -> !it.isEmpty());
         assertThat(chat.values("alert")).singleElement().asString().startsWith("duty/master-keys/");
-        assertThat(cluster.refused("health"))
-            .contains("background task master-keys", token.toString());
+        assertThat(cluster.refused("health")).contains("duty master-keys", token.toString());
         assertThat(cluster.ok("duties")).containsPattern("master-keys +failing");
         assertThat(metrics(cli))
             .containsPattern("millrace_duty_failing\\{duty=\"master-keys\".*} 1.0")
@@ -81,7 +80,7 @@ final class ClusterDutiesStoryTest {
           .matches(duty -> duty.failures().isEmpty() && duty.lastError().isPresent());
       assertThat(
               Await.until("the loss", () -> cli.run("health").out(), it -> it.contains("is lost")))
-          .doesNotContain("background task");
+          .doesNotContain("duty");
     }
   }
 

@@ -56,8 +56,8 @@ final class SharedHomeTest {
     Cli.Result refused = cli.run("ls", "--wait=0");
     assertThat(refused.status()).isEqualTo(1);
     assertThat(refused.errorLine())
-        .startsWith("millrace: home " + cli.home() + ": process " + holder.pid())
-        .contains("it is in use by process ", "(millrace put - lab/slow)")
+        .startsWith("millrace: home " + cli.home() + ": it is in use by process " + holder.pid())
+        .contains("(millrace put - lab/slow)")
         .doesNotContain("\n");
     holder.getOutputStream().close();
     assertThat(holder.waitFor()).isZero();

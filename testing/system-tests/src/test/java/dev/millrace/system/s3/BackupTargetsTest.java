@@ -166,14 +166,14 @@ final class BackupTargetsTest {
         device=$(losetup --find --show image)
         trap "umount usb || true; losetup -d $device" EXIT
         mount.exfat-fuse $device usb
-        refused 'keeps no permissions' $MILLRACE --home usb ls
+        refused "doesn't support permissions" $MILLRACE --home usb ls
         test -z "$(ls -A usb)"
         story usb
         refused 'it is full' $MILLRACE backup run
         $MILLRACE backup verify
         $MILLRACE backup prune | grep 'freed .* MiB'
         umount usb
-        refused 'no backup is there' $MILLRACE backup run
+        refused 'no backup was found' $MILLRACE backup run
         test -z "$(ls usb)"
         $MILLRACE health
         """);
