@@ -29,6 +29,15 @@ final class PolledGroup implements ControlGroup {
   /// A program is idle when it has used no CPU time during this many polls.
   private static final int POLLS_UNTIL_IDLE = 40;
 
+  /// Shared pages are worth measuring only if they could add more than this to the total.
+  private static final long NEGLIGIBLE_BYTES = 16 * ByteUnits.MIB;
+
+  /// Measuring shared pages walks the page tables, so it waits one poll for each this many bytes.
+  private static final long WALKED_BYTES_PER_POLL = 128 * ByteUnits.MIB;
+
+  /// The memory of all processes, and that of the largest one. Both include files in memory.
+  private record Memory(long totalBytes, long largestBytes) {}
+
   private static final int SIGCONT = 18;
   private static final int SIGSTOP = 19;
 
@@ -50,6 +59,7 @@ final class PolledGroup implements ControlGroup {
   private long lastBusyPoll;
 
   private volatile long polledMemoryBytes;
+  private volatile long nextProportionalPoll;
   private final AtomicLong memoryPeakBytes = new AtomicLong();
   private final AtomicLong polls = new AtomicLong();
 
@@ -138,12 +148,7 @@ final class PolledGroup implements ControlGroup {
       }
       fileBytes += usedBytes;
     }
-    long memoryBytes = memoryBytes(members, fileBytes, false);
-    if (memoryBytes > limits.memoryBytes()) {
-      // Measured twice, because a child of vfork(2) briefly reports all the memory of its parent.
-      memoryBytes =
-          Math.min(memoryBytes(members, fileBytes, true), memoryBytes(members, fileBytes, true));
-    }
+    long memoryBytes = sampleMemory(members, fileBytes);
     polledMemoryBytes = memoryBytes;
     memoryPeakBytes.accumulateAndGet(memoryBytes, Math::max);
     if (memoryBytes > limits.memoryBytes()) {
@@ -157,22 +162,47 @@ final class PolledGroup implements ControlGroup {
     return cgroup.poll();
   }
 
+  /// The memory in use. Forked processes, such as a Python `multiprocessing` pool, each report the
+  /// pages that they share: four processes that share 200 MiB add up to 800 MiB. The true figure
+  /// lies between the largest process and that sum, and is measured if the two are far apart.
+  private long sampleMemory(List<ProcessStat> members, long fileBytes) {
+    Memory resident = memory(members, fileBytes, false);
+    if (resident.totalBytes() <= limits.memoryBytes()) {
+      if (resident.totalBytes() - resident.largestBytes() <= NEGLIGIBLE_BYTES) {
+        return resident.totalBytes();
+      }
+      if (polls.get() < nextProportionalPoll) {
+        return Math.clamp(polledMemoryBytes, resident.largestBytes(), resident.totalBytes());
+      }
+    }
+    nextProportionalPoll = polls.get() + resident.totalBytes() / WALKED_BYTES_PER_POLL;
+    // Measured twice, because a child of vfork(2) briefly reports all the memory of its parent.
+    return Math.min(
+        memory(members, fileBytes, true).totalBytes(),
+        memory(members, fileBytes, true).totalBytes());
+  }
+
   /// @param proportional whether pages that several processes share count only once, which is
   ///   slower to measure
-  private static long memoryBytes(List<ProcessStat> members, long fileBytes, boolean proportional) {
+  private static Memory memory(List<ProcessStat> members, long fileBytes, boolean proportional) {
     long privateKib = 0;
     long sharedKib = 0;
+    long largestKib = 0;
     for (ProcessStat member : members) {
       Map<String, Long> shares = proportional ? member.numbers("smaps_rollup") : Map.of();
       Map<String, Long> status = member.numbers("status");
       long residentKib =
           Math.min(status.getOrDefault("RssAnon", 0L), shares.getOrDefault("Pss", Long.MAX_VALUE));
-      privateKib +=
+      long ownKib =
           shares.getOrDefault("Pss_Anon", residentKib)
               + shares.getOrDefault("SwapPss", status.getOrDefault("VmSwap", 0L));
+      privateKib += ownKib;
+      largestKib = Math.max(largestKib, ownKib);
       sharedKib += shares.getOrDefault("Pss_Shmem", status.getOrDefault("RssShmem", 0L));
     }
-    return privateKib * ByteUnits.KIB + Math.max(sharedKib * ByteUnits.KIB, fileBytes);
+    return new Memory(
+        privateKib * ByteUnits.KIB + Math.max(sharedKib * ByteUnits.KIB, fileBytes),
+        largestKib * ByteUnits.KIB + fileBytes);
   }
 
   private static long usedBytes(ProcessStat member, String mount) {

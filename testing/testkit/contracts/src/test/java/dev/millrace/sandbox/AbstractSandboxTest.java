@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -240,6 +241,22 @@ abstract class AbstractSandboxTest {
             "{ head -c 21M /dev/zero; while [ $((i+=1)) -lt 200000 ]; do :; done; sleep 1; } | tail -c 21M > /dev/null");
     assertThat(outcome.cpuNanos()).isGreaterThan(1_000_000);
     assertThat(outcome.memoryPeakBytes()).isGreaterThan(20L << 20);
+  }
+
+  @Test
+  @Tag("needs:perl")
+  void memoryThatForkedProcessesShareCountsOnce() {
+    Outcome outcome =
+        run("perl -e '$x = 1; $x x= 24 << 20; fork; fork; sleep 2; 1 while wait > 0'");
+    assertThat(outcome.memoryPeakBytes()).isBetween(20L << 20, 72L << 20);
+  }
+
+  @Test
+  @Tag("needs:perl")
+  void memoryOfSeparateProcessesAddsUp() {
+    Outcome outcome =
+        run("perl -e 'fork; fork; $x = 1; $x x= 24 << 20; sleep 2; 1 while wait > 0'");
+    assertThat(outcome.memoryPeakBytes()).isGreaterThan(72L << 20);
   }
 
   @Test
