@@ -343,9 +343,12 @@ public final class StageRun {
     Check.that(bytes == 0 && waiting.lastKey() == results.length - 1, "cut to %s", pieces);
   }
 
-  /// The running task that has read nothing for the longest time, when that is too long.
+  /// The running task that has read nothing for the longest time, when that is too long. A task
+  /// with nothing left to read hasn't stalled: a command may compute for hours after reading its
+  /// input.
   Optional<Stall> stall(long now) {
     return running.entrySet().stream()
+        .filter(task -> task.getValue().bytesRead < task.getValue().piece.lengthBytes())
         .map(task -> new Stall(task.getKey(), now - task.getValue().readNanos))
         .filter(stall -> stall.nanos() >= STALL_NANOS)
         .max(Comparator.comparingLong(Stall::nanos));

@@ -553,6 +553,9 @@ final class JobRunTest {
         .contains("task 1 has read nothing for 65 s");
     run.finished(result(new Piece(1, 9, 9)), minute);
     assertThat(run.progress(minute + 1, 2).stall()).isEmpty();
+    assertThat(run.progress(2 * minute, 2).stall()).isPresent();
+    run.stage().read(0, 9, 2 * minute);
+    assertThat(run.progress(9 * minute, 2).stall()).as("with nothing left to read").isEmpty();
   }
 
   @Test
