@@ -66,7 +66,7 @@
         <span><b class="num">${formats.number(open - running)}</b> waiting</span>
         @if(progress.piecesFailed() > 0)<span><b class="num">${formats.number(progress.piecesFailed())}</b> failed</span>@endif
         @if(progress.bytesPerSecond() > 0)<span><b class="num">${formats.size(progress.bytesPerSecond())}/s</b></span>@endif
-        <span class="push wide-only"><b class="num">${summary.percent()}%</b> of the input read</span>
+        <span class="push"><b class="num">${summary.percent()}%</b> of the input read</span>
       </p>
       <progress class="progress--large" aria-label="Input read" max="100" value="${summary.percent()}"></progress>
     </div>
