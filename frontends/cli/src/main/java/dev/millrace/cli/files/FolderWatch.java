@@ -9,6 +9,7 @@ import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.local.SymlinkMode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,6 +112,10 @@ final class FolderWatch {
     try {
       long start = clock.nanoTime();
       Scan scan = scan();
+      if (!scan.empty() && files.hasVanished()) {
+        warn(
+            "the files that disappeared when the folder became empty are kept in the store, because its drive may be disconnected: check the drive, since restarting with --delete will delete them");
+      }
       if (!scan.due().isEmpty()) {
         upload(scan.due());
       }
@@ -133,6 +138,9 @@ final class FolderWatch {
 
   private Scan scan() {
     long start = clock.nanoTime();
+    if (options.delete() && !Files.isDirectory(options.source())) {
+      files.markAllVanished();
+    }
     LocalTree tree = tree();
     List<LocalTree.Found.File> due = new ArrayList<>();
     boolean complete = true;
@@ -155,6 +163,9 @@ final class FolderWatch {
           warn(String.valueOf(failed.error().getMessage()));
         }
       }
+    }
+    if (empty && options.delete()) {
+      files.markAllVanished();
     }
     long end = clock.nanoTime();
     removalPending |= files.endScan(end);

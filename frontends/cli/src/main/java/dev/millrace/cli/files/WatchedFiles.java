@@ -4,8 +4,10 @@ import dev.millrace.cli.local.LocalFile;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /// Decides from repeated scans of a folder which files are due for upload. Not thread-safe.
 ///
@@ -41,6 +43,10 @@ final class WatchedFiles {
   }
 
   private final Map<String, State> states = new HashMap<>();
+
+  /// Files that disappeared with the folder's entire contents, and haven't been seen since.
+  private final Set<String> vanished = new HashSet<>();
+
   private final long settleNanos;
   private long scan;
   private long scanStartNanos;
@@ -56,6 +62,7 @@ final class WatchedFiles {
 
   /// Records a file that the current scan has found, and returns whether it is due for upload.
   boolean observe(String path, LocalFile file, long nowNanos) {
+    vanished.remove(path);
     State state = states.get(path);
     if (state != null && state.matches(file)) {
       state.lastScan = scan;
@@ -81,9 +88,20 @@ final class WatchedFiles {
             state.lastScan < scan - 1 && scanStartNanos - state.missingSinceNanos >= settleNanos);
   }
 
-  /// Whether the file exists, or has been missing for less than the settle time.
+  /// Protects all known files from deletion until they are seen again. Otherwise, the first file
+  /// that an instrument writes to a disconnected drive's mount point would delete all the others.
+  void markAllVanished() {
+    vanished.addAll(states.keySet());
+  }
+
+  boolean hasVanished() {
+    return !vanished.isEmpty();
+  }
+
+  /// Whether the file exists, has been missing for less than the settle time, or is protected by
+  /// [#markAllVanished].
   boolean contains(String path) {
-    return states.containsKey(path);
+    return states.containsKey(path) || vanished.contains(path);
   }
 
   void uploaded(String path) {

@@ -128,6 +128,18 @@ final class FolderWatchTest {
     assertThat(shell.keys("lab")).hasSize(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"dir", "dir/a"})
+  void aNewFileDoesNotDeleteThoseThatAllDisappeared(String lost) throws IOException {
+    watch = start(true);
+    steps(3);
+    Files.move(folder.resolve(lost), folder.resolve("unmounted"));
+    steps(1);
+    shell.write("dir/b", "2");
+    steps(6);
+    assertThat(shell.keys("lab")).containsExactly("in/a", "in/b");
+  }
+
   @Test
   void deleteWaitsForTheNewNameAndIgnoresADisconnectedDrive() throws IOException {
     watch = start(true);
@@ -145,6 +157,13 @@ final class FolderWatchTest {
     assertThat(shell.keys("lab")).containsExactly("in/b");
 
     shell.write("dir/c", "3");
+    steps(5);
+    assertThat(shell.keys("lab")).containsExactly("in/b", "in/c");
+    assertThat(err.toString(UTF_8)).containsOnlyOnce("check the drive");
+
+    Files.move(folder.resolve("unmounted/b"), folder.resolve("dir/b"));
+    steps(3);
+    Files.delete(folder.resolve("dir/b"));
     Files.createSymbolicLink(folder.resolve("dir/broken"), Path.of("nowhere"));
     steps(5);
     assertThat(shell.keys("lab")).containsExactly("in/b", "in/c");
