@@ -12,7 +12,7 @@
   <p class="machine__load">${machine.lost() ? "Not responding" : machine.slots() == 0 ? "Doesn’t run jobs" : view.jobs().isEmpty() ? formats.count(machine.slots(), "task slot") : busy + " of " + formats.count(machine.slots(), "task slot") + " busy"}</p>
   <svg class="wheel" viewBox="0 0 52 52" aria-hidden="true"><circle class="wheel__water" cx="26" cy="26" r="21.5" pathLength="100" stroke-dasharray="${100 * busy / Math.max(1, machine.slots())} 100" transform="rotate(-88 26 26)"></circle><use href="${Assets.url("icons.svg")}#i-wheel"></use></svg>
   @if(view.store().machines().size() > 1)
-    <ul class="machine__roles" aria-label="Roles">@for(var role : machine.roles())<li>${role.equals("balancer") ? "scheduler" : role}</li>@endfor</ul>
+    <ul class="machine__roles" aria-label="Roles">@for(var role : machine.roles())<li>${role}</li>@endfor</ul>
   @endif
   @if(space.capacityBytes() > 0)
     <div class="machine__space">
