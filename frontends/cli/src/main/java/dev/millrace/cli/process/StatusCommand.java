@@ -52,8 +52,7 @@ public final class StatusCommand implements Command {
     if (processes.isEmpty()) {
       lines.addFirst(
           client
-              ? "commands that use %s are sent to a node in another home"
-                  .formatted(Printable.of(home.toString()))
+              ? destination(session)
               : nothingRuns(session) + ": start a node with 'millrace up --detach'");
     }
     session.answer(
@@ -65,6 +64,17 @@ public final class StatusCommand implements Command {
             "processes",
             processes.stream().map(StatusCommand::shape).toList()),
         String.join("\n", lines));
+  }
+
+  private static String destination(Session session) {
+    return Login.find(session.home())
+        .map(login ->
+            "commands are sent to %s as %s".formatted(login.server(), Printable.of(login.user())))
+        .orElseGet(() ->
+            session.access().runsNodes()
+                ? "commands that use %s are sent to a node in another home"
+                    .formatted(Printable.of(session.home().toString()))
+                : "not logged in");
   }
 
   /// Whether the home has no node of its own, and only names gateways or a server.
