@@ -166,6 +166,7 @@ final class ProgramRun {
       Check.that(!Thread.interrupted(), "a task was interrupted");
       if (guard != null) {
         guard.run();
+        // house: the guard belongs to this run, and no event signals what it checks
         Waits.pause("a program", GUARD_INTERVAL);
       } else if (carried.getCount() > 0 && failure.get() == null) {
         context.park();
