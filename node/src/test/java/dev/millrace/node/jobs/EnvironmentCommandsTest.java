@@ -128,7 +128,7 @@ final class EnvironmentCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"../x, 0, leads out", "link/x, 0, leads out", "null, 3, is a device"})
+  @CsvSource({"../x, 0, points outside", "link/x, 0, points outside", "null, 3, is a device"})
   void anArchiveThatNoWorkerUnpacksIsNotStored(String name, char type, String message)
       throws IOException {
     try (var tar =

@@ -56,6 +56,6 @@ final class RulesCommandTest {
     run(0, "users add anna");
     run(0, "users grant anna mr://lab/ read,write,delete");
     run(0, "rules edit beds --owner anna");
-    assertThat(run(0, "users rm anna")).contains("the rule beds of anna has stopped");
+    assertThat(run(0, "users rm anna")).contains("the rule beds owned by anna has stopped");
   }
 }

@@ -228,7 +228,7 @@ final class TableViewsTest {
     engine.putParquet("by/ward=NULL/dose=5/day=2027-01-13/000000_0", "select 90 hr, 3 dose");
     assertThat(engine.rows("select hr, dose, ward, bed, day + 1 from '~by/' order by hr"))
         .isEqualTo("70,1,A,007,|80,2,B/C,,|90,3,,,2027-01-14");
-    assertThat(engine.notes()).contains("the folders dose=");
+    assertThat(engine.notes()).contains("the dose=… folders");
   }
 
   @ParameterizedTest

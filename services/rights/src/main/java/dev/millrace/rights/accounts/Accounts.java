@@ -206,7 +206,7 @@ public final class Accounts {
             credentials.isOfSuspended(shown.token)
                 ? MillraceException.of(
                     ErrorCode.UNAUTHENTICATED,
-                    "sign-in: your account is suspended and its session has ended, because the company sign-in has not confirmed you",
+                    "sign-in: your account is suspended and its session has expired, because the company sign-in has not confirmed you",
                     "sign in again in the console or with 'millrace login', or ask an administrator")
                 : new MillraceException(
                     ErrorCode.UNAUTHENTICATED,

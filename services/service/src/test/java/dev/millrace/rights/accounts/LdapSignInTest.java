@@ -353,7 +353,7 @@ final class LdapSignInTest extends AbstractSignInTest {
     assertThat(wrong("ldap.start-tls", "on")).contains("refuses StartTLS");
     String two =
         "ldap://127.0.0.1:" + FreePorts.next() + "\nldap://127.0.0.1:" + server.getListenPort();
-    assertRefused(() -> wrong("ldap.url", two), "give ldap.bind-password again");
+    assertRefused(() -> wrong("ldap.url", two), "enter ldap.bind-password again");
     assertThat(wrong("ldap.url", two, "ldap.bind-password", "secret")).isEmpty();
   }
 
