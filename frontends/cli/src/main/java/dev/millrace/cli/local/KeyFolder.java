@@ -23,7 +23,10 @@ public final class KeyFolder {
   // Earlier keys with which this one begins. Only these can be files where this key needs a folder.
   private final Deque<String> begunWith = new ArrayDeque<>();
   private final NameCollisions collisions = new NameCollisions();
-  private Path lastParent;
+
+  /// The folder part of the last key. It isn't a path, because equal paths can differ in letter
+  /// case.
+  private String lastPrefix = "";
 
   /// Creates the folder when it is missing.
   public KeyFolder(Path root) {
@@ -35,7 +38,7 @@ public final class KeyFolder {
       }
       this.root = Files.isDirectory(root) ? root : Files.createDirectories(root);
       this.realRoot = root.toRealPath();
-      this.lastParent = root;
+
       PartFiles.clean(root);
     } catch (IOException e) {
       throw LocalErrors.writing(root, e);
@@ -89,7 +92,7 @@ public final class KeyFolder {
 
   /// Forgets which folders were checked, because links were created in the meantime.
   public void lookAgain() {
-    lastParent = root;
+    lastPrefix = "";
   }
 
   /// Creates the folder for a key that ends with a slash. Does nothing for an empty key.
@@ -137,9 +140,10 @@ public final class KeyFolder {
     for (int i = 0; i < names.length - 1; i++) {
       parent = PathNames.parse(parent, names[i]);
     }
-    if (!parent.equals(lastParent)) {
+    String prefix = key.substring(0, key.lastIndexOf('/') + 1);
+    if (!prefix.equals(lastPrefix)) {
       make(key, names);
-      lastParent = parent;
+      lastPrefix = prefix;
       PartFiles.clean(parent);
     }
     return parent;

@@ -88,6 +88,12 @@ final class OtherPlatformsTest {
   @EnumSource
   void everyKeyGetsItsOwnFileOrIsReportedAndSurvivesSyncingBack(Disk disk) throws IOException {
     RandomGenerator random = new Random(Seeds.seed("OtherPlatformsTest"));
+    for (int round = 0; round < 5; round++) {
+      syncBothWays(disk, random);
+    }
+  }
+
+  private static void syncBothWays(Disk disk, RandomGenerator random) throws IOException {
     List<String> names = Stream.concat(NOT_ON_WINDOWS.stream(), SIMILAR.stream()).toList();
     Set<String> keys = new TreeSet<>(names);
     while (keys.size() < 80) {
@@ -122,6 +128,17 @@ final class OtherPlatformsTest {
     keys.remove("Masse");
     succeed(shell, "sync", "--delete", "copy", "mr://lab");
     assertThat(shell.keys("lab")).containsAll(keys).doesNotContain("Masse");
+  }
+
+  @Test
+  void foldersThatDifferOnlyInCaseAreNotMerged() throws IOException {
+    Path work = Disk.NTFS.create();
+    var shell = new Shell(work);
+    shell.store("lab", "SCAN/a", "first");
+    shell.store("lab", "Scan/a", "second");
+
+    assertThat(shell.run("sync", "mr://lab", "copy").err()).contains("key 'Scan/a'");
+    assertThat(work.resolve("copy/SCAN/a")).hasContent("first");
   }
 
   @Test
