@@ -6,7 +6,7 @@ export WINEPREFIX=$PWD/wine WINEDLLOVERRIDES='mscoree,mshtml=' WINEDEBUG=-all
 wineboot --init > wine.log 2>&1
 wineserver --wait
 rm "$WINEPREFIX/dosdevices/z:" # It would expose Linux's /proc.
-wineserver --persistent >> wine.log 2>&1
+wineserver --persistent=60 >> wine.log 2>&1
 wineboot >> wine.log 2>&1 # Otherwise its services would inherit the first command's pipes.
 mv 'the client' "$WINEPREFIX/drive_c/"
 cd "$WINEPREFIX/drive_c" || exit

@@ -170,6 +170,8 @@ class AnswersTest {
         "GET /api/v1/jobs/" + job + "/output",
         "GET /api/v1/jobs/" + job + "/provenance",
         "GET /api/v1/jobs/" + job + "/pieces",
+        "GET /api/v1/jobs/" + job + "/logs",
+        "GET /api/v1/jobs/" + job + "/tasks",
         "POST /api/v1/jobs/" + job + "/again",
         "POST /api/v1/jobs/" + job + "/retry",
         "DELETE /api/v1/jobs/" + job,

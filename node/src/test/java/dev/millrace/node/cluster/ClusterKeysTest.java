@@ -109,7 +109,7 @@ final class ClusterKeysTest {
     Holder holder =
         new Holder(
             node, file, keys, new ClusterKeys(keys, node, node, () -> atEachChange.run(), clock));
-    running.add(holder.shared().follow(node.procedures(), new Duties(clock)));
+    running.add(holder.shared().follow(node.procedures(), new Duties(new Hourglass())));
     holders.add(holder);
     return holder;
   }

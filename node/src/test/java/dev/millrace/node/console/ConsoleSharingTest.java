@@ -40,6 +40,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
+import org.jsoup.nodes.Element;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -131,7 +132,8 @@ final class ConsoleSharingTest {
     console.erase(JANE, "set/c");
     Stream.of("a", "b", "c").forEach(name -> console.put("jane", "set/" + name, "another"));
     assertThat(zipped(link)).containsExactly("d/e: of d/e", "x/a: of x/a", "z: of a");
-    assertThat(visitor.get(link, "Accept", "text/html").html().select("tbody th").eachText())
+    assertThat(visitor.get(link, "Accept", "text/html").html().select("tbody th span"))
+        .map(Element::ownText)
         .containsExactly("d", "x", "z");
     assertThat(visitor.get(link + "?path=z").status()).isEqualTo(200);
     assertThat(visitor.get(link + "?path=x/a").status()).isEqualTo(410);
@@ -304,11 +306,8 @@ final class ConsoleSharingTest {
     String link = linkIn(jane.post("/files/jane/share", "items", items));
     ConsoleUser visitor = console.stranger();
     assertThat(
-            visitor
-                .get(link + "?path=m1/", "Accept", "text/html")
-                .html()
-                .select("tbody th")
-                .eachText())
+            visitor.get(link + "?path=m1/", "Accept", "text/html").html().select("tbody th span"))
+        .map(Element::ownText)
         .containsExactly("day", "w");
     assertThat(visitor.get(link + "?path=m1/secret").status()).isEqualTo(404);
     for (String action : List.of("copy", "move")) {
@@ -409,7 +408,8 @@ final class ConsoleSharingTest {
     assertThat(access("jane/in/")).contains("(whoever has the link) [WRITE]");
 
     assertThat(stranger.put(link + "?name=..%2Fout", "x").status()).isEqualTo(400);
-    assertThat(stranger.put(link + "/large", "x".repeat(11)).body()).contains("only 10 B of space left");
+    assertThat(stranger.put(link + "/large", "x".repeat(11)).body())
+        .contains("only 10 B of space left");
     assertThat(stranger.put(link + "/a.txt", "new").status()).isEqualTo(201);
     assertThat(stranger.put(link + "?name=" + Url.encode("5% ü;+#"), "odd").status())
         .isEqualTo(201);

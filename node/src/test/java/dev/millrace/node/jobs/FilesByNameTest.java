@@ -162,7 +162,7 @@ final class FilesByNameTest {
     assertThat(run(2, "run --exec cat --with reference" + in)).contains("upload the file first");
     assertThat(run(2, "run --with mr://lab/open/in/ count" + in)).contains("only with --exec");
     assertThat(run(2, "run --as-file --split lines --exec cat" + in))
-        .contains("passed as a whole file");
+        .contains("inputs are not split");
     assertThat(run(1, "run --as-file --unpack" + in + " --exec", "cat {}")).contains("--unpack");
     assertThat(run(1, "run --as-file" + in + " --exec", "cat '{}'")).contains("single quotes");
   }

@@ -189,7 +189,7 @@ public final class UsersCommand implements Command {
             arguments.value("--email"));
     User user = session.call(AccountOperations.ADD_USER, request);
     session.answer(
-        user, "created " + user.role().word() + " " + name + "; permissions:  " + rights(user));
+        user, "created " + user.role().word() + " " + name + "; permissions: " + rights(user));
     if (user.grants().isEmpty() && user.role() == Role.USER) {
       session.remark(
           "bucket '%s' already exists, so the new account was not given access to it: see 'millrace users grant'"
