@@ -62,13 +62,6 @@ if [ "$processors" -le 4 ]; then
     -XX:InlineSmallCode=500 -XX:CompileCommand=inline,dev.millrace.erasure.VectorCoding::product"
 fi
 
-# A method that was hot in the AOT training is optimized as soon as it first reports its counters. By default
-# that happens after 2^11 calls, which start-up and heartbeats alone reach. AES-GCM must not wait (see below).
-if [ "$processors" -le 4 ]; then
-  cluster_options="$cluster_options -XX:Tier2InvokeNotifyFreqLog=16 -XX:Tier2BackedgeNotifyFreqLog=20
-    -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt,0.0001"
-fi
-
 # Netty only carries the messages between masters. By default it opens two event loops for each
 # processor, each with its own file handles and buffers.
 if [ "$processors" -gt 2 ]; then
