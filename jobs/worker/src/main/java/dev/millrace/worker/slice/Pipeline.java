@@ -1,7 +1,5 @@
 package dev.millrace.worker.slice;
 
-import dev.millrace.mount.Entry;
-
 import dev.millrace.base.Check;
 import dev.millrace.model.JobId;
 import dev.millrace.model.Priority;
@@ -20,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public final class Pipeline {
   private static final long MIN_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  
-/// A task samples its resource use this often.
+
+  /// A task samples its resource use this often.
   private static final long MAX_PARK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   final JobId job;
