@@ -78,7 +78,7 @@ public final class HomeFolderCheck {
               .formatted(found, shown(endangered)));
     }
     warn.accept(
-        ("home %s: %s, and a new, empty store is being created next to them. They won't be changed, but files inside a home can't be uploaded: if this is the wrong folder, choose another with MILLRACE_HOME or --home")
+        "home %s: %s, and a new, empty store is being created next to them. They won't be changed, but files inside a home can't be uploaded: if this is the wrong folder, choose another with MILLRACE_HOME or --home"
             .formatted(folder, found));
   }
 
