@@ -100,7 +100,7 @@
     <dependency>
       <groupId>io.tus.java.client</groupId>
       <artifactId>tus-java-client</artifactId>
-      <version>0.5.0</version>
+      <version>0.5.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -11,7 +11,7 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
-      <version>2.35.4</version>
+      <version>2.35.11</version>
     </dependency>
   </dependencies>
   <build>
