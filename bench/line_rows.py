@@ -16,12 +16,12 @@ from stores import BUCKET, Millrace, Store, call
 
 LINE_ROWS = {
     "put": "put",
-    "puts": "16 puts at once",
+    "puts": "16 concurrent puts",
     "command": "`millrace put`",
     "get": "get",
     "job": "`compress`",
     "put-2+1": "put, 2 + 1",
-    "puts-2+1": "16 puts at once, 2 + 1",
+    "puts-2+1": "16 concurrent puts, 2 + 1",
     "get-2+1": "get, 2 + 1",
 }
 ONLY_MILLRACE = ("command", "job")
@@ -91,8 +91,8 @@ class LineLoad:
         if failed := [failure for failure in failures if failure]:
             raise Failed(f"{len(failed)} transfers failed: {failed[0]}")
         print(f"{self.store.name}: the client and each PC have sent {sent} times the data", flush=True)
-        read = {"a small read meanwhile, ms": reads.result()} if reads else {}
-        return {"share of the line": size / seconds / self.lines.payload_rate()} | read
+        read = {"concurrent read latency, ms": reads.result()} if reads else {}
+        return {"link utilisation": size / seconds / self.lines.payload_rate()} | read
 
     def read_until(self, ended: threading.Event) -> float:
         """The median time of the small reads, in milliseconds."""
