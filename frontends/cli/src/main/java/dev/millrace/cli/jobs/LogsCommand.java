@@ -52,6 +52,8 @@ public final class LogsCommand implements Command {
         arguments.parse("--task", TaskId::parse, "use a number such as 7 or 1.0");
     if (arguments.flag("--follow")) {
       follow(new JobLogReader(session.jobs(), session.files(), id, task), session);
+      session.flush();
+      session.jobs().progress(id).job().failure().ifPresent(session::remark);
       return;
     }
     Stream<Attempt> attempts = attempts(id, task, session);

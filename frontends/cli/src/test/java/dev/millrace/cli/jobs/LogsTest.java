@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell;
 import dev.millrace.cli.Shell.Outcome;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -72,6 +73,15 @@ final class LogsTest {
               this is 1.0/1
               its end
             """);
+  }
+
+  @Test
+  void followSaysWhyAJobDidNotSucceed() {
+    Outcome outcome = shell.run("logs", id, "--follow");
+
+    assertThat(outcome.status()).isZero();
+    assertThat(outcome.err())
+        .contains(shell.millrace.jobs().progress(JobId.parse(id)).job().failure().orElseThrow());
   }
 
   @Test
