@@ -1,5 +1,7 @@
 package dev.millrace.cli.command;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
@@ -18,6 +20,12 @@ public record ObjectName(BucketName bucket, String path) {
   /// Reads `BUCKET`, `BUCKET/`, `BUCKET/KEY` or the same after `mr://`. Fails with
   /// INVALID_BUCKET_NAME.
   public static ObjectName parse(String text) {
+    if (text.matches("(?is)s3a?://.*")) {
+      throw new MillraceException(
+          ErrorCode.INVALID_BUCKET_NAME,
+          "'%s': this is an S3 URL: use mr://BUCKET/KEY for a stored file, or 'millrace import s3' to copy from another server"
+              .formatted(Text.printable(text)));
+    }
     String name = text.startsWith(SCHEME) ? text.substring(SCHEME.length()) : text;
     int slash = name.indexOf('/');
     String bucket = slash < 0 ? name : name.substring(0, slash);

@@ -180,6 +180,15 @@ final class NamesTest {
   }
 
   @Test
+  void anS3UrlIsRefusedWithTheFormToUse() {
+    for (String command : List.of("ls", "cat", "get", "rm")) {
+      Outcome outcome = shell.run(command, "s3://box/top.log");
+      assertThat(outcome.err()).contains("use mr://BUCKET/KEY");
+      assertThat(outcome.status()).isEqualTo(shell.run(command, "s3:/box/top.log").status());
+    }
+  }
+
+  @Test
   void getsByWildcardsWithTheNamesFromTheFirstOneOn() throws IOException {
     assertThat(shell.run("get", "box/pre/**.log", "-o", "logs").status()).isZero();
     assertThat(left("logs")).containsExactly("a/sub/z.log");
