@@ -426,6 +426,7 @@ final class CommandLineTest {
   void rotatesTheKey() {
     assertThat(shell.run("key", "rotate").out())
         .isEqualTo("master key 2 is in use now; it wraps 17 data keys\n");
+    assertThat(shell.run("key", "rotate").err()).contains("save a new copy of keys/master");
     assertThat(shell.run("key", "rotate", "--json").json().get("rewrapped").asLong()).isEqualTo(17);
   }
 

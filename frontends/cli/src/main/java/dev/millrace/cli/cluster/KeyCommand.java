@@ -52,6 +52,8 @@ public final class KeyCommand implements Command {
         "master key %s is in use now; it wraps %s"
             .formatted(
                 rotation.masterKeyNumber(), Printable.count(rotation.rewrapped(), "data key")));
+    session.remark(
+        "save a new copy of keys/master from the node's home directory: earlier copies of that file can no longer decrypt this store");
     if (inCluster) {
       session.remark(
           "the API has a new token, and all join tokens and client keys are revoked: copy the file 'token' from a gateway's home to the machines that only run commands");
