@@ -9,7 +9,7 @@
     <dependency>
       <groupId>io.nextflow</groupId>
       <artifactId>nextflow</artifactId>
-      <version>24.10.6</version>
+      <version>24.10.0</version>
     </dependency>
   </dependencies>
 </project>
