@@ -73,6 +73,23 @@ final class NotebookClientsTest {
         .contains(" passed");
   }
 
+  /// Runs the last release's own tests. They still check error codes, but not the wording of
+  /// errors, which may change between releases.
+  @Test
+  @Tag("release")
+  @Tag("needs:pytest")
+  @Tag("fetch:last-release")
+  void thePackageOfTheLastReleaseWorks() throws Exception {
+    String script =
+        """
+        cp -r "$1/clients/python" released
+        sed -i '/assert words in caught.value.message/d' released/tests/support.py
+        /usr/bin/python3 -m pytest -m 'not extras' --ignore released/tests/test_package.py released
+        """;
+
+    assertThat(run(script, OutsideTools.folder("last-release").toString())).contains(" passed");
+  }
+
   @Test
   @Tag("full")
   @Tag("needs:micromamba")

@@ -76,6 +76,7 @@ final class RollingUpgradeTest {
             Await.until("finished", cluster.client().admin().cluster()::finishUpgrade, _ -> true);
         assertThat(format).isEqualTo(FeatureFormat.newest());
         assertThat(presentCli.run("audit", "verify").out()).contains("intact");
+        assertFullSandboxIsRequired(presentCli);
         Cli.Result reduced = reduceByKey(presentCli);
         assertThat(reduced.out()).as(reduced.err()).isEqualTo("a\nb\n");
         load.awaitProgress();
@@ -110,6 +111,11 @@ final class RollingUpgradeTest {
     shell(restored, "$MILLRACE backup restore usb --recovery-key-stdin < key");
     Cluster.assertStored(restored, "lab/", files);
     Cluster.assertStored(restored, "cold/0/", files);
+    assertFullSandboxIsRequired(restored);
+  }
+
+  private static void assertFullSandboxIsRequired(Cli cli) throws Exception {
+    assertThat(Cluster.ends(cli, 0, "sandbox")).containsPattern("minimum level +full");
   }
 
   /// False from a release until the first change that needs a new format.
@@ -139,10 +145,12 @@ final class RollingUpgradeTest {
     return cli.run(
         "run",
         "--exec",
-        "echo b; echo a; echo b",
+        "echo b,1; echo a,2; echo b,3",
         "--reduce",
-        "uniq",
+        "cut -d, -f1 | uniq",
         "--by-key",
+        "--key-separator",
+        ",",
         "mr://lab/inline");
   }
 
@@ -158,6 +166,7 @@ final class RollingUpgradeTest {
 
   private static void assertJobRuns(Cli cli) throws Exception {
     shell(cli, "\"$MILLRACE\" run --fresh compress mr://lab/large | zstd -d | cmp - files/large");
+    shell(cli, "\"$MILLRACE\" run --fresh --exec cat mr://lab/large | cmp - files/large");
   }
 
   private static void shell(Cli cli, String script) throws Exception {
