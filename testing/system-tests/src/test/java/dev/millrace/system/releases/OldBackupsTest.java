@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.BackupOperations;
@@ -43,7 +42,7 @@ final class OldBackupsTest {
     try (Millrace node = EmbeddedNode.open(restored())) {
       assertThat(OldHomesTest.versions(node, work)).isEqualTo(old.versions());
       assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).minimum())
-          .isEqualTo(SandboxLevel.FULL);
+          .isEqualTo(old.minimumSandbox());
       node.call(BackupOperations.RESUME, new BackupOperations.ResumeStore(true));
       var signIn = new AccountOperations.SignIn("writer", old.fact("password"), Optional.empty());
       assertThat(node.call(AccountOperations.SIGN_IN, signIn).credential().user())

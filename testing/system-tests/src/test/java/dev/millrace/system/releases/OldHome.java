@@ -1,6 +1,7 @@
 package dev.millrace.system.releases;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.operation.EventOperations;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.system.process.Cli;
@@ -49,6 +50,11 @@ record OldHome(String name) {
     return withMoves().stream().filter(home -> !home.name.startsWith("0.4.")).toList();
   }
 
+  /// The homes of release 0.6.0 and later.
+  static List<OldHome> withSandboxPolicy() throws IOException {
+    return withBundles().stream().filter(home -> !home.name.startsWith("0.5.")).toList();
+  }
+
   /// The homes whose backup target is kept too.
   static List<OldHome> withBackups() throws IOException {
     return having(BACKUP);
@@ -63,6 +69,11 @@ record OldHome(String name) {
           .map(file -> new OldHome(file.replace(ending, "")))
           .toList();
     }
+  }
+
+  /// The minimum that `homes/make` chose. Homes without a policy require the full sandbox.
+  SandboxLevel minimumSandbox() throws IOException {
+    return withSandboxPolicy().contains(this) ? SandboxLevel.WATCHED : SandboxLevel.FULL;
   }
 
   boolean wasKilled() {

@@ -2,7 +2,6 @@ package dev.millrace.system.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.Operation;
@@ -45,7 +44,7 @@ final class OldHomesTest {
     try (Millrace node = EmbeddedNode.open(home)) {
       assertThat(versions(node, work)).containsExactlyElementsOf(written);
       assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).minimum())
-          .isEqualTo(SandboxLevel.FULL);
+          .isEqualTo(old.minimumSandbox());
       var _ =
           node.files()
               .put(

@@ -14,9 +14,11 @@ import dev.millrace.client.operation.HistoryOperations;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.PolicyOperations;
+import dev.millrace.client.operation.SandboxOperations;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
@@ -70,10 +72,33 @@ final class OldRecordsTest {
     }
   }
 
-  private static void useBundle(PublicLinks links, OldHome old) throws IOException {
+  @ParameterizedTest
+  @MethodSource("dev.millrace.system.releases.OldHome#withSandboxPolicy")
+  void sandboxLevelsUsageAndBundleFoldersKeepTheirMeaning(OldHome old) throws IOException {
+    try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
+      assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).restrictedCommands())
+          .isTrue();
+
+      JobId job = JobId.parse(old.fact("jobWithSeparator"));
+      JobSpec spec = node.jobs().progress(job).job().spec();
+      assertThat(spec.program().settings().keySeparator()).isEqualTo(",");
+      assertThat(spec.options().sandbox()).map(JobSandbox::trusted).contains(true);
+      assertThat(node.jobs().usage(job).cpuMicros()).isPositive();
+
+      String link = old.fact("bundleLinkWithFolders");
+      assertThat(list(node.service().links(), link).folders()).containsExactly("first/", "second/");
+    }
+  }
+
+  private static PublicLinks.Listing list(PublicLinks links, String link) {
     var visitor = new PublicLinks.Visitor("127.0.0.1", Optional.empty(), Optional.empty());
-    String token = old.fact("bundleLink").substring(PublicLinks.PATH.length());
-    PublicLinks.Listing shared = links.open(token, visitor).list("", Optional.empty());
+    return links
+        .open(link.substring(PublicLinks.PATH.length()), visitor)
+        .list("", Optional.empty());
+  }
+
+  private static void useBundle(PublicLinks links, OldHome old) throws IOException {
+    PublicLinks.Listing shared = list(links, old.fact("bundleLink"));
     assertThat(shared.folders()).containsExactly("raw/");
     assertThat(shared.files()).extracting(PublicLinks.Entry::path).containsExactly("lines");
   }

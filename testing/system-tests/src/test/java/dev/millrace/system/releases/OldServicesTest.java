@@ -83,7 +83,7 @@ final class OldServicesTest {
       succeed(cli, CHANGE_INPUTS);
       assertThat(keys(cli, "study/sums/")).containsExactly("sums/kept.csv", "sums/new.csv");
       boolean sameEngine =
-          old.name().startsWith("0.5.") && Instructions.load().find("sql").semantics() == 3;
+          old.name().startsWith("0.6.") && Instructions.load().find("sql").semantics() == 4;
       assertThat(keys(cli, "--versions study/sums/kept.csv"))
           .as("computed again only by a new version of the query program")
           .hasSize(sameEngine ? 1 : 2);
@@ -93,6 +93,19 @@ final class OldServicesTest {
           .hasSize(4)
           .doesNotHaveDuplicates();
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.millrace.system.releases.OldHome#withSandboxPolicy")
+  @Tag("needs:sandbox")
+  void aRuleKeepsItsOutputExtension(OldHome old) throws Exception {
+    Cli cli = Cli.of(old.unpack(work), work);
+
+    succeed(cli, "echo c,4 | \"$MILLRACE\" put - study/pairs/new.csv");
+    succeed(cli, "\"$MILLRACE\" rules resume tabs && \"$MILLRACE\" rules wait tabs");
+
+    assertThat(keys(cli, "study/tabs/")).containsExactly("tabs/doses.tsv", "tabs/new.tsv");
+    assertThat(succeed(cli, "\"$MILLRACE\" cat study/tabs/new.tsv")).isEqualTo("c\t4\n");
   }
 
   private static List<String> keys(Cli cli, String words) throws Exception {
