@@ -3,6 +3,7 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Clock;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.home.GatewayList;
@@ -10,10 +11,12 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -87,12 +90,13 @@ final class StripedBucketTest {
       cluster.awaitCopyOfCatalog();
       beforeConversion = Instant.ofEpochMilli(Clock.system().currentMillis());
 
+      VolumeId replicated = volumeOf("hot", "in/numbers");
       aBucketLeavesTheVolumeThatItShares(cluster);
       filesAndJobs(cluster);
       Await.until(
           "the copies are freed",
           this::logs,
-          log -> log.matches("(?s).*garbage-freed volume=0+1 .*"));
+          log -> log.contains("garbage-freed volume=" + replicated));
       readsWithoutOneNode(local, cluster);
       theNextPutObeysANewPolicy(cluster);
       local.stop();
@@ -104,6 +108,15 @@ final class StripedBucketTest {
       Cluster.assertStored(cli, "cold/in/", work.resolve("in"));
       Cluster.assertStored(cli, "hot/in/", work.resolve("in"));
     }
+  }
+
+  private VolumeId volumeOf(String bucket, String key) throws Exception {
+    URI plan =
+        GatewayList.read(home(1))
+            .getFirst()
+            .resolve("/api/v1/objects/%s?key=%s&plan".formatted(bucket, key));
+    String json = sh("curl -fsS --oauth2-bearer $(cat home/local/1/token) '" + plan + "'");
+    return new VolumeId(new ObjectMapper().readTree(json).requiredAt("/volumes/0/volume").asLong());
   }
 
   private void aBucketLeavesTheVolumeThatItShares(Cluster cluster) throws Exception {
