@@ -81,7 +81,7 @@ final class AlignmentRecipeTest {
     String page = Files.readString(Path.of("../../docs/programs.md"));
     int begin = page.indexOf(HEADING);
     return Pattern.compile("(?s)```sh\n(.*?)```")
-        .matcher(page.substring(begin, page.indexOf("\n#", begin)))
+        .matcher(page.substring(begin).split("\n#", 2)[0])
         .results()
         .map(block -> block.group(1))
         .toList();

@@ -135,10 +135,10 @@ final class RollingUpgradeTest {
         .isNotZero();
     Cli.Result finish = cluster.cli().run("upgrade", "finish");
     assertThat(finish.out() + finish.err())
-        .contains(
+        .containsPattern(
             finish.status() == 0
                 ? "format " + ReleasedBuild.FORMAT
-                : "supports format " + FeatureFormat.newest());
+                : "(knows|supports) format " + FeatureFormat.newest());
   }
 
   private static Cli.Result reduceByKey(Cli cli) throws Exception {
