@@ -155,16 +155,22 @@ final class FilesByNameTest {
   }
 
   @Test
-  void wrongUsesAreRefused() {
+  @Tag("needs:sandbox")
+  void theNodeRefusesWrongUses() {
     String in = " mr://lab/open/in/";
     assertThat(run(1, "run --exec cat --with mr://lab/open/none/" + in)).contains("open/none/");
     assertThat(run(1, "run --exec cat --with mr://lab/open/none" + in)).contains("open/none");
+    assertThat(run(1, "run --as-file --unpack" + in + " --exec", "cat {}")).contains("--unpack");
+    assertThat(run(1, "run --as-file" + in + " --exec", "cat '{}'")).contains("single quotes");
+  }
+
+  @Test
+  void theCommandLineRefusesWrongUses() {
+    String in = " mr://lab/open/in/";
     assertThat(run(2, "run --exec cat --with reference" + in)).contains("upload the file first");
     assertThat(run(2, "run --with mr://lab/open/in/ count" + in)).contains("only with --exec");
     assertThat(run(2, "run --as-file --split lines --exec cat" + in))
         .contains("inputs are not split");
-    assertThat(run(1, "run --as-file --unpack" + in + " --exec", "cat {}")).contains("--unpack");
-    assertThat(run(1, "run --as-file" + in + " --exec", "cat '{}'")).contains("single quotes");
   }
 
   private JobId lastJob() {
