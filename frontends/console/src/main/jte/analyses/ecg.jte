@@ -30,8 +30,8 @@
       <div><dt>Possible atrial fibrillation</dt><dd class="figure">${Figures.share(ecg.atrialFibrillation().get().burden())}</dd><dd>${formats.count(ecg.atrialFibrillation().get().episodes(), "episode")}</dd></div>
     @endif
   </dl>
-  @if(ecg.noSignal().stream().anyMatch(stretch -> stretch.reason().equals("oscillation")))
-    <p class="card__foot"><b>These figures leave out a fast oscillation in which no beats could be counted.</b> The true highest rate may be much higher, so review the trace.</p>
+  @if(ecg.longestOscillation().isPresent() || ecg.noSignal().stream().anyMatch(stretch -> stretch.reason().equals("oscillation")))
+    <p class="card__foot"><b>These figures leave out fast waves or noise in which beats could not be counted.</b> The true highest rate may be much higher, so review the trace.</p>
   @endif
   @for(var strip : view.strips(false))
     @template.analyses.strip(view, strip)

@@ -2,7 +2,9 @@ package dev.millrace.node.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.sample.SyntheticEcg;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The pages for analyses, over HTTP. Each test has an account and a bucket of its own.
 @Tag("slow")
@@ -65,6 +69,7 @@ final class ConsoleAnalysesTest {
     Answer ecg = open(anna, list, "synthetic-ecg.edf");
     assertThat(ecg.one(".figures--rhythm").text())
         .contains("V beats 14", "S beats 0", "Longest pause 1");
+    assertThat(ecg.text()).doesNotContain("These figures leave out");
     assertThat(ecg.html().select(".ecg b").eachText()).hasSize(4).contains("First V beat");
     assertThat(ecg.one(".ecg:contains(First V beat) svg").text()).matches("(N )+V( N)+");
     assertThat(vitals.one(".oximetry").text()).contains("T90", "ODI 3 %", "ODI 4 %");
@@ -89,6 +94,36 @@ final class ConsoleAnalysesTest {
     for (String range : List.of("&from=2&to=1", "&from=NaN&to=1", "")) {
       assertThat(anna.get(lead + range).status()).as(range).isEqualTo(400);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, EcgSummary.LISTED_STRETCHES})
+  void theRatesWarnOfAnOscillationAfterAnyNumberOfGaps(int gaps) {
+    int hertz = 125;
+    int onset = 4 * gaps + 60;
+    var ecg = new SyntheticEcg(hertz, onset + 30);
+    ecg.noise(1, 0.015);
+    for (double at = 0.5; at < onset; at += 0.8) {
+      ecg.normalBeat(at);
+    }
+    for (double at = onset; at < onset + 30; at += 0.2) {
+      ecg.wave(at, 0.04, 0.8);
+    }
+    var table = new StringBuilder("Time [s],ECG [mV]\n");
+    double[] millivolts = ecg.millivolts();
+    for (int sample = 0; sample < millivolts.length; sample++) {
+      double at = (double) sample / hertz;
+      if (at >= 4 * gaps || at % 4 < 2.5) {
+        table.append(at).append(',').append((float) millivolts[sample]).append('\n');
+      }
+    }
+    String name = "holter" + gaps;
+    ConsoleUser user = console.add(name, Role.USER);
+    console.put(name, "ecg.csv", table.toString());
+    user.post("/analyses/" + name + "/start", "file", "ecg.csv");
+
+    assertThat(open(user, finished(user, name), "ecg.csv").one("[aria-labelledby=rhythm]").text())
+        .contains("These figures leave out fast waves");
   }
 
   @Test
