@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,10 @@ class LoginTest {
         assertThat(run(1, login)).contains("can't be verified", fingerprint());
         assertThat(run(1, login + " --fingerprint " + "0".repeat(64))).contains("not the given");
         assertThat(run(1, login + " --home server")).contains("a node is running on it");
+        String page = "login " + api.publicUrl() + "/files/ada --fingerprint " + fingerprint();
+        for (String flow : List.of("", " --token-stdin", " --user ada --password-stdin")) {
+          assertThat(run(1, page + flow)).contains("not available under '/files/ada'");
+        }
         assertThat(file).doesNotExist();
 
         run(0, login + " --fingerprint " + fingerprint());

@@ -1,6 +1,7 @@
 package dev.millrace.cli.accounts;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -14,6 +15,7 @@ import dev.millrace.client.login.KnownServers;
 import dev.millrace.client.login.Login;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.remote.CertificateTrust;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.http.tls.Fingerprint;
@@ -75,6 +77,9 @@ public final class LoginCommand implements Command {
     if (secure) {
       known.put(server, accept(server, expected, known.find(server), session));
     }
+    if (!server.getPath().isEmpty()) {
+      checkPath(server, known);
+    }
 
     Login current =
         withToken ? byToken(server, session) : signIn(server, known, arguments, session);
@@ -90,6 +95,21 @@ public final class LoginCommand implements Command {
     session.answer(
         fields,
         "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");
+  }
+
+  /// Rejects the address of a console page, which looks the same as a proxy's path prefix. Under a
+  /// wrong prefix, even a public route is unknown, and the server asks for a token.
+  private static void checkPath(URI server, KnownServers known) {
+    try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
+      if (Failures.emptyOn(
+              ErrorCode.UNAUTHENTICATED,
+              () -> remote.call(SignInOperations.METHODS, Operation.NONE))
+          .isEmpty()) {
+        throw MillraceException.invalid(
+            "server %s: the API is not available under '%s': remove the path, or use the address shown on the console's Connect page"
+                .formatted(server, server.getPath()));
+      }
+    }
   }
 
   private static Login signIn(
