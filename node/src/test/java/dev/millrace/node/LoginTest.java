@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.ZoneOffset;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -73,9 +72,11 @@ class LoginTest {
         assertThat(run(1, login + " --fingerprint " + "0".repeat(64))).contains("not the given");
         assertThat(run(1, login + " --home server")).contains("a node is running on it");
         String page = "login " + api.publicUrl() + "/files/ada --fingerprint " + fingerprint();
-        for (String flow : List.of("", " --token-stdin", " --user ada --password-stdin")) {
-          assertThat(run(1, page + flow)).contains("not available under '/files/ada'");
-        }
+        String wrongPath = "not available under '/files/ada'";
+        assertThat(run(2, page)).contains(wrongPath);
+        assertThat(run(1, page + " --user ada --password-stdin")).contains(wrongPath);
+        assertThat(run(1, page + " --token-stdin", "a".repeat(64))).contains(wrongPath);
+        assertThat(run(2, page + " --token-stdin")).contains("doesn't contain a token");
         assertThat(file).doesNotExist();
 
         run(0, login + " --fingerprint " + fingerprint());
@@ -147,6 +148,10 @@ class LoginTest {
   }
 
   private String run(int status, String line) {
+    return run(status, line, PASSWORD);
+  }
+
+  private String run(int status, String line, String input) {
     var out = new ByteArrayOutputStream();
     var context =
         new Terminal.ProcessContext(
@@ -155,7 +160,7 @@ class LoginTest {
             () -> ZoneOffset.UTC,
             false,
             () -> false);
-    var in = new ByteArrayInputStream(PASSWORD.getBytes(UTF_8));
+    var in = new ByteArrayInputStream(input.getBytes(UTF_8));
     Terminal terminal = new Terminal(in, out, out, context, _ -> () -> {});
     int actual = CommandLine.run(line.split(" ", -1), new HomeAccess(Clock.system()), terminal);
     assertThat(actual).as("%s: %s", line, out.toString(UTF_8)).isEqualTo(status);

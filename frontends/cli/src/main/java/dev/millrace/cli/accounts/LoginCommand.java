@@ -77,12 +77,22 @@ public final class LoginCommand implements Command {
     if (secure) {
       known.put(server, accept(server, expected, known.find(server), session));
     }
-    if (!server.getPath().isEmpty()) {
-      checkPath(server, known);
-    }
 
-    Login current =
-        withToken ? byToken(server, session) : signIn(server, known, arguments, session);
+    Login current;
+    try {
+      current = withToken ? byToken(server, session) : signIn(server, known, arguments, session);
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.UNAUTHENTICATED && hasWrongPath(server, known)) {
+        throw new MillraceException(e.code(), wrongPathMessage(server), e);
+      }
+      throw e;
+    } catch (UsageException e) {
+      // The browser flow asks for --user when it can't find its routes.
+      if (named.isEmpty() && !withToken && hasWrongPath(server, known)) {
+        throw UsageException.ofProgram(wrongPathMessage(server));
+      }
+      throw e;
+    }
     String user = current.user();
     current.save(home);
     previous
@@ -97,19 +107,24 @@ public final class LoginCommand implements Command {
         "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");
   }
 
-  /// Rejects the address of a console page, which looks the same as a proxy's path prefix. Under a
-  /// wrong prefix, even a public route is unknown, and the server asks for a token.
-  private static void checkPath(URI server, KnownServers known) {
+  /// Detects the address of a console page, which looks the same as a proxy's path prefix. Under a
+  /// wrong prefix, even a public route is unknown, and the server asks for a token. Release 0.2
+  /// lacks this route, so the answer may only explain a failure, not prevent a login.
+  private static boolean hasWrongPath(URI server, KnownServers known) {
+    if (server.getPath().isEmpty()) {
+      return false;
+    }
     try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
-      if (Failures.emptyOn(
+      return Failures.emptyOn(
               ErrorCode.UNAUTHENTICATED,
               () -> remote.call(SignInOperations.METHODS, Operation.NONE))
-          .isEmpty()) {
-        throw MillraceException.invalid(
-            "server %s: the API is not available under '%s': remove the path, or use the address shown on the console's Connect page"
-                .formatted(server, server.getPath()));
-      }
+          .isEmpty();
     }
+  }
+
+  private static String wrongPathMessage(URI server) {
+    return "server %s: the API is not available under '%s': remove the path, or use the address shown on the console's Connect page"
+        .formatted(server, server.getPath());
   }
 
   private static Login signIn(
