@@ -47,10 +47,14 @@ public final class FeatureFormat {
   /// The format of what release 0.6 adds, such as sandbox levels.
   public static final int RELEASE_06 = 12;
 
+  /// The format of what release 0.7 adds, such as jobs that publish only if their output is
+  /// unchanged.
+  public static final int RELEASE_07 = 13;
+
   private FeatureFormat() {}
 
   /// The highest format that this version knows. Older ones are read and executed as they were.
   public static int newest() {
-    return RELEASE_06;
+    return RELEASE_07;
   }
 }
