@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
 /// but 12 is intact, the check fails with CORRUPT_LOG, giving the file, offset, entry and remedy.
 /// So does any other bad checksum or missing entry.
 ///
-/// When an open segment is trimmed, the rest is rewritten and synced. Bytes that a process left in
-/// the page cache, or whose `fdatasync` failed, may be readable without being on disk.
+/// The open segment is always rewritten and synced, even if it ends exactly at an entry, as it does
+/// after a failed sync. Bytes that a process left in the page cache, or whose `fdatasync` failed,
+/// may be readable without being on disk.
 final class LogExaminer {
   private static final Logger LOG = LoggerFactory.getLogger(LogExaminer.class);
   private static final Pattern CLOSED = Pattern.compile("log_(\\d{1,19})-(\\d{1,19})");
@@ -162,9 +163,6 @@ final class LogExaminer {
   }
 
   private void finishOpen(SegmentFile file, int offset, long next) throws IOException {
-    if (offset == file.length()) {
-      return;
-    }
     if (!file.zerosFrom(offset)) {
       if (file.intactAfter(offset, next).isPresent() || !file.tornAt(offset)) {
         throw corrupt(file.path(), offset, next, "its checksum does not match");

@@ -96,6 +96,21 @@ final class LogExaminerTest {
             });
   }
 
+  /// After a failed sync, Ratis truncates the segment to its last entry. Syncing that file again
+  /// would not write its pages, so only a new file makes them durable.
+  @Test
+  void aSegmentThatEndsExactlyAtAnEntryIsWrittenToANewFile() throws IOException {
+    assertThat(new SegmentFile(segment).entryAt(lastOffset()))
+        .extracting(SegmentFile.Entry::end)
+        .isEqualTo(intact.length);
+    Path original = Files.createLink(temp.resolve("original"), segment);
+
+    assertThat(examine()).isEqualTo(whole);
+
+    assertThat(Files.isSameFile(segment, original)).isFalse();
+    assertThat(segment).hasBinaryContent(intact);
+  }
+
   @Test
   void everyFlippedBitOfAWholeEntryIsFound() throws IOException {
     long seed = Seeds.seed("everyFlippedBitOfAWholeEntryIsFound");
