@@ -12,16 +12,19 @@ import dev.millrace.cli.local.SymlinkMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// `sync --watch`: uploads each file in a folder once it has stopped changing. Not thread-safe.
+/// `sync --watch`: uploads each file in a folder once it has stopped changing. Only [#status] is
+/// thread-safe.
 ///
 /// The folder is polled, because change notifications miss what other machines write to a network
 /// share. The store is opened only when there is work, so an idle watcher neither loads the server
@@ -67,12 +70,38 @@ final class FolderWatch {
   private OptionalLong firstScanNanos = OptionalLong.empty();
   private boolean removalPending = true;
 
+  private final Instant started;
+  private volatile Optional<Instant> lastScan = Optional.empty();
+  private volatile Optional<Instant> lastUpload = Optional.empty();
+  private volatile Instant lastProgress;
+  private volatile Optional<WatchStatus.Waiting> oldestWaiting = Optional.empty();
+  private volatile List<String> currentProblems = List.of();
+
   FolderWatch(Session session, Options options, Clock clock) {
     this.session = session;
     this.options = options;
     this.clock = clock;
     this.files = new WatchedFiles(options.settle());
     this.remote = session.access().leadsToCluster(session.home());
+    this.started = now();
+    this.lastProgress = started;
+  }
+
+  /// Returns the watcher's current state without blocking, even while a scan hangs.
+  WatchStatus status() {
+    return new WatchStatus(
+        options.source(),
+        options.target(),
+        started,
+        lastScan,
+        lastUpload,
+        lastProgress,
+        oldestWaiting,
+        currentProblems);
+  }
+
+  private Instant now() {
+    return Instant.ofEpochMilli(clock.currentMillis());
   }
 
   /// Runs until it is interrupted. A wrong folder, bucket or login is an error only at the start.
@@ -133,6 +162,10 @@ final class FolderWatch {
       warnOfOutage(e);
       outagePause = Collections.min(List.of(outagePause.plus(pause), MAX_OUTAGE_PAUSE));
     }
+    lastProgress = now();
+    lastScan = Optional.of(now());
+    oldestWaiting = files.oldestWaiting(clock.nanoTime(), now());
+    currentProblems = problems.stream().sorted().toList();
     return Collections.max(List.of(pause, outagePause, scanTime.multipliedBy(PAUSE_PER_SCAN_TIME)));
   }
 
@@ -187,6 +220,7 @@ final class FolderWatch {
       results.forEach((path, stored) -> {
         if (stored) {
           files.uploaded(path);
+          lastUpload = Optional.of(now());
         } else {
           files.failed(path, clock.nanoTime());
         }

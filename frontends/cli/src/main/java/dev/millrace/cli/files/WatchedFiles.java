@@ -3,10 +3,12 @@ package dev.millrace.cli.files;
 import dev.millrace.cli.local.LocalFile;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /// Decides from repeated scans of a folder which files are due for upload. Not thread-safe.
@@ -23,6 +25,7 @@ final class WatchedFiles {
     final FileTime modified;
     final int mode;
     long dueNanos;
+    long waitingSinceNanos;
     long retryNanos;
     long lastScan;
     long missingSinceNanos;
@@ -70,6 +73,8 @@ final class WatchedFiles {
     }
     State changed = new State(file, nowNanos + settleNanos);
     changed.lastScan = scan;
+    changed.waitingSinceNanos =
+        state == null || state.uploaded ? nowNanos : state.waitingSinceNanos;
     states.put(path, changed);
     return false;
   }
@@ -113,6 +118,15 @@ final class WatchedFiles {
     State state = Objects.requireNonNull(states.get(path));
     state.retryNanos = Math.min(MAX_RETRY_NANOS, Math.max(settleNanos, 2 * state.retryNanos));
     state.dueNanos = nowNanos + state.retryNanos;
+  }
+
+  Optional<WatchStatus.Waiting> oldestWaiting(long nowNanos, Instant now) {
+    return states.entrySet().stream()
+        .filter(entry -> !entry.getValue().uploaded)
+        .min((a, b) -> Long.signum(a.getValue().waitingSinceNanos - b.getValue().waitingSinceNanos))
+        .map(entry ->
+            new WatchStatus.Waiting(
+                entry.getKey(), now.minusNanos(nowNanos - entry.getValue().waitingSinceNanos)));
   }
 
   boolean hasFailures() {
