@@ -35,6 +35,10 @@ public final class RunNotes {
   /// Counts the runs in whose command the fixed paths of a sandbox were replaced by real ones.
   public static final String REAL_PATHS = "real paths";
 
+  /// Begins the counter of a temporary folder that a job mentions, and that all runs on a machine
+  /// share. Its path follows.
+  public static final String SHARED_FOLDER = "shared folder ";
+
   /// Counts the lines that a task has sorted.
   public static final String LINES = "lines";
 
@@ -86,6 +90,7 @@ public final class RunNotes {
     return counter.startsWith(DISCARDED)
         || counter.startsWith(NOTE)
         || counter.startsWith(STOPPED)
+        || counter.startsWith(SHARED_FOLDER)
         || counter.equals(REAL_PATHS)
         || counter.equals(OTHER_SEPARATOR);
   }
@@ -169,6 +174,12 @@ public final class RunNotes {
                 "the command left idle background processes, which were stopped ("
                     + processes
                     + "): if they had more to write, the result is incomplete, so end the command with 'wait'"));
+    names(all, SHARED_FOLDER)
+        .ifPresent(folders ->
+            notes.add(
+                "the job mentions "
+                    + folders
+                    + ", which all runs on a machine share without bubblewrap, so they can overwrite each other's files there, and the files are not deleted: keep temporary files in $TMPDIR, which is private to each run"));
     if (sum(all, REAL_PATHS) > 0) {
       notes.add(
           "the command ran without bubblewrap, so /program and /with don't exist, and those paths in the command were replaced with real ones: inside scripts and anywhere else, use $MILLRACE_PROGRAM and $MILLRACE_WITH");

@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.sandbox.EndRules.Cause;
+import dev.millrace.sandbox.launcher.ProcessTree;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// running ──▶ paused ──▶ running          pause, resume
-///    └───────────┴─────▶ ended            by itself, by kill, at a limit; the group is empty
+///    └───────────┴─────▶ ended            by itself, by a signal, at a limit; the group is empty
 ///                          └──▶ closed    files and streams are given back
 /// ```
 final class Attempt implements RunningProgram {
@@ -145,7 +146,7 @@ final class Attempt implements RunningProgram {
 
   private synchronized void endIfOutOfTime() {
     if (runNanos() >= TimeUnit.MILLISECONDS.toNanos(limitMillis)) {
-      end(Cause.OUT_OF_TIME);
+      terminate(Cause.OUT_OF_TIME);
     }
   }
 
@@ -251,6 +252,34 @@ final class Attempt implements RunningProgram {
     end(Cause.KILLED);
   }
 
+  @Override
+  public void terminate() {
+    terminate(Cause.KILLED);
+  }
+
+  private synchronized void terminate(Cause why) {
+    if (over || cause != Cause.NONE) {
+      return;
+    }
+    resume();
+    cause = why;
+    Termination signalled = new Termination(this::members, parts.process().pid());
+    Thread.ofVirtual().name("sandbox-grace").start(() -> killAfter(signalled));
+  }
+
+  /// The grace period is counted in pauses, so that it ends whatever the clock does.
+  private void killAfter(Termination signalled) {
+    try {
+      for (long left = Termination.GRACE.toNanos();
+          left > 0 && !signalled.isComplete();
+          left -= TICK_NANOS) {
+        LockSupport.parkNanos(TICK_NANOS);
+      }
+    } finally {
+      kill();
+    }
+  }
+
   private synchronized void end(Cause why) {
     if (over) {
       return;
@@ -334,6 +363,22 @@ final class Attempt implements RunningProgram {
         .orElseThrow(() -> new IOException("its first process is gone"));
   }
 
+  /// Waits until bubblewrap has created the namespaces and mapped the user, and returns what
+  /// [#firstProcess] would. Returns nothing if the sandbox ends first.
+  Optional<Path> awaitNamespaces() {
+    for (long pause = FIRST_SWEEP_NANOS;
+        !end.isDone();
+        pause = Math.min(2 * pause, LAST_SWEEP_NANOS)) {
+      for (ProcessStat child : ProcessStat.of(ProcessTree.children(parts.process().pid()))) {
+        if (!child.read("uid_map").isEmpty()) {
+          return Optional.of(Path.of("/proc/" + child.id()));
+        }
+      }
+      LockSupport.parkNanos(pause);
+    }
+    return Optional.empty();
+  }
+
   @Override
   public List<String> awaitBackground(BooleanSupplier outputWaits) {
     return new BackgroundProcesses(this, end::isDone, outputWaits).await();
@@ -352,6 +397,11 @@ final class Attempt implements RunningProgram {
         : ProcessStat.of(ProcessHandle.allProcesses().map(ProcessHandle::pid).toList()).stream()
             .filter(process -> process.session() == leader || process.parent() == leader)
             .toList();
+  }
+
+  /// Whether the program is being killed, or has been sent SIGTERM.
+  synchronized boolean isEnding() {
+    return cause != Cause.NONE;
   }
 
   synchronized boolean isPaused() {

@@ -82,6 +82,9 @@ public final class BackgroundProcesses {
               .findFirst();
       if (hold.isPresent()) {
         List<ProcessStat> idle = awaitIdle(hold.get());
+        if (attempt.isEnding()) {
+          return List.of(); // The processes keep their grace period.
+        }
         idle.forEach(BackgroundProcesses::kill);
         kill(hold.get());
         return idle.stream().map(ProcessStat::name).distinct().toList();

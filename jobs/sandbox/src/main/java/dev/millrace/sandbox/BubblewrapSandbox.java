@@ -282,15 +282,16 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   }
 
   @Override
-  public RunningProgram start(SandboxRequest request, String job) {
-    if (request.unsandboxed()
-        || !report().holds(IsolationProperty.REUSE)
-        || !(complete() instanceof SandboxedStart bubblewrap)) {
-      return start(request);
+  public RunningProgram start(SandboxRequest request, CommandRun run) {
+    if (request.unsandboxed() || !(complete() instanceof SandboxedStart bubblewrap)) {
+      return start(run.wrapped(request));
     }
     return foreign(request)
-        .or(() -> pool.start(bubblewrap, request, job))
-        .orElseGet(() -> start(request));
+        .or(() ->
+            run.job()
+                .filter(_ -> report().holds(IsolationProperty.REUSE))
+                .flatMap(job -> pool.start(bubblewrap, request, job, run.wrapper())))
+        .orElseGet(() -> bubblewrap.startWithNewIds(run.wrapped(request)));
   }
 
   @Override

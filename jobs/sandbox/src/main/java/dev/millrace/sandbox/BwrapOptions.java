@@ -31,6 +31,9 @@ final class BwrapOptions {
   static final List<String> FOR_INIT =
       List.of("--as-pid-1", "--perms", "0111", "--file", "6", INIT, "--mqueue", "/dev/mqueue");
 
+  /// Makes bubblewrap wait for one byte on descriptor 3 before it starts the program.
+  static final List<String> BLOCK = List.of("--block-fd", "3");
+
   /// The options that are newer than bubblewrap 0.4. The seccomp filter, polling and an empty
   /// environment replace them.
   static final Set<String> OPTIONAL = Set.of("--disable-userns", "--size", "--perms", "--clearenv");
@@ -60,6 +63,7 @@ final class BwrapOptions {
     options.addAll(List.of("--ro-bind", shown.passwd().toString(), "/etc/passwd"));
     options.addAll(List.of("--ro-bind", shown.group().toString(), "/etc/group"));
     options.addAll(List.of("--ro-bind", shown.hosts().toString(), "/etc/hosts"));
+    options.addAll(List.of("--ro-bind", PythonSite.folder(shown).toString(), PythonSite.INSIDE));
     add(options, "--proc /proc --dev /dev");
     long scratch = request.limits().scratchBytes();
     addTemporary(lacking, options, "/dev/shm", request.limits().memoryBytes());

@@ -71,13 +71,15 @@ final class LaunchedStart implements ProgramStart {
   @Override
   public Attempt start(SandboxRequest request) {
     Check.that(request.software().isEmpty(), "an environment without namespaces");
-    return resources.prepare((_, group, undo) -> start(request, group, undo));
+    return resources.prepare((name, group, undo) -> start(request, name, group, undo));
   }
 
-  private Attempt start(SandboxRequest request, ControlGroup cgroup, Undo undo) throws IOException {
-    RunFolder folder = new RunFolder(shown, request, undo);
+  private Attempt start(SandboxRequest request, String name, ControlGroup cgroup, Undo undo)
+      throws IOException {
+    RunFolder folder = new RunFolder(shown, request, level(), name, undo);
     RealPaths paths = new RealPaths(request, folder.path(), folder.scratch(), undo);
     Map<String, String> environment = paths.environment();
+    PythonSite.relocate(environment, shown);
     environment.putIfAbsent("TZ", "UTC"); // as in a namespace, which hides /etc/localtime
     if (level() == SandboxLevel.RESTRICTED) {
       avoidDeniedPaths(request, paths, environment);
@@ -128,6 +130,7 @@ final class LaunchedStart implements ProgramStart {
       throws IOException {
     boolean relaxed = request.trust() == SandboxRequest.Trust.RELAXED;
     List<String> readable = new ArrayList<>(MACHINE);
+    readable.add(PythonSite.folder(shown).toString());
     Stream.concat(view.readable().stream(), folder.readable().stream())
         .forEach(path -> readable.add(path.toString()));
     List<String> writable = new ArrayList<>(DEVICES);

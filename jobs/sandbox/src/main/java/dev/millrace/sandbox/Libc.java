@@ -15,8 +15,13 @@ import java.nio.file.Path;
 
 /// The calls of the C library that the sandbox needs and the JDK lacks. Thread-safe.
 final class Libc {
+  static final int SIGTERM = 15;
+  static final int SIGCONT = 18;
+  static final int SIGSTOP = 19;
+
   private static final int O_CLOEXEC = 02000000;
   private static final int F_SETPIPE_SZ = 1031;
+  private static final long NS_GET_USERNS = 0xB701;
 
   private static final MethodHandle PIPE =
       function("pipe2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
@@ -31,6 +36,17 @@ final class Libc {
 
   private static final MethodHandle KILL =
       function("kill", FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT));
+
+  private static final MethodHandle OPEN =
+      function(
+          "open",
+          FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+          Linker.Option.firstVariadicArg(2));
+  private static final MethodHandle IOCTL =
+      function(
+          "ioctl",
+          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG),
+          Linker.Option.firstVariadicArg(2));
 
   private Libc() {}
 
@@ -66,6 +82,24 @@ final class Libc {
       KILL.invokeExact((int) process, signal);
     } catch (Throwable e) {
       throw new IllegalStateException("bug: kill", e);
+    }
+  }
+
+  /// Opens a file for reading, and returns its descriptor, or -1.
+  static int open(Path file) {
+    try (Arena arena = Arena.ofConfined()) {
+      return (int) OPEN.invokeExact(arena.allocateFrom(file.toString()), O_CLOEXEC);
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: open", e);
+    }
+  }
+
+  /// Opens the user namespace that owns a namespace, and returns its descriptor, or -1.
+  static int openOwner(int namespace) {
+    try {
+      return (int) IOCTL.invokeExact(namespace, NS_GET_USERNS);
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: ioctl", e);
     }
   }
 

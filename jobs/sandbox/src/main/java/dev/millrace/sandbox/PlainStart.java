@@ -46,7 +46,9 @@ final class PlainStart {
     command.addAll(paths.command());
     group.limit(request.limits());
     List<String> words = StartScript.plain(shell, group, command);
-    Process process = resources.starter().start(words, paths.environment(), scratch);
+    Map<String, String> environment = paths.environment();
+    resources.shown().ifPresent(shown -> PythonSite.relocate(environment, shown));
+    Process process = resources.starter().start(words, environment, scratch);
     boolean ownSession = setsid.isPresent() && group.joins().isEmpty();
     Runnable killGroup = ownSession ? () -> killSession(process.pid()) : () -> {};
     return resources.watch(

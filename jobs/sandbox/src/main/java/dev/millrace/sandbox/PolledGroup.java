@@ -9,11 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Enforces limits by measuring the descendants of one process, where no cgroup does it. A program
@@ -37,9 +35,6 @@ final class PolledGroup implements ControlGroup {
 
   /// The memory of all processes, and that of the largest one. Both include files in memory.
   private record Memory(long totalBytes, long largestBytes) {}
-
-  private static final int SIGCONT = 18;
-  private static final int SIGSTOP = 19;
 
   private final ControlGroup cgroup;
   private final ProcessHandle root;
@@ -222,30 +217,18 @@ final class PolledGroup implements ControlGroup {
 
   @Override
   public void freeze(boolean frozen) {
-    if (!frozen) {
-      members().reversed().forEach(member -> Libc.signal(member.id(), SIGCONT));
-      return;
+    if (frozen) {
+      Termination.stopAll(this::members);
+    } else {
+      members().reversed().forEach(member -> Libc.signal(member.id(), Libc.SIGCONT));
     }
-    // A process can fork before it stops, so this repeats until no new one appears.
-    Set<Long> signalled = new HashSet<>();
-    ControlFiles.settle(() -> {
-      boolean stopped = true;
-      for (ProcessStat member : members()) {
-        boolean fresh = signalled.add(member.id());
-        if (fresh) {
-          Libc.signal(member.id(), SIGSTOP);
-        }
-        stopped &= !fresh && member.state() != 'R';
-      }
-      return stopped;
-    });
   }
 
   @Override
   public synchronized void killAll() {
     if (onDisk.isEmpty() && root.isAlive()) {
       // bubblewrap is killed next. A child that it started in between would wait for it forever.
-      Libc.signal(root.pid(), SIGSTOP);
+      Libc.signal(root.pid(), Libc.SIGSTOP);
       ControlFiles.settle(() ->
           ProcessStat.of(root.pid())
               .filter(stat -> stat.state() != 'T' && !stat.isDead())

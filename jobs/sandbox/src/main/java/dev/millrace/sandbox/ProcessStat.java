@@ -28,6 +28,8 @@ record ProcessStat(
   /// Linux reports times in hundredths of a second.
   private static final long TICK_NANOS = 10_000_000;
 
+  private static final Pattern FIRST_IN_NAMESPACE = Pattern.compile("(?md)^NSpid:\\t.*\\t1$");
+
   private static final Pattern NUMBER = Pattern.compile("(?md)^(\\w+):\\s+(\\d{1,15})(?: kB)?$");
 
   /// Returns nothing if the process is gone.
@@ -62,6 +64,11 @@ record ProcessStat(
   /// Whether it has exited, and only waits for its parent.
   boolean isDead() {
     return (state == 'Z' || state == 'X') && threads <= 1;
+  }
+
+  /// Whether it is process 1 of a PID namespace below the node's.
+  boolean isFirstInNamespace() {
+    return FIRST_IN_NAMESPACE.matcher(read("status")).find();
   }
 
   /// The numbers in one of its files with lines such as `RssAnon: 120 kB`, without their units.

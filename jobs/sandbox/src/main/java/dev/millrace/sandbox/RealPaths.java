@@ -44,7 +44,10 @@ public final class RealPaths {
   RealPaths(SandboxRequest request, Path folder, Path scratch, Undo undo) throws IOException {
     this.request = request;
     this.root = withPlainName(folder, undo);
-    this.scratch = scratch.equals(folder) ? scratch : root.resolve(folder.relativize(scratch));
+    this.scratch =
+        scratch.equals(folder) || !scratch.startsWith(folder)
+            ? scratch
+            : root.resolve(folder.relativize(scratch));
     this.ownFile = ownFile(request);
     for (ReadOnlyFolder view : request.folders()) {
       Files.createSymbolicLink(Path.of(folder + view.inside()), view.host());

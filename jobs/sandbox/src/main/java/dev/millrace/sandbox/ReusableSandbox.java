@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +35,19 @@ final class ReusableSandbox implements AutoCloseable {
   /// The size of the pipes for input and output. Fewer and larger writes save processor time.
   private static final int DATA_PIPE_BYTES = 256 * 1024;
 
+  /// An input pipe of this size saves more, and is the largest that Linux allows by default.
+  private static final int LARGE_PIPE_BYTES = 1024 * 1024;
+
+  /// When an ordinary user's pipes hold 64 MiB, Linux limits all new ones to 8 KiB. So the large
+  /// pipes may use only a quarter of that.
+  private static final Semaphore LARGE_PIPES = new Semaphore(16);
+
   private static final int ERROR_PIPE_BYTES = 64 * 1024;
 
   /// Tools such as `grep` end with 1 when nothing is wrong.
   private static final Set<String> USUAL_STATUSES = Set.of("0", "1");
 
-  private static final String INIT = StartScript.resource("init.sh");
+  private static final String INIT = CommandWrapper.FOR_INIT + StartScript.resource("init.sh");
 
   private final Attempt attempt;
   private final List<ReusablePipe> pipes;
@@ -65,7 +73,7 @@ final class ReusableSandbox implements AutoCloseable {
     this.undo = undo;
     this.pipes =
         List.of(
-            new ReusablePipe(DATA_PIPE_BYTES, undo),
+            new ReusablePipe(inputPipeBytes(undo), undo),
             new ReusablePipe(DATA_PIPE_BYTES, undo),
             new ReusablePipe(ERROR_PIPE_BYTES, undo));
     this.attempt = start.startInit(request, pipes.stream().map(ReusablePipe::path).toList());
@@ -76,8 +84,17 @@ final class ReusableSandbox implements AutoCloseable {
       throw new IOException("its first process has ended: " + attempt.await());
     }
     this.firstProcess = attempt.firstProcess();
+    start.varyIds(firstProcess);
     this.proc = undo.close(new KernelFiles());
     this.unused = SandboxState.read(firstProcess, pipes, proc);
+  }
+
+  private static int inputPipeBytes(Undo undo) {
+    if (!LARGE_PIPES.tryAcquire()) {
+      return DATA_PIPE_BYTES;
+    }
+    undo.add(LARGE_PIPES::release);
+    return LARGE_PIPE_BYTES;
   }
 
   /// Sets up a sandbox with the files and the limits of `request`.
@@ -92,7 +109,13 @@ final class ReusableSandbox implements AutoCloseable {
 
   /// Starts the command of `request` with its variables. Returns nothing when this sandbox has a
   /// run, or has ended.
-  synchronized Optional<RunningProgram> start(SandboxRequest request) {
+  Optional<RunningProgram> start(SandboxRequest request) {
+    return start(request, Optional.empty());
+  }
+
+  /// Starts a command after which the first process does the steps of `wrapper`.
+  synchronized Optional<RunningProgram> start(
+      SandboxRequest request, Optional<CommandWrapper> wrapper) {
     if (ended || current != null || !attempt.restartTime(request.limits().timeMillis())) {
       return Optional.empty();
     }
@@ -100,7 +123,7 @@ final class ReusableSandbox implements AutoCloseable {
     Run run = streams.orUndo(() -> new Run(streams));
     current = run;
     runs++;
-    tell(StartScript.run(request));
+    tell(StartScript.run(request, wrapper));
     return Optional.of(run);
   }
 
@@ -270,6 +293,11 @@ final class ReusableSandbox implements AutoCloseable {
     @Override
     public void kill() {
       whileCurrent(this, attempt::kill);
+    }
+
+    @Override
+    public void terminate() {
+      whileCurrent(this, attempt::terminate);
     }
 
     @Override

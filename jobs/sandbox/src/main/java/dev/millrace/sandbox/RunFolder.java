@@ -1,11 +1,15 @@
 package dev.millrace.sandbox;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,26 +18,40 @@ import java.util.stream.Stream;
 
 /// The files of one run on a machine without namespaces: `program/` has the shipped files, and
 /// `tmp/` is the scratch space. Landlock doesn't hide whether a path exists, so the folder's name
-/// is random.
+/// is random at the restricted level. At the level none, programs can create sockets in their
+/// scratch space, so its path must be short instead.
 final class RunFolder {
   /// The suffix of the folder that holds all of these, next to the [ShownFiles].
   static final String PARENT = "-runs";
 
+  /// The path of a socket has at most 107 bytes, and Python's `multiprocessing` adds 32 to
+  /// `TMPDIR`.
+  private static final int MAX_SCRATCH_BYTES = 75;
+
+  /// Where the scratch space is if its usual path is too long. `tmp` is then a link to it.
+  private static final Path SHORT_PARENT = Path.of("/var/tmp");
+
+  private static final String SHORT_PREFIX = "millrace-run-";
+  private static final String SCRATCH = "tmp";
   private static final int NAME_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final ShownFiles shown;
   private final Path path;
+  private final Path scratch;
   private final List<Path> readable = new ArrayList<>();
 
   /// @param undo removes the folder. No process of the run may be left by then
-  RunFolder(ShownFiles shown, SandboxRequest request, Undo undo) throws IOException {
+  /// @param name distinguishes the run from the others of this sandbox
+  RunFolder(ShownFiles shown, SandboxRequest request, SandboxLevel level, String name, Undo undo)
+      throws IOException {
     this.shown = shown;
-    this.path = shown.sibling(PARENT).resolve(randomName());
-    undo.add(() -> Folders.remove(path));
+    this.path = shown.sibling(PARENT).resolve(level == SandboxLevel.NONE ? name : randomName());
+    undo.add(() -> remove(path));
     createFolder(path.resolve("program"));
     readable.add(path);
-    shown.handOver(Files.createDirectory(scratch()));
+    this.scratch = createScratch(path.resolve(SCRATCH), level);
+    shown.handOver(scratch);
     shown.handOver(Files.createDirectory(scratch().resolve("out")));
     for (ReadOnlyFile file : request.files()) {
       Path source = shown.show(file.host(), file.folder());
@@ -42,6 +60,43 @@ final class RunFolder {
       link(source, path.resolve(file.inside().substring(1)));
     }
     request.folders().forEach(folder -> readable.add(folder.host()));
+  }
+
+  private static Path createScratch(Path usual, SandboxLevel level) throws IOException {
+    if (level != SandboxLevel.NONE
+        || usual.toString().getBytes(UTF_8).length <= MAX_SCRATCH_BYTES
+        || !Files.isWritable(SHORT_PARENT)) {
+      return Files.createDirectory(usual);
+    }
+    Path elsewhere = SHORT_PARENT.resolve(SHORT_PREFIX + randomName());
+    Files.createSymbolicLink(usual, elsewhere);
+    return Files.createDirectory(
+        elsewhere,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  }
+
+  /// Removes the folders of all runs, including those that a killed node left.
+  static void removeAll(ShownFiles shown) {
+    Path parent = Path.of(shown.folder() + PARENT);
+    for (String name : Objects.requireNonNullElse(parent.toFile().list(), new String[0])) {
+      remove(parent.resolve(name));
+    }
+    Folders.remove(parent);
+  }
+
+  private static void remove(Path run) {
+    Path link = run.resolve(SCRATCH);
+    try {
+      if (Files.isSymbolicLink(link)) {
+        String name = String.valueOf(Files.readSymbolicLink(link).getFileName());
+        if (name.startsWith(SHORT_PREFIX)) {
+          Folders.remove(SHORT_PARENT.resolve(name));
+        }
+      }
+    } catch (IOException _) {
+      // The link has just been removed.
+    }
+    Folders.remove(run);
   }
 
   static String randomName() {
@@ -55,7 +110,7 @@ final class RunFolder {
   }
 
   Path scratch() {
-    return path.resolve("tmp");
+    return scratch;
   }
 
   /// The files and folders that belong to the run.

@@ -47,6 +47,13 @@ public interface RunningProgram extends AutoCloseable {
   /// the program has ended.
   void kill();
 
+  /// Sends SIGTERM to the program's processes, and returns. Those that are left five seconds later
+  /// are killed. However the program then exits, its end is that of [#kill]. A program that reaches
+  /// its time limit gets the same signals.
+  default void terminate() {
+    kill();
+  }
+
   /// Stops all its processes until [#resume]. Usually returns within milliseconds, when they have
   /// stopped. Returns after a second if one of them waits for a disk. The pause does not count
   /// towards the time limit.

@@ -22,10 +22,10 @@ public interface Sandbox {
   ///   file of the order cannot be shown; IO_ERROR when the machine cannot start a process
   RunningProgram start(SandboxRequest request);
 
-  /// Starts one of the many runs of a job. It may get the sandbox of an earlier run of that job,
-  /// but finds no file or process of it.
-  default RunningProgram start(SandboxRequest request, String job) {
-    return start(request);
+  /// Starts one of the many runs of a user's command. It may get the sandbox of an earlier run of
+  /// its job, but finds no file or process of that run. Its process ids differ from other runs'.
+  default RunningProgram start(SandboxRequest request, CommandRun run) {
+    return start(run.wrapped(request));
   }
 
   /// Ends the sandboxes that wait for further runs of a job. Otherwise they end within seconds.

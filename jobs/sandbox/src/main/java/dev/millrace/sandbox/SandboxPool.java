@@ -38,16 +38,17 @@ final class SandboxPool {
   private final List<Member> members = new CopyOnWriteArrayList<>();
 
   /// Starts a run in a sandbox of its job. Returns nothing when it needs a sandbox of its own.
-  Optional<RunningProgram> start(SandboxedStart start, SandboxRequest request, String job) {
+  Optional<RunningProgram> start(
+      SandboxedStart start, SandboxRequest request, String job, Optional<CommandWrapper> wrapper) {
     if (!canShare(request)) {
       return Optional.empty();
     }
     Key key = Key.of(job, request);
     return members.stream()
         .filter(member -> member.key().equals(key))
-        .flatMap(member -> member.sandbox().start(request).stream())
+        .flatMap(member -> member.sandbox().start(request, wrapper).stream())
         .findFirst()
-        .or(() -> startInNew(start, request, key));
+        .or(() -> startInNew(start, request, wrapper, key));
   }
 
   private static boolean canShare(SandboxRequest request) {
@@ -57,12 +58,12 @@ final class SandboxPool {
   }
 
   private Optional<RunningProgram> startInNew(
-      SandboxedStart start, SandboxRequest request, Key key) {
+      SandboxedStart start, SandboxRequest request, Optional<CommandWrapper> wrapper, Key key) {
     members.removeIf(member -> member.sandbox().hasEnded());
     try {
       ReusableSandbox sandbox = ReusableSandbox.open(start, request);
       try {
-        return sandbox.start(request);
+        return sandbox.start(request, wrapper);
       } finally {
         members.add(new Member(key, sandbox));
       }

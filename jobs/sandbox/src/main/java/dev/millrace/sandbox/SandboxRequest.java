@@ -127,6 +127,10 @@ public record SandboxRequest(
     return new SandboxRequest(command, environment, files, limits, trust, others, software);
   }
 
+  SandboxRequest withCommand(List<String> other) {
+    return new SandboxRequest(other, environment, files, limits, trust, folders, software);
+  }
+
   /// Returns this request with another command, and with only the standard variables.
   SandboxRequest withOnly(List<String> otherCommand) {
     return new SandboxRequest(otherCommand, Map.of(), files, limits, trust, folders, software);

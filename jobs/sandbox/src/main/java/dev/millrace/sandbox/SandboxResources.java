@@ -73,7 +73,7 @@ final class SandboxResources implements AutoCloseable {
     this.finder = new GroupsFinder(facts, scopes, folder.resolve("groups"), name);
     finder.removeRemains();
     this.shown = openShown();
-    shown.ifPresent(SandboxResources::removeRuns);
+    shown.ifPresent(RunFolder::removeAll);
     this.scratch = shown.map(files -> new ScratchPlace(files, disk));
     scratch.ifPresent(ScratchPlace::clear);
     this.environments = shown.map(EnvironmentPlace::new);
@@ -127,10 +127,6 @@ final class SandboxResources implements AutoCloseable {
       }
     }
     return Optional.empty();
-  }
-
-  private static void removeRuns(ShownFiles shown) {
-    Folders.remove(Path.of(shown.folder() + RunFolder.PARENT));
   }
 
   LauncherPool launchers() {
@@ -280,7 +276,7 @@ final class SandboxResources implements AutoCloseable {
     attempts.forEach(Attempt::close);
     launchers.close();
     starter.close();
-    shown.ifPresent(SandboxResources::removeRuns);
+    shown.ifPresent(RunFolder::removeAll);
     scratch.ifPresent(ScratchPlace::clear);
     boolean cleared = environments.map(EnvironmentPlace::clear).orElse(true);
     shown.ifPresent(ShownFiles::close);

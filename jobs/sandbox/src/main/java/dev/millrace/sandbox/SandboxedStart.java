@@ -24,6 +24,7 @@ final class SandboxedStart implements ProgramStart {
   private final HostView view;
   private final WarmShells shells;
   private final Tools tools;
+  private final ProcessIds ids;
   private final Set<String> lacking;
   private final UnaryOperator<List<String>> weakened;
 
@@ -48,6 +49,7 @@ final class SandboxedStart implements ProgramStart {
     this.view = view;
     this.shells = shells;
     this.tools = tools;
+    this.ids = new ProcessIds(resources, shells.shell());
     this.weakened = weakened;
     Process help =
         resources
@@ -81,6 +83,29 @@ final class SandboxedStart implements ProgramStart {
   @Override
   public Attempt start(SandboxRequest request) {
     return start(request, StartScript.gated(shell(), request.command()), List.of(), List.of());
+  }
+
+  /// Starts a program in a sandbox that has its own range of [ProcessIds].
+  Attempt startWithNewIds(SandboxRequest request) {
+    Attempt attempt =
+        start(
+            request,
+            StartScript.gated(shell(), request.command()),
+            BwrapOptions.BLOCK,
+            List.of(Path.of("/proc/self/fd/0")));
+    try {
+      attempt.awaitNamespaces().ifPresent(ids::vary);
+      attempt.stdin().write('\n');
+      attempt.stdin().flush();
+    } catch (IOException _) {
+      // The sandbox has ended, and its end says why.
+    }
+    return attempt;
+  }
+
+  /// Implements [ProcessIds#vary].
+  void varyIds(Path firstProcess) {
+    ids.vary(firstProcess);
   }
 
   /// Starts a shell as the first process of a sandbox like that of `request`. It reads its commands

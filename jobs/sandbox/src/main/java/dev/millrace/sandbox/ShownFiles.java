@@ -72,6 +72,7 @@ final class ShownFiles {
     files.open(files.hosts(), "r--r-----");
     files.open(files.passwd(), "r--r-----");
     files.open(files.group(), "r--r-----");
+    PythonSite.create(files);
     files.open(folder, "rwx--x---");
     return files;
   }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -148,12 +149,14 @@ final class StartScript {
   }
 
   /// The command with which `init.sh` makes one run.
-  static String run(SandboxRequest request) {
-    return "("
+  static String run(SandboxRequest request, Optional<CommandWrapper> wrapper) {
+    return "begin; ("
         + export(BwrapOptions.environment(request))
         + "; run "
         + quoted(request.command().stream())
-        + "); finish $?\n";
+        + "); finish $? "
+        + quoted(wrapper.stream().flatMap(steps -> steps.arguments().stream()))
+        + "\n";
   }
 
   /// The text of a script in the jar.

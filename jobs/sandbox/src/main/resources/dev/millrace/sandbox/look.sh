@@ -54,7 +54,7 @@ strange=
 for path in /* /etc/*; do
   case $path in
     /bin | /dev | /etc | /lib* | /out | /proc | /program | /sbin | /tmp | /usr) ;;
-    /etc/alternatives | /etc/group | /etc/hosts | /etc/ld.so.cache | /etc/passwd) ;;
+    /etc/alternatives | /etc/group | /etc/hosts | /etc/ld.so.cache | /etc/passwd | /etc/python-log) ;;
     *) leads_to_visible "$path" || strange="$strange $path" ;;
   esac
 done

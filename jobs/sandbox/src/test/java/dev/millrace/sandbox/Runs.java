@@ -28,6 +28,11 @@ final class Runs {
         command, Map.of(), List.of(), limits, false, List.of(), Optional.empty());
   }
 
+  /// A run of a job that may share a sandbox, and has no wrapper.
+  static CommandRun of(String job) {
+    return new CommandRun(Optional.of(job), Optional.empty());
+  }
+
   /// A shell's script.
   static SandboxRequest script(String script) {
     return script(script, LIMITS);

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -73,7 +75,7 @@ final class SandboxPoolTest {
   }
 
   private static Runs.Outcome run(String job, String script, String input) {
-    return Runs.finish(sandbox.start(Runs.script(script), job), input);
+    return Runs.finish(sandbox.start(Runs.script(script), Runs.of(job)), input);
   }
 
   private static List<Object> seen(Runs.Outcome outcome) {
@@ -97,12 +99,34 @@ final class SandboxPoolTest {
 
   @Test
   void onlyRunsOfOneJobShareASandbox() {
-    String script = "echo $$; : > file";
-    assertThat(run("a", script, "").out()).isEqualTo("2\n");
-    assertThat(run("a", script, "").out()).isNotEqualTo("2\n");
-    assertThat(run("b", script, "").out()).isEqualTo("2\n");
+    // The ids of a sandbox count up from a start that is far from those of other sandboxes.
+    ToLongFunction<String> id =
+        job -> Long.parseLong(run(job, "echo $$; : > file", "").out().strip());
+    long first = id.applyAsLong("a");
+    assertThat(id.applyAsLong("a")).isBetween(first + 1, first + 9);
+    assertThat(Math.abs(id.applyAsLong("b") - first)).isGreaterThan(100);
     sandbox.endJob("a");
-    assertThat(run("a", script, "").out()).isEqualTo("2\n");
+    assertThat(Math.abs(id.applyAsLong("a") - first)).isGreaterThan(100);
+  }
+
+  @Test
+  void theFirstProcessDoesWhatTheWrapperShellDoes() {
+    var wrapper = Optional.of(new CommandWrapper(List.of(3), 2));
+    for (String script :
+        List.of(
+            "echo out; echo err >&2",
+            "mkdir empty d; : > d/x > .hidden > 'a b'; ln -s nowhere link",
+            ": > /out/x > y > z; exit 1",
+            ": > a; kill -SEGV $$",
+            "sleep 100 & : > a; exit 2",
+            "set -- /proc/$$/fd/*; echo $#; env | sort")) {
+      List<List<Object>> results =
+          Stream.of(Optional.of("wrapped"), Optional.<String>empty())
+              .map(job -> sandbox.start(Runs.script(script), new CommandRun(job, wrapper)))
+              .map(running -> seen(Runs.finish(running, "")))
+              .toList();
+      assertThat(results.getFirst()).as(script).isEqualTo(results.getLast());
+    }
   }
 
   @Test
@@ -118,7 +142,7 @@ final class SandboxPoolTest {
               false,
               List.of(),
               Optional.empty());
-      assertThat(seen(Runs.finish(sandbox.start(request, "text"), "")))
+      assertThat(seen(Runs.finish(sandbox.start(request, Runs.of("text")), "")))
           .isEqualTo(seen(Runs.run(sandbox, request)));
       assertThat(run("text", "env", "").out()).doesNotContain("exit");
     }
@@ -126,16 +150,16 @@ final class SandboxPoolTest {
 
   @Test
   void aRunThatIsKilledOrAbandonedFailsAlone() throws IOException {
-    try (RunningProgram killed = sandbox.start(Runs.script("sleep 100"), "end");
-        RunningProgram abandoned = sandbox.start(Runs.script("yes"), "end")) {
+    try (RunningProgram killed = sandbox.start(Runs.script("sleep 100"), Runs.of("end"));
+        RunningProgram abandoned = sandbox.start(Runs.script("yes"), Runs.of("end"))) {
       killed.kill();
       assertThat(killed.await()).isEqualTo(new SandboxEnd.Signalled(9));
       assertThat(abandoned.stdout().read()).isEqualTo('y');
     }
-    RunningProgram earlier = sandbox.start(Runs.script("echo unread"), "end");
+    RunningProgram earlier = sandbox.start(Runs.script("echo unread"), Runs.of("end"));
     assertThat(earlier.await()).isEqualTo(new SandboxEnd.Exited(0));
     earlier.close();
-    RunningProgram later = sandbox.start(Runs.script("cat"), "end");
+    RunningProgram later = sandbox.start(Runs.script("cat"), Runs.of("end"));
     earlier.kill();
     assertThat(seen(Runs.finish(later, "mine")))
         .containsExactly(new SandboxEnd.Exited(0), "mine", "");
@@ -148,15 +172,16 @@ final class SandboxPoolTest {
     try (BubblewrapSandbox weak =
         Sandboxes.of(temp.resolve("weak"), Clock.system(), new Facts(), readable)) {
       assertThat(weak.report().holds(IsolationProperty.REUSE)).isFalse();
-      assertThat(Runs.finish(weak.start(Runs.script("cat /proc/1/comm"), "job"), "").out())
+      assertThat(Runs.finish(weak.start(Runs.script("cat /proc/1/comm"), Runs.of("job")), "").out())
           .isEqualTo("bwrap\n");
     }
   }
 
   @Test
-  void aRunEndsAtItsTimeLimit() {
+  void aRunThatOutlivesSigtermAtItsTimeLimitIsKilled() {
     var limits = new SandboxLimits(128L << 20, 32, 2, 16L << 20, 1_000);
-    assertThat(Runs.finish(sandbox.start(Runs.script("sleep 100", limits), "time"), "").end())
-        .isEqualTo(new SandboxEnd.OutOfTime(1_000));
+    String script = "trap 'echo warned' TERM; while :; do sleep 0.1; done 2> /dev/null";
+    assertThat(seen(Runs.finish(sandbox.start(Runs.script(script, limits), Runs.of("time")), "")))
+        .containsExactly(new SandboxEnd.OutOfTime(1_000), "warned\n", "");
   }
 }

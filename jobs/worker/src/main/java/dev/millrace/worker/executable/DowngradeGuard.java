@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.PrivateFile;
 import dev.millrace.base.SandboxLevel;
+import dev.millrace.sandbox.CommandRun;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxReport;
@@ -125,9 +126,9 @@ public final class DowngradeGuard implements Sandbox {
   }
 
   @Override
-  public RunningProgram start(SandboxRequest request, String job) {
+  public RunningProgram start(SandboxRequest request, CommandRun run) {
     requireAccepted(request);
-    return sandbox.start(request, job);
+    return sandbox.start(request, run);
   }
 
   private void requireAccepted(SandboxRequest request) {

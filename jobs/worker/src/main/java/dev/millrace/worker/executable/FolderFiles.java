@@ -6,6 +6,8 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.sandbox.CommandWrapper;
+import dev.millrace.sandbox.PythonSite;
 import dev.millrace.worker.executable.TarReader.Entry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,11 +38,11 @@ final class FolderFiles implements ProgramRun.Sink {
 
   /// The command gets the folder's real path: `/out` in a sandbox is a link, which it can't
   /// replace. Times, owners and what else has no place in a key is left out, so that the archive is
-  /// small.
+  /// small. `MILLRACE_LOG_PIPE` is for [PythonSite].
   private static final String SCRIPT =
       """
       cd -P -- "$MILLRACE_OUT" || exit
-      export MILLRACE_OUT=$PWD
+      export MILLRACE_OUT=$PWD MILLRACE_LOG_PIPE=/proc/$$/fd/2
       _out=$PWD
       /usr/bin/bash -e -u -o pipefail -c "$1" >&2 ||
         { status=$?; [[ $2 = *" $status "* ]] || exit $status; }
@@ -72,7 +74,7 @@ final class FolderFiles implements ProgramRun.Sink {
     String statuses =
         okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " ", " "));
     return List.of(
-        "/usr/bin/bash", "-c", DiscardedFiles.SETTLE + SCRIPT, "bash", command, statuses);
+        "/usr/bin/bash", "-c", CommandWrapper.SETTLE + SCRIPT, "bash", command, statuses);
   }
 
   @Override

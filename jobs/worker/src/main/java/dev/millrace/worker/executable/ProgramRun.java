@@ -111,7 +111,18 @@ final class ProgramRun {
   ///
   /// @throws MillraceException CANCELLED; what reading the input or writing the output fails with
   Ended run(Feed feed, Sink sink) {
-    return runCarriers(() -> feed(feed), () -> sink.from(new Metered(running.stdout())));
+    return runCarriers(() -> feed(feed), () -> deliver(sink));
+  }
+
+  private void deliver(Sink sink) throws IOException {
+    try {
+      sink.from(new Metered(running.stdout()));
+    } catch (RuntimeException e) {
+      fail(e);
+      if (isCancellation(e)) { // A full pipe would block the program's signal handler.
+        running.stdout().transferTo(OutputStream.nullOutputStream());
+      }
+    }
   }
 
   /// Runs the program to its end, with one thread for input and output.
@@ -130,7 +141,7 @@ final class ProgramRun {
       carry("stdin", input);
       carry("stdout", output);
       carry("stderr", this::listen);
-      context.accompanied(new ProgramWork(running), this::watch);
+      context.accompanied(new ProgramWork(running), this::watchOrStop);
       throwFailure();
       discarded.names().forEach(name -> context.add(RunNotes.DISCARDED + name, 1));
       SandboxEnd end = running.await();
@@ -157,6 +168,33 @@ final class ProgramRun {
       running.close();
       // What they use belongs to the task, which goes on or ends after this.
       Waits.uninterrupted(carried::await);
+    }
+  }
+
+  /// A cancelled run has a grace period, and what it prints meanwhile must reach the log.
+  private void watchOrStop() {
+    try {
+      watch();
+    } catch (MillraceException e) {
+      if (isCancellation(e)) {
+        running.terminate();
+        Waits.uninterrupted(carried::await);
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isCancellation(RuntimeException failure) {
+    return failure instanceof MillraceException e && e.code() == ErrorCode.CANCELLED;
+  }
+
+  /// Ends the run because of a failure on our side.
+  private void fail(RuntimeException why) {
+    failure.compareAndSet(null, why);
+    if (isCancellation(why)) {
+      running.terminate();
+    } else {
+      running.kill();
     }
   }
 
@@ -194,11 +232,9 @@ final class ProgramRun {
       } catch (IOException e) {
         outputFailure = e;
       } catch (RuntimeException e) {
-        failure.compareAndSet(null, e);
-        running.kill();
+        fail(e);
       } catch (Error e) {
-        failure.compareAndSet(null, new IllegalStateException("bug: " + name + ": " + e, e));
-        running.kill();
+        fail(new IllegalStateException("bug: " + name + ": " + e, e));
       } finally {
         carried.countDown();
         if (carried.getCount() == 0 || failure.get() != null) {
@@ -210,7 +246,11 @@ final class ProgramRun {
 
   private void feed(Feed feed) {
     try (OutputStream stdin = new StdinPipe(running.stdin())) {
-      feed.to(stdin);
+      try {
+        feed.to(stdin);
+      } catch (RuntimeException e) {
+        fail(e); // This comes first, so that the program doesn't take its input for complete.
+      }
     } catch (StdinPipe.BrokenPipeException _) {
       // A program may stop reading, as `head` does. Its exit status says whether it succeeded.
     } catch (IOException e) {

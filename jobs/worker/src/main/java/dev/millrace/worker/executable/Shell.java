@@ -12,7 +12,9 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.program.RunNotes;
 import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.CommandRun;
 import dev.millrace.sandbox.EnvironmentFolder;
+import dev.millrace.sandbox.PythonSite;
 import dev.millrace.sandbox.ReadOnlyFile;
 import dev.millrace.sandbox.RealPaths;
 import dev.millrace.sandbox.RunningProgram;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -82,6 +85,9 @@ final class Shell {
   private final ProgramSettings settings;
   private final JobOptions options;
 
+  /// The result of [#findSharedPaths] for the mapper and for the reducer.
+  private final Map<String, List<String>> sharedPaths = new ConcurrentHashMap<>();
+
   Shell(
       Sandbox sandbox,
       ShippedFiles files,
@@ -110,9 +116,8 @@ final class Shell {
       ProgramRun.Feed feed,
       OutputStream output,
       TaskContext context) {
-    List<String> words = new ArrayList<>(DiscardedFiles.wrapper(settings.okStatuses()));
-    words.addAll(BASH);
-    words.add(command);
+    List<String> words = new ArrayList<>(BASH);
+    words.add(guarded(command, context));
     Map<String, String> environment = environment(input);
     run(words, environment, what(input), feed, stdout -> ProgramRun.copy(stdout, output), context);
   }
@@ -130,13 +135,36 @@ final class Shell {
     Map<String, String> environment = environment(input);
     environment.put("MILLRACE_PIECE", Integer.toString(context.task()));
     run(
-        FolderFiles.words(command, settings.okStatuses()),
+        FolderFiles.words(guarded(command, context), settings.okStatuses()),
         environment,
         what(input),
         feed,
         files,
         context);
     files.requireWhole();
+  }
+
+  /// Notes the [SharedPaths] that the job mentions. The command is returned with a `umask` that
+  /// hides its files there from the machine's other users, unless it is unsandboxed.
+  private String guarded(String command, TaskContext context) {
+    if (hasNamespaces()) {
+      return command;
+    }
+    List<String> mentioned = sharedPaths.computeIfAbsent(command, this::findSharedPaths);
+    mentioned.forEach(folder -> context.add(RunNotes.SHARED_FOLDER + folder, 1));
+    return mentioned.isEmpty() || options.unsandboxed() ? command : "umask 077; " + command;
+  }
+
+  private List<String> findSharedPaths(String command) {
+    boolean restricted =
+        !options.unsandboxed() && sandbox.report().level() == SandboxLevel.RESTRICTED;
+    if (restricted && !options.requiredSandbox().trusted()) {
+      return List.of();
+    }
+    return SharedPaths.mentioned(
+        restricted,
+        command + "\n" + String.join("\n", settings.environment().values()),
+        shipped.stream().map(files::at).toList());
   }
 
   private static String what(String input) {
@@ -191,6 +219,10 @@ final class Shell {
         held.unpacked().variables().forEach(environment::putIfAbsent);
       }
       setThreadCounts(environment);
+      boolean sendsFiles = sink instanceof FolderFiles;
+      if (sendsFiles) {
+        PythonSite.enable(environment);
+      }
       SandboxRequest request = request(words, environment, limits).with(shown.folders());
       if (held != null) {
         request = request.in(held.unpacked().folder());
@@ -199,9 +231,13 @@ final class Shell {
         context.add(RunNotes.REAL_PATHS, 1);
       }
       RunningProgram running =
-          shown.isSingleUse()
-              ? sandbox.start(request)
-              : sandbox.start(request, context.job().toString());
+          sandbox.start(
+              request,
+              new CommandRun(
+                  shown.isSingleUse() ? Optional.empty() : Optional.of(context.job().toString()),
+                  sendsFiles
+                      ? Optional.empty()
+                      : Optional.of(DiscardedFiles.wrapper(settings.okStatuses()))));
       ended = new ProgramRun(running, context, limits.outputBytes()).run(feed, sink);
       shown.requireGoodReads();
     }

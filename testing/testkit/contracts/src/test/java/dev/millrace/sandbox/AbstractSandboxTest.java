@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,7 @@ abstract class AbstractSandboxTest {
     return Runs.run(sandbox, request);
   }
 
-  private Outcome run(String script) {
+  Outcome run(String script) {
     return run(script(script));
   }
 
@@ -290,6 +291,43 @@ abstract class AbstractSandboxTest {
       processes.forEach(process -> process.onExit().join());
       assertThat(Runs.text(running.stdout())).isEqualTo("n\n");
     }
+  }
+
+  /// A command as the worker starts it: in a shared sandbox if the level has them, and alone.
+  private static List<CommandRun> commandRuns() {
+    var wrapper = Optional.of(new CommandWrapper(List.of(), 5));
+    return List.of(
+        new CommandRun(Optional.of("job"), wrapper), new CommandRun(Optional.empty(), wrapper));
+  }
+
+  @Test
+  void aHandlerOfSigtermFinishesAlthoughItsParentHasDied() throws IOException {
+    String child =
+        "trap 'sleep 0.2; echo saved; exit 0' TERM; echo on; while :; do sleep 0.1; done";
+    for (CommandRun run : commandRuns()) {
+      var request =
+          request(Map.of("CHILD", child), List.of(), "sh", "-c", "sh -c \"$CHILD\"; echo next");
+      try (RunningProgram running = sandbox.start(request, run)) {
+        assertThat(running.stdout().readNBytes(3)).asString().isEqualTo("on\n");
+        running.pause();
+        running.terminate();
+        assertThat(Runs.text(running.stdout())).isEqualTo("saved\n");
+        assertThat(running.await()).isEqualTo(new SandboxEnd.Signalled(9));
+      }
+    }
+  }
+
+  @Test
+  void runsHaveDifferentProcessIds() {
+    List<String> ids = new ArrayList<>();
+    for (CommandRun run : commandRuns()) {
+      for (int i = 0; i < 3; i++) {
+        // After this status, a sandbox is not used again.
+        Outcome outcome = Runs.finish(sandbox.start(script("cat; echo $$; exit 2"), run), "id ");
+        ids.add(outcome.out());
+      }
+    }
+    assertThat(ids).doesNotHaveDuplicates().allMatch(id -> id.matches("id \\d+\n"));
   }
 
   @Test

@@ -1,0 +1,95 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives each sandbox its own range of process ids. Every PID namespace counts from 1, so programs
+/// that seed a generator with the time and `getpid()` would repeat each other's random numbers.
+///
+/// Only the owner of a namespace may set its next id, and no process inside has that capability. So
+/// `nsenter` does it from outside, before any program runs there. See decision 238. Thread-safe.
+final class ProcessIds {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessIds.class);
+
+  /// Multiples of the golden ratio are spread evenly, however many there are. Neighbouring ids
+  /// would not do, because many programs add the time to them.
+  private static final int GOLDEN_STEP = 0x9E37_79B9;
+
+  /// The highest first ids under the two usual values of `kernel.pid_max`.
+  private static final List<Long> RANGES = List.of(4_000_000L, 30_000L);
+
+  private static final String SCRIPT =
+      "for id; do echo $id > /proc/sys/kernel/ns_last_pid && break; done";
+
+  private final SandboxResources resources;
+  private final Path shell;
+  private final AtomicInteger position = new AtomicInteger(new SecureRandom().nextInt());
+  private final AtomicBoolean warned = new AtomicBoolean();
+
+  ProcessIds(SandboxResources resources, Path shell) {
+    this.resources = resources;
+    this.shell = shell;
+  }
+
+  /// Sets the next id in a sandbox. A failure is logged once, and the sandbox can still be used.
+  ///
+  /// @param firstProcess the folder in `/proc` of the sandbox's only process
+  void vary(Path firstProcess) {
+    Undo descriptors = new Undo();
+    try {
+      Process nsenter =
+          resources.starter().start(command(firstProcess, descriptors), Map.of(), Path.of("/"));
+      Waits.uninterrupted(nsenter::waitFor);
+      if (nsenter.exitValue() != 0) {
+        throw new IOException(new PeekableInput(nsenter.getErrorStream()).head().strip());
+      }
+    } catch (IOException | MillraceException e) {
+      if (!warned.getAndSet(true)) {
+        LOG.warn(
+            "event=process-ids-repeat reason=\"{}\"",
+            Text.printable(String.valueOf(e.getMessage())));
+      }
+    } finally {
+      descriptors.run();
+    }
+  }
+
+  private List<String> command(Path firstProcess, Undo descriptors) throws IOException {
+    Path nsenter =
+        resources.facts().tool("nsenter").orElseThrow(() -> new IOException("nsenter is missing"));
+    int namespace = Libc.open(firstProcess.resolve("ns/pid"));
+    Path pid = path(namespace, descriptors);
+    if (Files.isSameFile(pid, Path.of("/proc/self/ns/pid"))) {
+      throw new IOException("the sandbox has no PID namespace");
+    }
+    List<String> words = new ArrayList<>(List.of(nsenter.toString(), "--pid=" + pid));
+    if (!resources.facts().root()) {
+      words.add("--user=" + path(Libc.openOwner(namespace), descriptors));
+      words.add("--preserve-credentials");
+    }
+    words.addAll(List.of(shell.toString(), "-c", SCRIPT, "sh"));
+    long fraction = Integer.toUnsignedLong(position.addAndGet(GOLDEN_STEP));
+    RANGES.forEach(range -> words.add(Long.toString(2 + ((fraction * range) >>> Integer.SIZE))));
+    return words;
+  }
+
+  private static Path path(int descriptor, Undo descriptors) throws IOException {
+    if (descriptor < 0) {
+      throw new IOException("the sandbox's namespaces can't be opened");
+    }
+    descriptors.add(() -> Libc.close(descriptor));
+    return Path.of("/proc/self").toRealPath().resolve("fd/" + descriptor);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.millrace.sandbox;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Sends SIGTERM to the processes of a program, and tells when they have exited.
+///
+/// A sandbox is torn down as soon as its outermost process exits. If that is a shell without a
+/// handler, SIGTERM would end it at once, and kill a child that is still saving its state. So the
+/// processes that keep the sandbox alive are stopped instead, and are killed with it afterwards.
+final class Termination {
+  /// How long a program may take to exit after SIGTERM.
+  static final Duration GRACE = Duration.ofSeconds(5);
+
+  private static final Pattern CAUGHT_SIGNALS = Pattern.compile("(?md)^SigCgt:\\s+(\\p{XDigit}+)$");
+
+  private final Supplier<List<ProcessStat>> members;
+  private final Set<Long> stopped = new HashSet<>();
+
+  /// Sends the signals.
+  ///
+  /// @param members lists the processes of the program
+  /// @param outermost the process whose exit ends the program
+  Termination(Supplier<List<ProcessStat>> members, long outermost) {
+    this.members = members;
+    // While all are stopped, none can start a child that would miss the signal.
+    stopAll(members);
+    for (ProcessStat member : members.get().reversed()) {
+      if (member.isFirstInNamespace() || (member.id() == outermost && !handlesTerm(member))) {
+        stopped.add(member.id());
+      } else {
+        Libc.signal(member.id(), Libc.SIGTERM);
+      }
+    }
+    members.get().reversed().stream()
+        .filter(member -> !stopped.contains(member.id()))
+        .forEach(member -> Libc.signal(member.id(), Libc.SIGCONT));
+  }
+
+  /// Sends SIGSTOP until no new process appears, because a process can fork before it stops.
+  static void stopAll(Supplier<List<ProcessStat>> members) {
+    Set<Long> signalled = new HashSet<>();
+    ControlFiles.settle(() -> {
+      boolean settled = true;
+      for (ProcessStat member : members.get()) {
+        boolean fresh = signalled.add(member.id());
+        if (fresh) {
+          Libc.signal(member.id(), Libc.SIGSTOP);
+        }
+        settled &= !fresh && member.state() != 'R';
+      }
+      return settled;
+    });
+  }
+
+  private static boolean handlesTerm(ProcessStat process) {
+    Matcher mask = CAUGHT_SIGNALS.matcher(process.read("status"));
+    return mask.find() && new BigInteger(mask.group(1), 16).testBit(Libc.SIGTERM - 1);
+  }
+
+  /// Whether only the stopped processes are left. A listing can miss a process that is just being
+  /// adopted, so there are two.
+  boolean isComplete() {
+    return Stream.generate(members)
+        .limit(2)
+        .flatMap(List::stream)
+        .allMatch(member -> member.isDead() || stopped.contains(member.id()));
+  }
+}

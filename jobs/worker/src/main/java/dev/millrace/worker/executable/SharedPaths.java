@@ -1,0 +1,72 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.base.ByteUnits;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Finds the machine's temporary folders in a job's command and scripts. Without namespaces these
+/// folders can't be made private, so parallel runs that use a fixed name there mix their data.
+final class SharedPaths {
+  /// The only one of the folders that the restricted level lets a run write to.
+  private static final String SHARED_MEMORY = "/dev/shm";
+
+  /// A folder at the start of a path, or after a short option as in `-T/tmp`. Defaults such as
+  /// `${TMPDIR:-/tmp}` and `get("TMPDIR", "/tmp")` don't count. Nor does the name of a Python
+  /// source file, which is part of every pickled function.
+  private static final Pattern FOLDER =
+      Pattern.compile(
+          "/(?:(?<![\\w/.~})*-]/)|(?<=\\s-[A-Za-z]/)|(?<=\\x8C./))(?<!TMPDIR.{1,8}/)(?<!\\$\\w{1,64}\"/)(?<![})]\"/)(dev/shm|var/tmp|tmp)(?![\\w.-])(?![\\w/.@+-]*\\.py\\b)");
+
+  private static final int MAX_FILES = 200;
+  private static final int MAX_FILE_BYTES = (int) (256 * ByteUnits.KIB);
+
+  private SharedPaths() {}
+
+  /// The folders that are mentioned and writable, in alphabetical order.
+  ///
+  /// @param shipped files and folders. Only their beginnings are searched
+  static List<String> mentioned(boolean restricted, String command, List<Path> shipped) {
+    Set<String> folders = new TreeSet<>();
+    Stream.concat(
+            Stream.of(command),
+            shipped.stream()
+                .flatMap(path -> files(path).stream())
+                .limit(MAX_FILES)
+                .map(SharedPaths::source))
+        .flatMap(text -> FOLDER.matcher(text).results())
+        .forEach(match -> folders.add("/" + match.group(1)));
+    return folders.stream().filter(folder -> !restricted || folder.equals(SHARED_MEMORY)).toList();
+  }
+
+  private static List<Path> files(Path shipped) {
+    try (Stream<Path> files = Files.walk(shipped)) {
+      return files
+          .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+          .limit(MAX_FILES)
+          .toList();
+    } catch (IOException | UncheckedIOException _) {
+      return List.of(); // Starting the run reports that.
+    }
+  }
+
+  /// Binaries and zip archives are skipped, because libraries mention the folders as defaults.
+  private static String source(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      String text = new String(in.readNBytes(MAX_FILE_BYTES), ISO_8859_1);
+      return text.startsWith("\177ELF") || text.startsWith("PK\3\4") ? "" : text;
+    } catch (IOException _) {
+      return "";
+    }
+  }
+}
