@@ -24,7 +24,7 @@ final class ByKeyCallTest {
 
   private final SplittableRandom random = new SplittableRandom(Seeds.seed("ByKeyCallTest"));
 
-  private final List<String> names = new ArrayList<>();
+  private final List<String> names = Collections.synchronizedList(new ArrayList<>());
   private String separator = "";
 
   private List<List<String>> ranges(List<String> lines, SortLimits limits) throws IOException {
