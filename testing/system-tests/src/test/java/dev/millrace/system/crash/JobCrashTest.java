@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dmillrace.seed=N` replays the choice of jobs, moments and delays, but not the real concurrency
 /// between them.
 @Timeout(value = 6, unit = TimeUnit.HOURS)
-@Tag("slow")
+@Tag("full")
 @Tag("optimized")
 final class JobCrashTest {
   private static final List<JobMoment> MOMENTS = List.of(JobMoment.values());

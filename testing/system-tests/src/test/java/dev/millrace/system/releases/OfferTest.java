@@ -28,6 +28,7 @@ final class OfferTest {
           "(?m)^(?:# not called:|(?:until |status |\\w+=\\S+ )*millrace(?: --home \\w+)?(?: --json)?) ([\\w-]+)");
 
   @Test
+  @Tag("full")
   @Tag("needs:python3")
   void nothingThatTheLastReleaseOfferedIsGone(@TempDir Path work) throws Exception {
     Cli own = Cli.of(work.resolve("home"), work);
