@@ -251,6 +251,47 @@ def test_the_log_and_the_schema_of_a_delta_table_decide(mr: millrace.Client, pla
         mr.run(query, f"{place}t/", output=f"{place}all/", each=True)
 
 
+def local_ids(folder: Path, name: str) -> list[int]:
+    """Queries local files with the command line."""
+    command = [os.environ["MILLRACE"], "sql", "--csv", f"select id from '{name}' order by id"]
+    output = subprocess.run(command, cwd=folder, check=True, stdout=subprocess.PIPE, text=True).stdout
+    return [int(line) for line in output.split()[1:]]
+
+
+@pytest.mark.filterwarnings("ignore::millrace.MillraceWarning")
+@pytest.mark.parametrize("layout", ["partitions", "subfolders"])
+def test_every_name_of_a_delta_table_gives_the_rows_of_deltalake(
+    mr: millrace.Client, place: str, tmp_path: Path, layout: str
+) -> None:
+    root = tmp_path / "t"
+    rows = pyarrow.table({"id": range(12), "ward": ["A", "B"] * 6})
+    deltalake.write_deltalake(root, rows, partition_by=["ward"] if layout == "partitions" else None)
+    deltalake.DeltaTable(root).delete("id < 5")
+    part = "ward=A" if layout == "partitions" else "data/2027"
+    if layout == "subfolders":
+        (root / part).mkdir(parents=True)
+        for file in root.glob("*.parquet"):
+            file.rename(root / part / file.name)
+        for commit in root.glob("_delta_log/*.json"):
+            commit.write_text(commit.read_text().replace('"path":"', f'"path":"{part}/'))
+    (tmp_path / "link").symlink_to(root / part)
+    live = deltalake.DeltaTable(root).to_pyarrow_table().to_pylist()
+    whole = sorted(row["id"] for row in live)
+    in_part = sorted(row["id"] for row in live if layout == "subfolders" or row["ward"] == "A")
+    assert len(whole) == 7
+
+    mr.put(root, f"{place}t")
+    for name, ids in ("t/", whole), ("t/**/*.parquet", whole), (f"t/{part}/", in_part), (f"t/{part}/*", in_part):
+        assert list(mr.sql(f"select id from '{place}{name}' order by id").to_pandas()["id"]) == ids
+    assert local_ids(tmp_path, "t/**/*.parquet") == whole
+    assert local_ids(tmp_path, "link/") == local_ids(root / part, "*.parquet") == in_part
+    assert local_ids(root / part, "./") == in_part
+
+    deltalake.DeltaTable(root).delete()
+    deltalake.DeltaTable(root).vacuum(retention_hours=0, dry_run=False, enforce_retention_duration=False)
+    assert local_ids(tmp_path, "t/") == []
+
+
 def test_durations_and_long_integers_survive(mr: millrace.Client, place: str) -> None:
     from pyarrow import parquet
 

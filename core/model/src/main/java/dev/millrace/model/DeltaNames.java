@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -21,6 +22,8 @@ public final class DeltaNames {
 
   private static final Pattern LOG_FILE =
       Pattern.compile("(?s)(.*/|)" + LOG + "(?:\\d{20}|_sidecars/)[^/]*\\.(?:json|parquet)");
+
+  private static final Pattern TOP_FOLDER = Pattern.compile("(?s)|~/|(?:.*/)?\\.{0,2}/");
 
   private DeltaNames() {}
 
@@ -46,14 +49,26 @@ public final class DeltaNames {
     return URLDecoder.decode(uri.replace("+", "%2B"), UTF_8);
   }
 
-  /// The folders of the tables to which a key or a prefix may belong: its own folder, and those
-  /// above partitions such as `ward=A/`.
-  public static List<String> roots(String path) {
-    List<String> roots = new ArrayList<>(List.of(path.substring(0, path.lastIndexOf('/') + 1)));
-    while (roots.getLast().matches("(?s).*=[^/]*/")) {
-      String partition = roots.getLast();
-      roots.add(partition.substring(0, partition.lastIndexOf('/', partition.length() - 2) + 1));
+  /// Returns the folders that could be the table of a key or a prefix, nearest first. The list ends
+  /// at a folder such as `../`, `~/` or `/`, whose parent is not in the path.
+  public static List<String> enclosingFolders(String path) {
+    List<String> folders = new ArrayList<>(List.of(path.substring(0, path.lastIndexOf('/') + 1)));
+    while (!TOP_FOLDER.matcher(folders.getLast()).matches()) {
+      folders.add(KeyPaths.parent(folders.getLast()));
     }
-    return roots;
+    return folders;
+  }
+
+  /// Whether a file is in the table's own folder or in a partition, such as `ward=A/`. Data files
+  /// may be in other subfolders too, but only the log can tell those from unrelated files.
+  public static boolean isInUsualFolder(String root, String key) {
+    return key.startsWith(root)
+        && Arrays.stream(KeyPaths.parent(key.substring(root.length())).split("/", -1))
+            .allMatch(folder -> folder.isEmpty() || folder.contains("="));
+  }
+
+  /// Returns the direct subfolder of the table that contains a file, or the table's own folder.
+  public static String subfolder(String root, String key) {
+    return key.substring(0, Math.max(root.length(), key.indexOf('/', root.length()) + 1));
   }
 }

@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 /// commits after it, or all commits if the log has not been cleaned up.
 ///
 /// @param files in the order in which they are replayed
-public record DeltaSegment<T>(long version, List<T> files) {
+/// @param wholeHistory whether the files are all commits since the table was created, so that they
+///   mention every data file that it ever had
+public record DeltaSegment<T>(long version, List<T> files, boolean wholeHistory) {
   private static final Pattern NAME =
       Pattern.compile(
           "00(?<version>\\d{18})\\.(?:(?<commit>json)|checkpoint(?:\\.\\d{10}\\.(?<parts>\\d{10})|\\.[-\\p{XDigit}]{36})?\\.(?:parquet|json))");
@@ -64,6 +66,6 @@ public record DeltaSegment<T>(long version, List<T> files) {
     }
     List<T> files = new ArrayList<>(checkpoints.getOrDefault(base, List.of()));
     files.addAll(later);
-    return Optional.of(new DeltaSegment<>(newest, files));
+    return Optional.of(new DeltaSegment<>(newest, files, base < 0));
   }
 }

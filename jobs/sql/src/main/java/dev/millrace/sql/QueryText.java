@@ -35,6 +35,7 @@ public final class QueryText {
   private static final Set<String> CALLS_WITH_FROM = words("extract trim substring overlay");
   private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
   private static final Set<String> CSV_READERS = words("read_csv read_csv_auto");
+  private static final Set<String> PARQUET_READERS = words("read_parquet parquet_scan");
 
   /// Functions of chance, the clock or the machine, and those that run a text as a query.
   private static final Pattern VOLATILE_CALL =
@@ -76,6 +77,7 @@ public final class QueryText {
 
   private final Set<StoredName> tables = new LinkedHashSet<>();
   private final Set<StoredName> rawFiles = new LinkedHashSet<>();
+  private final Set<StoredName> rawParquet = new LinkedHashSet<>();
   private final LocalPaths localPaths;
   private boolean repeatable = true;
   private boolean mentionsFilename;
@@ -135,6 +137,26 @@ public final class QueryText {
   /// The names that are arguments of DuckDB's own readers.
   public List<StoredName> rawFiles() {
     return List.copyOf(rawFiles);
+  }
+
+  /// The names among [#rawFiles] whose rows DuckDB's Parquet reader returns.
+  public List<StoredName> rawParquet() {
+    return List.copyOf(rawParquet);
+  }
+
+  /// Returns a query in which a local name is replaced wherever it refers to files. Ordinary
+  /// strings with the same text stay as they are.
+  public static String withLocalName(String sql, String name, String replacement) {
+    String probe = "probe-" + Integer.toHexString(sql.hashCode()) + "/";
+    Map<Token, String> uses = new LinkedHashMap<>();
+    for (Token token : Token.split(sql)) {
+      if (token.value().equals(name)
+          && new QueryText(Token.replace(sql, Map.of(token, SqlQuotes.string(probe))))
+              .names().stream().anyMatch(found -> found.text().equals(probe))) {
+        uses.put(token, SqlQuotes.string(replacement));
+      }
+    }
+    return Token.replace(sql, uses);
   }
 
   /// The names of [#tables] and [#rawFiles], each once.
@@ -269,6 +291,9 @@ public final class QueryText {
             "write ? in its place");
       }
       rawFiles.add(StoredName.parse(name));
+      if (PARQUET_READERS.contains(scope.function)) {
+        rawParquet.add(StoredName.parse(name));
+      }
       readsRawCsv |= CSV_READERS.contains(scope.function);
     }
   }

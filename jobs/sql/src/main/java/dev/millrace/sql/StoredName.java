@@ -68,7 +68,7 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   }
 
   /// What the labels of its files have before their keys.
-  String labelHead() {
+  public String labelHead() {
     return local() ? "" : SCHEME + bucket + "/";
   }
 

@@ -108,6 +108,29 @@ final class SqlRulesTest {
     }
   }
 
+  @Test
+  void aDeltaLogAppliesToItsSubfoldersAndToNoOthers() throws IOException {
+    try (var shell = new EachShell(folder)) {
+      shell.run(0, "sql -o ~in/data/day/a.parquet", "select 1 n");
+      for (String copy : List.of("data/day/b", "exports/c", "exports/d")) {
+        shell.run(0, "cp ~in/data/day/a.parquet ~in/" + copy + ".parquet");
+      }
+      shell.write(LOG.formatted(0), "{\"add\":{\"path\":\"data/day/a.parquet\"}}");
+
+      String each = "run --each sql --query=from'{}' -o ~once/ ";
+      assertThat(shell.run(1, each + "~in/data/day/")).contains("b.parquet", "outdated rows");
+      shell.run(0, each + "~in/exports/");
+      assertThat(shell.read("~once/")).hasSize(2);
+      shell.run(
+          0,
+          "rules add total ~in/data/day/ -o ~out/ sql --summary --format csv",
+          "select sum(n) n from '{}'");
+      assertTotal(shell, 1);
+      shell.write(LOG.formatted(1), "{\"add\":{\"path\":\"data/day/b.parquet\"}}");
+      assertTotal(shell, 2);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"~in/", "~in/k=1/"})
   void theOutputsAreThoseOfTheFilesThatADeltaLogCounts(String input) throws IOException {

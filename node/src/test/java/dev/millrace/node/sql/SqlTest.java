@@ -313,6 +313,23 @@ final class SqlTest {
   }
 
   @Test
+  @Tag("slow")
+  void theLogOfALocalDeltaTableAppliesBehindALink() throws IOException {
+    Path partition = Files.createDirectories(shell.folder.resolve("lake/t/k=1"));
+    sql(0, "-o lake/t/k=1/a.parquet", "select 7 n");
+    Files.copy(partition.resolve("a.parquet"), partition.resolve("removed.parquet"));
+    shell.write(
+        "lake/t/_delta_log/%020d.json".formatted(0), "{\"add\":{\"path\":\"k=1/a.parquet\"}}");
+    Files.createSymbolicLink(
+        Files.createDirectory(shell.folder.resolve("links")).resolve("part"), partition);
+
+    assertThat(rows("", "select *, 'links/part/' from 'links/part/'")).isEqualTo("7,1,links/part/");
+    assertThat(sql(1, "", "from 'links/*/*.parquet'")).contains("Delta table", "lake/t/");
+    assertThat(shell.run(1, "run sql lake/t/k=1/ --query", "from '{}'"))
+        .contains("Delta table", "lake/t/");
+  }
+
+  @Test
   @Tag("full")
   void aPartOfADeltaTableGetsItsCheckpoint() throws IOException {
     Files.createDirectories(shell.folder.resolve("delta/k=1"));

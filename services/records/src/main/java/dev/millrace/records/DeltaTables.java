@@ -21,16 +21,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Looks up single files in the logs of a bucket's Delta tables, for a query that does not get a
 /// log. It checks no rights. Thread-safe. See `docs/design/programs.md`.
 public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName bucket) {
-  /// Tables with column mapping keep their files in folders with random two-character names.
-  private static final Pattern RANDOM_PREFIX = Pattern.compile("(?s)(.*/|)\\p{Alnum}{2}/[^/]*");
-
   /// What a log says of a file. Of two actions in one commit, the later constant holds.
   public enum State {
     /// The file was removed, or is not committed.
@@ -59,16 +55,13 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
     }
   }
 
-  /// The states of those keys that are data files in the folders of a table.
+  /// Returns the states of those keys that are data files of a table. A subfolder that the log has
+  /// never used is not part of the table. Of nested tables, the inner one decides.
   public Map<String, State> states(Collection<String> keys) {
     Map<String, Set<String>> byRoot = new TreeMap<>();
     for (String key : keys) {
-      if (key.endsWith(".parquet")) {
-        Stream.concat(
-                DeltaNames.roots(key).stream(),
-                Stream.of(RANDOM_PREFIX.matcher(key))
-                    .filter(Matcher::matches)
-                    .map(it -> it.group(1)))
+      if (key.endsWith(".parquet") && !DeltaNames.isInternal(key)) {
+        DeltaNames.enclosingFolders(key)
             .forEach(root -> byRoot.computeIfAbsent(root, _ -> new HashSet<>()).add(key));
       }
     }
@@ -86,25 +79,35 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
     if (log.isEmpty()) {
       return Map.of();
     }
-    Optional<List<Listed>> segment =
-        DeltaSegment.of(root, log, DeltaTables::key).map(DeltaSegment::files);
+    Optional<DeltaSegment<Listed>> segment = DeltaSegment.of(root, log, DeltaTables::key);
     Map<String, State> named = new HashMap<>();
+    Set<String> usedFolders = new HashSet<>();
     Optional<State> refusal =
         replay(
-                segment.orElseGet(() ->
-                    log.stream()
-                        .filter(it -> DeltaNames.tableOfCommit(key(it)).isPresent())
-                        .toList()),
+                segment
+                    .map(DeltaSegment::files)
+                    .orElseGet(() ->
+                        log.stream()
+                            .filter(it -> DeltaNames.tableOfCommit(key(it)).isPresent())
+                            .toList()),
                 root,
                 keys,
-                named)
+                named,
+                key -> usedFolders.add(DeltaNames.subfolder(root, key)))
             .or(() -> segment.isEmpty() ? Optional.of(State.UNKNOWN) : Optional.empty());
     for (String key : keys) {
-      // A removal counts even if the rest of the log can't be used.
-      named.merge(
-          key,
-          refusal.orElse(State.ABSENT),
-          (state, _) -> state == State.LIVE ? refusal.orElse(state) : state);
+      if (DeltaNames.isInUsualFolder(root, key)
+          || usedFolders.contains(DeltaNames.subfolder(root, key))) {
+        // A removal counts even if the rest of the log can't be used.
+        named.merge(
+            key,
+            refusal.orElse(State.ABSENT),
+            (state, _) -> state == State.LIVE ? refusal.orElse(state) : state);
+      } else if (refusal.equals(Optional.of(State.UNREADABLE))) {
+        named.put(key, State.UNREADABLE);
+      } else if (segment.filter(DeltaSegment::wholeHistory).isEmpty()) {
+        named.put(key, State.UNKNOWN);
+      }
     }
     return named;
   }
@@ -112,9 +115,14 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
   /// Reads a log from its newest file back, until it has found each key and each setting.
   ///
   /// @param states gets the newest action for each key
+  /// @param mentioned gets the key of every data file in the actions that were read
   /// @return why the table can't be read, if so
   private Optional<State> replay(
-      List<Listed> log, String root, Set<String> keys, Map<String, State> states) {
+      List<Listed> log,
+      String root,
+      Set<String> keys,
+      Map<String, State> states,
+      Consumer<String> mentioned) {
     Map<DeltaActions.Setting, Boolean> supported = new EnumMap<>(DeltaActions.Setting.class);
     for (Listed file : log.reversed()) {
       boolean foundAll = states.size() == keys.size();
@@ -129,6 +137,7 @@ public record DeltaTables(Versions versions, DeltaLogReader reader, BucketName b
       Map<String, State> named = new HashMap<>();
       BiConsumer<String, State> note =
           (key, state) -> {
+            mentioned.accept(key);
             if (keys.contains(key)) {
               named.merge(key, state, BinaryOperator.maxBy(Comparator.naturalOrder()));
             }

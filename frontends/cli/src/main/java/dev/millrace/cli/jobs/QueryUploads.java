@@ -5,8 +5,11 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.local.PathArguments;
+import dev.millrace.cli.local.PathNames;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyPattern;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.sql.QueryText;
 import dev.millrace.sql.StoredName;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Uploads the local files that a query names, as `run` does for its inputs.
 final class QueryUploads {
@@ -24,9 +28,17 @@ final class QueryUploads {
   ///
   /// @param written their file or folder as the query writes it, which begins their labels
   /// @param path the same on this machine
-  private record Checked(String written, String path, RunInputs inputs) {}
+  private record Checked(String written, String path, RunInputs inputs) {
+    /// The files that were found in the folder, by their labels.
+    Map<String, Path> files() {
+      Map<String, Path> files = new TreeMap<>();
+      inputs.filesUnder(path).forEach((key, file) -> files.put(written + key, file));
+      return files;
+    }
+  }
 
   private final Session session;
+  private final LocalDeltaTables deltaTables = new LocalDeltaTables();
   private final List<Checked> checked;
 
   /// Checks all local names, so that a mistyped one is reported before anything is sent.
@@ -55,20 +67,72 @@ final class QueryUploads {
     return result.toString();
   }
 
+  /// Rewrites each name that reaches into a Delta table without passing through the table's folder,
+  /// so that the log and the partition folders become part of the labels. For example, in the
+  /// working folder `t/ward=A`, the name `*.parquet` becomes `../ward=A/*.parquet`.
+  static String throughDeltaTables(String sql, Session session) {
+    var uploads = new QueryUploads(List.of(), Optional.empty(), session);
+    String result = sql;
+    for (StoredName name : new QueryText(sql).names()) {
+      Optional<String> folder =
+          name.local() && !name.keys().single() ? uploads.folderInTable(name) : Optional.empty();
+      if (folder.isPresent()) {
+        result =
+            QueryText.withLocalName(
+                result, name.text(), folder.get() + name.text().substring(name.folder().length()));
+      }
+    }
+    return result;
+  }
+
+  /// Returns a path to the name's folder that leads through its table, unless the name has one.
+  private Optional<String> folderInTable(StoredName name) {
+    Path folder = LocalInputs.real(session.path(expand(name.folder())));
+    Path table = deltaTables.around(folder).orElse(null);
+    if (table == null) {
+      return Optional.empty();
+    }
+    String inTable = withSlash(table.relativize(folder));
+    if (writtenTable(name.folder()).filter(root -> name.folder().equals(root + inTable)).isPresent()
+        || check(name).files().keySet().stream().noneMatch(label -> label.endsWith(".parquet"))) {
+      return Optional.empty();
+    }
+    Path here = LocalInputs.real(session.path("."));
+    boolean near = here.startsWith(table) || table.startsWith(here);
+    return Optional.of(withSlash(near ? here.relativize(table) : table) + inTable)
+        .filter(path -> !KeyPattern.isIn(path));
+  }
+
+  private static String withSlash(Path folder) {
+    String path = PathNames.slashed(folder);
+    return path.isEmpty() || path.endsWith("/") ? path : path + "/";
+  }
+
+  /// Returns the nearest folder in a label that has a Delta log.
+  private Optional<String> writtenTable(String label) {
+    return DeltaNames.enclosingFolders(label).stream()
+        .filter(root -> Files.isDirectory(session.path(expand(root + DeltaNames.LOG))))
+        .findFirst();
+  }
+
   /// Returns the stored copies by their labels.
   Map<String, ObjectRef> upload() {
-    Map<String, ObjectRef> copies = new TreeMap<>();
-    checked.forEach(files -> upload(files, copies));
+    Map<String, Path> found = new TreeMap<>();
+    checked.forEach(files -> found.putAll(files.files()));
     // Without its log, a part of a Delta table would include deleted rows.
-    List<String> logs =
-        copies.keySet().stream()
-            .filter(label -> label.endsWith(".parquet") && !isNamed(label))
-            .flatMap(label -> DeltaNames.roots(label).stream())
+    List<Checked> logs =
+        found.keySet().stream()
+            .filter(label -> label.endsWith(".parquet"))
+            .map(KeyPaths::parent)
             .distinct()
-            .map(root -> root + DeltaNames.LOG)
-            .filter(log -> Files.isDirectory(session.path(expand(log))))
+            .flatMap(folder -> writtenTable(folder).stream())
+            .distinct()
+            .map(root -> check(root + DeltaNames.LOG, KeyFilter.ALL))
             .toList();
-    logs.forEach(log -> upload(check(log, KeyFilter.ALL), copies));
+    deltaTables.requireLogs(
+        found, logs.stream().flatMap(log -> log.files().keySet().stream()).toList());
+    Map<String, ObjectRef> copies = new TreeMap<>();
+    Stream.concat(checked.stream(), logs.stream()).forEach(files -> upload(files, copies));
     return copies;
   }
 
@@ -80,10 +144,6 @@ final class QueryUploads {
           files.written() + inputs.labels().get(i).substring(files.path().length()),
           inputs.refs().get(i));
     }
-  }
-
-  private boolean isNamed(String label) {
-    return checked.stream().anyMatch(files -> files.written().equals(label));
   }
 
   private Checked check(StoredName name) {

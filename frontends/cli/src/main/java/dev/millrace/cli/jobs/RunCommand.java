@@ -254,6 +254,9 @@ public final class RunCommand implements Command {
                 session)
             : open(running, inputs, session)) {
       Program ready = early.orElseGet(program);
+      if (ready.isQuery()) {
+        inputs.requireDeltaLogs();
+      }
       running.inputs().forEach(inputs::add);
       inputs.addLocalCompanions(ready.settings().companions());
       JobRequest request =

@@ -50,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Makes the inputs of a job from the arguments. It looks up objects, passes prefixes on, and
@@ -174,6 +175,21 @@ public final class RunInputs {
       }
     }
     return all;
+  }
+
+  /// The files that were found in a checked local folder, by their paths below it.
+  Map<String, Path> filesUnder(String word) {
+    return local.under(word).stream()
+        .collect(Collectors.toMap(LocalTree.Found.File::key, found -> found.file().path()));
+  }
+
+  /// Refuses a local folder that has files of a Delta table, but not its log.
+  void requireDeltaLogs() {
+    var tables = new LocalDeltaTables();
+    for (String word : checked) {
+      Map<String, Path> files = filesUnder(word);
+      tables.requireLogs(files, files.keySet());
+    }
   }
 
   List<KeySelection> localFolders() {

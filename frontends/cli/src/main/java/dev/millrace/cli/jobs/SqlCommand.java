@@ -84,7 +84,8 @@ public final class SqlCommand implements Command {
     ResultFormat format = format(arguments, output, session);
     var query =
         new Query(
-            QueryUploads.withSlashes(text(arguments, session), session),
+            QueryUploads.throughDeltaTables(
+                QueryUploads.withSlashes(text(arguments, session), session), session),
             format,
             UsageException.parsing(() -> new Answers(arguments.values("--answer"))),
             flags(arguments, format),

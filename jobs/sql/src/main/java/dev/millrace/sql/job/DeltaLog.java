@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.base.Text;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.DeltaProtocol;
@@ -27,30 +28,19 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Replays the logs of Delta tables, whose folders also hold the files that were replaced. See
 /// "Delta Transaction Log Protocol", the actions `add`, `remove`, `metaData`, `protocol` and
 /// `sidecar`. Used for one name.
 final class DeltaLog {
   private static final Pattern LOG = Pattern.compile("(?s)(.*/|)_delta_log/.*");
-  private static final Map<String, String> TYPES =
-      Map.ofEntries(
-          Map.entry("string", "VARCHAR"),
-          Map.entry("byte", "BIGINT"),
-          Map.entry("short", "BIGINT"),
-          Map.entry("integer", "BIGINT"),
-          Map.entry("long", "BIGINT"),
-          Map.entry("float", "FLOAT"),
-          Map.entry("double", "DOUBLE"),
-          Map.entry("boolean", "BOOLEAN"),
-          Map.entry("date", "DATE"),
-          Map.entry("timestamp", "TIMESTAMPTZ"),
-          Map.entry("timestamp_ntz", "TIMESTAMP"));
 
   /// Converts a Parquet file of the log to JSON actions.
   interface ParquetActions {
@@ -60,7 +50,8 @@ final class DeltaLog {
   private final TableFiles table;
   private final ParquetActions parquet;
   private final Map<String, List<Source>> logsByRoot = new TreeMap<>();
-  private final Map<String, String> partitions = new HashMap<>();
+  private final List<String> appliedRoots = new ArrayList<>();
+  private final Map<String, String> partitions = new LinkedHashMap<>();
   private final Map<String, String> columns = new LinkedHashMap<>();
   private boolean empty;
 
@@ -76,49 +67,123 @@ final class DeltaLog {
     }
   }
 
-  /// The files without the logs, and without the files that a log does not count. When no row is
-  /// left, one replaced file stays, for its columns.
+  /// The newest version of a table.
+  ///
+  /// @param live the `add` action of each current file, by its label
+  /// @param usedFolders the subfolders in which the log mentions any file
+  private record Snapshot(
+      Map<String, JsonNode> live,
+      Set<String> usedFolders,
+      JsonNode protocol,
+      JsonNode metadata,
+      JsonNode schema) {}
+
+  /// Returns the files without the logs, and without the files that a log does not count. If no row
+  /// is left and no log has a schema, one replaced file stays, for its columns.
   ///
   /// @throws BadRecording when a log needs more than this class knows
   List<Source> currentFiles(List<Source> files) throws IOException {
-    logsByRoot.keySet().removeIf(root -> files.stream().noneMatch(file -> belongs(file, root)));
     List<Source> current = new ArrayList<>(files);
+    // An outer table comes first, and leaves out any table in its folder, as other readers do.
     for (var log : logsByRoot.entrySet()) {
       String root = log.getKey();
+      List<Source> own = current.stream().filter(file -> mayBelong(file, root)).toList();
+      if (own.isEmpty()) {
+        continue;
+      }
       var segment =
           DeltaSegment.of(root, log.getValue(), Source::name)
               .orElseThrow(
                   () -> unreadable(root, "the log of this Delta table lacks some of its versions"));
-      Set<String> live = replay(root, segment);
-      current.removeIf(file -> file.name().startsWith(root) && !live.remove(file.name()));
-      String part = namedPart(root, files);
-      live.removeIf(label ->
-          !table.name().selects(label)
-              || !label.startsWith(part)
-              || table.isAnswered(label, "skip"));
-      if (!live.isEmpty()) {
-        throw new BadRecording(
-            live.iterator().next(),
-            "the Delta log lists it, but it is not among the input files",
-            "specify the table's whole folder, or store the file again");
+      Snapshot snapshot = replay(root, segment);
+      if (applies(root, own, snapshot, segment.wholeHistory())) {
+        appliedRoots.add(root);
+        String part = namedPart(root, files);
+        keepLiveFiles(root, snapshot, part, current);
+        table
+            .notes()
+            .accept(
+                "%s: it is a Delta table, whose version %s is read%s"
+                    .formatted(
+                        root.isEmpty() ? table.name().text() : root,
+                        segment.version(),
+                        part.equals(root) ? "" : ", only in " + part));
       }
-      table
-          .notes()
-          .accept(
-              "%s: it is a Delta table, whose version %s is read%s"
-                  .formatted(
-                      root.isEmpty() ? table.name().text() : root,
-                      segment.version(),
-                      part.equals(root) ? "" : ", only in " + part));
     }
-    empty = current.isEmpty();
-    return empty ? files.stream().filter(DeltaLog::isData).limit(1).toList() : current;
+    empty = current.isEmpty() && !appliedRoots.isEmpty();
+    return empty && !hasSchema()
+        ? files.stream().filter(DeltaLog::isData).limit(1).toList()
+        : current;
   }
 
-  /// Whether a file is in the table's log, in its own folder, or in one of its partitions.
-  private static boolean belongs(Source file, String root) {
+  /// Whether the name selects only Delta tables, and none of their current files.
+  boolean hasNoRows() {
+    return empty;
+  }
+
+  boolean hasSchema() {
+    return !columns.isEmpty();
+  }
+
+  /// Whether a file is in the table's log, or is a Parquet file that no inner table is closer to.
+  private boolean mayBelong(Source file, String root) {
     return file.name().startsWith(root + DeltaNames.LOG)
-        || (isData(file) && DeltaNames.roots(file.name()).contains(root));
+        || (isData(file)
+            && DeltaNames.enclosingFolders(file.name()).stream()
+                .filter(logsByRoot::containsKey)
+                .findFirst()
+                .equals(Optional.of(root)));
+  }
+
+  /// Whether a log decides about the files that the name finds in its table's folder. It doesn't if
+  /// the name is inside a subfolder that the table has never used, such as `exports/`.
+  private boolean applies(
+      String root, List<Source> files, Snapshot snapshot, boolean wholeHistory) {
+    StoredName name = table.name();
+    if ((!wholeHistory && !name.meansInputs() && root.startsWith(name.labelHead() + name.folder()))
+        || files.stream()
+            .anyMatch(file ->
+                !isData(file)
+                    || DeltaNames.isInUsualFolder(root, file.name())
+                    || snapshot.usedFolders().contains(DeltaNames.subfolder(root, file.name())))) {
+      return true;
+    }
+    String first = files.getFirst().name();
+    if (!wholeHistory && !table.isAnswered(first, "keep")) {
+      throw new BadRecording(
+          first,
+          "it is in the folder of a Delta table, whose cleaned log doesn't say whether it holds deleted rows",
+          "query the table's whole folder, or add --answer file=keep (read these files as they are)");
+    }
+    table
+        .notes()
+        .accept(
+            name.text()
+                + ": read as plain files, because the Delta table around them doesn't list them");
+    return false;
+  }
+
+  /// @param part the folder in the table that the name refers to
+  private void keepLiveFiles(String root, Snapshot snapshot, String part, List<Source> files) {
+    requireSupported(root, snapshot);
+    declare(root, snapshot.schema(), snapshot.metadata().path("partitionColumns"));
+    files.removeIf(
+        file -> file.name().startsWith(root) && !snapshot.live().containsKey(file.name()));
+    Set<String> present = files.stream().map(Source::name).collect(Collectors.toSet());
+    snapshot
+        .live()
+        .forEach((label, added) -> {
+          if (present.contains(label)) {
+            requirePlain(root, added);
+          } else if (table.name().selects(label)
+              && label.startsWith(part)
+              && !table.isAnswered(label, "skip")) {
+            throw new BadRecording(
+                label,
+                "the Delta log lists it, but it is not among the input files",
+                "specify the table's whole folder, or store the file again");
+          }
+        });
   }
 
   private static boolean isData(Source file) {
@@ -141,8 +206,8 @@ final class DeltaLog {
   }
 
   boolean isOneTable(List<Source> files) {
-    return logsByRoot.keySet().stream()
-        .anyMatch(root -> files.stream().allMatch(file -> belongs(file, root)));
+    return appliedRoots.stream()
+        .anyMatch(root -> files.stream().allMatch(file -> file.name().startsWith(root)));
   }
 
   /// The types of the partition columns.
@@ -157,11 +222,24 @@ final class DeltaLog {
       List<Column> present = engine.describe("(" + rows + ")");
       columns.forEach((name, type) -> {
         if (present.stream().noneMatch(column -> column.name().equalsIgnoreCase(name))) {
-          cells.add("NULL::" + type + " AS " + SqlQuotes.identifier(name));
+          cells.add(nullCell(name, type));
         }
       });
     }
     return "SELECT " + cells + " FROM (" + rows + ")" + (empty ? " LIMIT 0" : "");
+  }
+
+  /// Returns a query that has the columns of the schema and one further cell, but no rows.
+  String withoutRows(String furtherCell) {
+    var cells = new StringJoiner(", ");
+    for (Map<String, String> types : List.of(columns, partitions)) {
+      types.forEach((name, type) -> cells.add(nullCell(name, type)));
+    }
+    return "SELECT " + cells.add(furtherCell) + " LIMIT 0";
+  }
+
+  private static String nullCell(String name, String type) {
+    return "NULL::" + type + " AS " + SqlQuotes.identifier(name);
   }
 
   private void declare(String root, JsonNode schema, JsonNode partitionColumns) {
@@ -169,9 +247,7 @@ final class DeltaLog {
     partitionColumns.forEach(name -> partitioned.add(name.asText()));
     for (JsonNode field : schema.path("fields")) {
       String name = field.path("name").asText();
-      String word = field.path("type").asText();
-      String type =
-          word.matches("decimal\\(\\d+, ?\\d+\\)") ? word : TYPES.getOrDefault(word, "VARCHAR");
+      String type = DeltaTypes.toSql(field.path("type"));
       if (!partitioned.contains(name)) {
         columns.putIfAbsent(name, type);
       } else if (!partitions.computeIfAbsent(name, _ -> type).equals(type)) {
@@ -183,27 +259,30 @@ final class DeltaLog {
     }
   }
 
-  private Set<String> replay(String root, DeltaSegment<Source> segment) throws IOException {
-    Set<String> live = new HashSet<>();
+  private Snapshot replay(String root, DeltaSegment<Source> segment) throws IOException {
+    Map<String, JsonNode> live = new TreeMap<>();
+    Set<String> usedFolders = new HashSet<>();
     var reader = new ObjectMapper().readerFor(JsonNode.class);
     JsonNode schema = reader.missingNode();
-    JsonNode partitionColumns = schema;
+    JsonNode metadata = schema;
     JsonNode protocol = schema;
     Deque<Source> pending = new ArrayDeque<>(segment.files());
     while (!pending.isEmpty()) {
       Source file = pending.pop();
       Source commit = file.name().endsWith(".parquet") ? parquet.asJson(file) : file;
+      // A commit that changes a file's deletion vector both adds and removes it, in any order.
+      Map<String, JsonNode> added = new HashMap<>();
       try (MappingIterator<JsonNode> actions = reader.readValues(commit.stream(0))) {
         while (actions.hasNextValue()) {
           JsonNode action = actions.nextValue();
-          requirePlain(root, action);
-          if (action.hasNonNull("add")) {
-            live.add(root + path(action.path("add")));
+          if (action.get("add") instanceof ObjectNode add) {
+            added.put(root + path(add), add.retain("path", "partitionValues", "deletionVector"));
+            usedFolders.add(DeltaNames.subfolder(root, root + path(add)));
           } else if (action.hasNonNull("remove")) {
             live.remove(root + path(action.path("remove")));
           } else if (action.hasNonNull("metaData")) {
-            schema = reader.readTree(action.at("/metaData/schemaString").asText());
-            partitionColumns = action.at("/metaData/partitionColumns");
+            metadata = action.path("metaData");
+            schema = reader.readTree(metadata.path("schemaString").asText());
           } else if (action.hasNonNull("protocol")) {
             protocol = action.path("protocol");
           } else if (action.hasNonNull("sidecar") && segment.files().contains(file)) {
@@ -213,10 +292,9 @@ final class DeltaLog {
       } catch (JacksonException | CharConversionException | IllegalArgumentException _) {
         throw TableFile.damaged(commit.name());
       }
+      live.putAll(added);
     }
-    requireSupported(root, protocol);
-    declare(root, schema, partitionColumns);
-    return live;
+    return new Snapshot(live, usedFolders, protocol, metadata, schema);
   }
 
   private Source sidecar(String root, String path) {
@@ -229,7 +307,15 @@ final class DeltaLog {
                 label, "this part of a Delta checkpoint is missing", "store the file again"));
   }
 
-  private static void requireSupported(String root, JsonNode protocol) {
+  private static void requireSupported(String root, Snapshot snapshot) {
+    if (!snapshot
+        .metadata()
+        .at("/configuration/delta.columnMapping.mode")
+        .asText("")
+        .matches("none|")) {
+      throw unreadable(root, "this Delta table uses column mapping");
+    }
+    JsonNode protocol = snapshot.protocol();
     long version = protocol.path("minReaderVersion").asLong();
     if (version > DeltaProtocol.MAX_READER_VERSION) {
       throw unreadable(
@@ -249,16 +335,9 @@ final class DeltaLog {
     return DeltaNames.decode(file.path("path").asText());
   }
 
-  private static void requirePlain(String root, JsonNode action) {
-    JsonNode added = action.path("add");
+  private static void requirePlain(String root, JsonNode added) {
     if (added.hasNonNull("deletionVector")) {
       throw unreadable(root, "this Delta table has deletion vectors");
-    }
-    if (!action
-        .at("/metaData/configuration/delta.columnMapping.mode")
-        .asText("")
-        .matches("none|")) {
-      throw unreadable(root, "this Delta table uses column mapping");
     }
     if (added.path("partitionValues").properties().stream()
         .anyMatch(value -> !("/" + path(added)).contains("/" + value.getKey() + "="))) {

@@ -49,7 +49,7 @@ final class QueryInputs {
 
   /// The files of a name, at least one.
   List<Source> of(StoredName name) {
-    List<Source> files = List.copyOf(selected(name).toList());
+    List<Source> files = selected(name);
     if (files.isEmpty()) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
@@ -63,7 +63,12 @@ final class QueryInputs {
     return files;
   }
 
-  private Stream<Input> selected(StoredName name) {
+  /// The files of a name, if it has any.
+  List<Source> selected(StoredName name) {
+    return List.copyOf(select(name).toList());
+  }
+
+  private Stream<Input> select(StoredName name) {
     Set<String> leftOut = resultsLeftOut(name);
     return matching(name).filter(file -> !leftOut.contains(file.name()));
   }
@@ -107,9 +112,9 @@ final class QueryInputs {
             byLabel.values().stream()
                 .filter(file ->
                     file.name().contains(DeltaNames.LOG) && file.name().endsWith(".parquet")),
-            query.rawFiles().stream().flatMap(this::selected),
+            query.rawFiles().stream().flatMap(this::select),
             query.tables().stream()
-                .flatMap(this::selected)
+                .flatMap(this::select)
                 .filter(file -> FileFormat.of(file) != FileFormat.CSV || CsvTable.isLarge(file)))
         .flatMap(some -> some)
         .forEach(file ->

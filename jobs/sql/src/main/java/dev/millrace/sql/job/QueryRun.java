@@ -93,6 +93,9 @@ final class QueryRun {
             TableFiles.leftOut(results, "an analysis wrote it: specify the file to read it")
                 .ifPresent(notes::add));
     engine.execute("BEGIN");
+    for (StoredName name : text.rawParquet()) {
+      views.requireCurrentFiles(name, inputs.selected(name), inputs.all());
+    }
     for (StoredName name : text.tables()) {
       views.create(name, inputs.of(name), inputs.all(), text.mentionsFilename());
     }

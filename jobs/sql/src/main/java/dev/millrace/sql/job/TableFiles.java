@@ -41,7 +41,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
       Pattern.compile(
           "(?s).*/(?:metadata/[^/]*\\.metadata\\.json|\\.hoodie/.*|_spark_metadata/.*)");
 
-  /// The files with rows, at least one.
+  /// The files with rows: at least one, unless they are those of an empty Delta table.
   ///
   /// @throws BadRecording when there is none, or when it is not known which ones count
   List<Source> among(List<Source> found, DeltaLog delta) throws IOException {
@@ -51,6 +51,9 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
     if ((found.size() > 1 || !name.keys().single())
         && !name.text().matches("(?s).*/(?:_delta_log|metadata)/[^/]*")) {
       files = new ArrayList<>(delta.currentFiles(files));
+      if (files.isEmpty() && delta.hasSchema()) {
+        return files;
+      }
       for (Source file : files) {
         if (OTHER_LOG.matcher(file.name()).matches()) {
           throw DeltaLog.unreadable(file.name(), "it is part of a table's transaction log");

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
+import dev.millrace.model.DeltaNames;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Column;
 import dev.millrace.sql.ColumnReferences;
@@ -71,8 +72,13 @@ final class TableViews {
         new FolderColumns(
             files.stream().map(it -> StoredName.path(it.name())).toList(), delta.partitions());
     Optional<String> path =
-        wantsFilename || !folders.isEmpty() ? Optional.of(PATH) : Optional.empty();
-    String rows = delta.completed(union(choice, files, path, delta.isOneTable(files)), engine);
+        wantsFilename || !folders.isEmpty() || files.isEmpty()
+            ? Optional.of(PATH)
+            : Optional.empty();
+    String rows =
+        files.isEmpty()
+            ? delta.withoutRows("NULL::VARCHAR AS " + SqlQuotes.identifier(PATH))
+            : delta.completed(union(choice, files, path, delta.isOneTable(files)), engine);
     if (path.isPresent()) {
       String quoted = SqlQuotes.identifier(PATH);
       Set<String> taken =
@@ -91,6 +97,23 @@ final class TableViews {
     engine.execute("CREATE VIEW " + view + " AS " + rows);
     notes.accept(name.text() + ": " + listed(engine.describe(view)));
     own.stream().distinct().forEach(notes);
+  }
+
+  /// Refuses a pattern for DuckDB's own Parquet reader if it would return deleted rows. That reader
+  /// doesn't know Delta logs.
+  void requireCurrentFiles(StoredName name, List<Source> found, Collection<? extends Source> inputs)
+      throws IOException {
+    if (name.keys().single() || DeltaNames.isInternal(name.text())) {
+      return;
+    }
+    var choice = new TableFiles(name, answers, _ -> {});
+    var delta = new DeltaLog(choice, inputs, new DeltaCheckpoints(engine)::asJson);
+    if (delta.currentFiles(found).size() < found.size() || delta.hasNoRows()) {
+      throw new BadRecording(
+          name.text(),
+          "it includes files that are not in the current version of their Delta table, and read_parquet ignores the log",
+          "use just the name, as in FROM " + SqlQuotes.string(name.text()));
+    }
   }
 
   /// The expression that turns a [StoredName#path] back into the name that the user knows.

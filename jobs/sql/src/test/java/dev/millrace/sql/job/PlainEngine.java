@@ -109,6 +109,10 @@ final class PlainEngine implements AutoCloseable {
     return bytes.toByteArray();
   }
 
+  private List<Source> selected(StoredName name) {
+    return files.values().stream().filter(file -> name.selects(file.name())).toList();
+  }
+
   /// The rows of a query as CSV, separated by `|`.
   String rows(String query, String... answers) throws IOException {
     notes.clear();
@@ -116,12 +120,11 @@ final class PlainEngine implements AutoCloseable {
     var views = new TableViews(engine, new Answers(List.of(answers)), true, notes::add);
     engine.execute("BEGIN");
     try {
+      for (StoredName name : text.rawParquet()) {
+        views.requireCurrentFiles(name, selected(name), files.values());
+      }
       for (StoredName name : text.tables()) {
-        views.create(
-            name,
-            files.values().stream().filter(file -> name.selects(file.name())).toList(),
-            files.values(),
-            text.mentionsFilename());
+        views.create(name, selected(name), files.values(), text.mentionsFilename());
       }
       String statement = views.statements(text, true).getLast();
       return new String(copy(statement, "FORMAT csv, HEADER false"), UTF_8)

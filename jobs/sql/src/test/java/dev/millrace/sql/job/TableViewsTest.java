@@ -221,6 +221,74 @@ final class TableViewsTest {
     assertFails("from '~iceberg/'", "Spark");
   }
 
+  private void commit(String table, int version, String... actions) throws IOException {
+    engine.put(
+        table + "_delta_log/%020d.json".formatted(version),
+        String.join("\n", actions).replace('\'', '"'));
+  }
+
+  @Test
+  void aDeltaLogAppliesToDataFilesInAnySubfolder() throws IOException {
+    engine.putParquet("deep/data/2026/old.parquet", "select 100 v");
+    engine.putParquet("deep/xy/new.parquet", "select 2 v");
+    engine.putParquet("deep/xy/uncommitted.parquet", "select 10 v");
+    engine.putParquet("deep/exports/report.parquet", "select 7 v");
+    commit("deep/", 0, "{'add':{'path':'data/2026/old.parquet'}}");
+    commit(
+        "deep/",
+        1,
+        "{'remove':{'path':'data/2026/old.parquet'}}",
+        "{'add':{'path':'xy/new.parquet'}}");
+
+    for (String name : List.of("deep/", "deep/**/*.parquet", "deep/xy/", "deep/x*/*.parquet")) {
+      assertThat(engine.rows("from '~" + name + "'")).as(name).isEqualTo("2");
+    }
+    assertThat(engine.rows("select count(v) from '~deep/data/2026/'")).isEqualTo("0");
+    assertThat(engine.rows("from '~deep/exports/'")).isEqualTo("7");
+    assertFails("from read_parquet('~deep/**/*.parquet', filename = true)", "ignores the log");
+    assertThat(engine.rows("from read_parquet('~deep/xy/n*.parquet')")).isEqualTo("2");
+
+    engine.remove("deep/_delta_log/%020d.json".formatted(0));
+    engine.put(
+        "deep/_delta_log/%020d.checkpoint.json".formatted(1),
+        "{\"add\":{\"path\":\"xy/new.parquet\"}}");
+    assertThat(engine.rows("from '~deep/**/*.parquet'")).isEqualTo("2");
+    assertFails("from '~deep/data/'", "deleted rows", "file=keep");
+  }
+
+  @Test
+  void onlyTheDeletionVectorsOfLiveFilesCount() throws IOException {
+    engine.putParquet("vectors/k=1/a.parquet", "select 1 v");
+    engine.putParquet("vectors/k=2/b.parquet", "select 2 v");
+    String plain = "{'%s':{'path':'k=1/a.parquet'}}";
+    String masked = "{'%s':{'path':'k=1/a.parquet','deletionVector':{'storageType':'u'}}}";
+    commit("vectors/", 0, plain.formatted("add"), "{'add':{'path':'k=2/b.parquet'}}");
+    commit("vectors/", 1, masked.formatted("add"), plain.formatted("remove"));
+    assertFails("from '~vectors/'", "deletion vectors");
+    assertThat(engine.rows("select v from '~vectors/k=2/'")).isEqualTo("2");
+
+    commit("vectors/", 2, plain.formatted("add"), masked.formatted("remove"));
+    assertThat(engine.rows("select sum(v) from '~vectors/'")).isEqualTo("3");
+  }
+
+  @Test
+  void anEmptiedDeltaTableHasTheColumnsOfItsSchemaAndNoRows() throws IOException {
+    String schema =
+        "{'fields':[{'name':'k','type':'long'},{'name':'at','type':{'type':'struct','fields':[{'name':'x','type':'double'}]}}]}";
+    commit(
+        "emptied/",
+        0,
+        "{'metaData':{'partitionColumns':['k'],'schemaString':'%s'}}"
+            .formatted(schema.replace("'", "\\'")),
+        "{'add':{'path':'k=1/vacuumed.parquet'}}");
+    commit("emptied/", 1, "{'remove':{'path':'k=1/vacuumed.parquet'}}");
+
+    assertThat(
+            engine.rows("select count(*), sum(k), sum(\"at\".x), max(filename) from '~emptied/'"))
+        .isEqualTo("0,,,");
+    assertThat(engine.rows("select column_name from (describe '~emptied/')")).isEqualTo("at|k");
+  }
+
   @Test
   void foldersAddColumnsAndReplaceNone() throws IOException {
     put("by/ward=A/dose=5/bed=007/p.csv", "hr,dose/70,1");

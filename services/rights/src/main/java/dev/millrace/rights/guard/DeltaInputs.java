@@ -114,7 +114,10 @@ record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller
 
   /// The folders of the logs that concern an input, and that it does not select itself.
   private Stream<String> logs(PrefixInput input) {
-    Stream<String> above = DeltaNames.roots(input.prefix()).stream();
+    Stream<String> above =
+        DeltaNames.enclosingFolders(input.prefix()).stream()
+            .filter(root -> keys(input.bucket(), root + DeltaNames.LOG).findAny().isPresent())
+            .limit(1);
     Stream<String> below =
         input.only().filter(only -> !only.withinFolder()).stream()
             .flatMap(_ -> keys(input.bucket(), input.prefix()))
@@ -130,7 +133,18 @@ record DeltaInputs(Versions versions, Files files, DeltaLogReader reader, Caller
         .filter(root ->
             keys(input.bucket(), root.startsWith(input.prefix()) ? root : input.prefix())
                 .anyMatch(key -> key.endsWith(".parquet") && input.selects(input.bucket(), key)))
+        .filter(root -> !isUnrelatedAndUnreadable(input, root))
         .map(root -> root + DeltaNames.LOG);
+  }
+
+  /// Whether the caller may not read a log that doesn't concern the input anyway, because the input
+  /// is in a subfolder that the table has never used.
+  private boolean isUnrelatedAndUnreadable(PrefixInput input, String root) {
+    var tables = new DeltaTables(versions, reader, input.bucket());
+    return !caller.may(Right.READ, input.bucket(), root + DeltaNames.LOG)
+        && selected(input)
+            .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
+            .allMatch(keys -> tables.states(keys).isEmpty());
   }
 
   private Stream<String> keys(BucketName bucket, String prefix) {

@@ -124,7 +124,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   public Optional<String> software() {
     if (pattern.program().isQuery() && parts.records().inForce(FeatureFormat.RELEASE_05)) {
       // The files are checked again when a log comes or goes, or an earlier release has ignored it.
-      return DeltaNames.roots(scope.input().path()).stream()
+      return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
           .filter(log -> parts.versions().current(log).findAny().isPresent())
           .findAny()

@@ -62,8 +62,7 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
     return bucket.equals(changed)
         && !entry.type().deletes()
         && DeltaNames.tableOfLogFile(entry.key().value())
-            .filter(root ->
-                changesInput(changed, entry) || DeltaNames.roots(input().path()).contains(root))
+            .filter(root -> changesInput(changed, entry) || input().path().startsWith(root))
             .isPresent();
   }
 

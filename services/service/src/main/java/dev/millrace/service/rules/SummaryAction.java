@@ -166,7 +166,7 @@ record SummaryAction(EachAction each) implements RuleAction {
     Map<String, DeltaTables.State> states =
         tables.states(
             keys.stream()
-                .filter(key -> Collections.disjoint(withLogs, DeltaNames.roots(key)))
+                .filter(key -> Collections.disjoint(withLogs, DeltaNames.enclosingFolders(key)))
                 .toList());
     return files.stream()
         .filter(file -> {
