@@ -282,7 +282,8 @@ public final class LocalPrograms implements Programs {
     }
     WithPaths with = WithPaths.of(executable.settings().with());
     List<String> notLimited = requireSandbox(executable, options);
-    Shell.Viewer viewer = (input, context) -> views.show(input, with, context);
+    Shell.Viewer viewer =
+        (input, context) -> views.show(input, with, options.unsandboxed(), context);
     Shell shell =
         new Shell(
             sandbox,
@@ -337,7 +338,8 @@ public final class LocalPrograms implements Programs {
     if (with.files().size() != 1) {
       throw invalid("--with", "an analysis takes one file, which is the script of its template");
     }
-    Shell.Viewer viewer = (input, context) -> views.show(input, with, context);
+    Shell.Viewer viewer =
+        (input, context) -> views.show(input, with, options.unsandboxed(), context);
     return call(analysis.with(
             settings.withFiles(List.of()).withEnvironmentArchive(Optional.empty())))
         .with(

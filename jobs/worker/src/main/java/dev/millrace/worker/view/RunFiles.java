@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// The stored files that one run of a command sees. Not thread-safe.
 public final class RunFiles implements AutoCloseable {
-  private record Shown(View view, Optional<MillraceException> earlierFailure, Runnable end) {}
+  private record Shown(Runnable check, Runnable end) {}
 
   private final List<Shown> shown = new ArrayList<>();
   private final List<ReadOnlyFolder> folders = new ArrayList<>();
@@ -33,14 +33,30 @@ public final class RunFiles implements AutoCloseable {
 
   /// @param end runs when the run has ended, also when this call fails
   void add(PlacedView placed, String inside, TaskContext context, Runnable end) {
-    shown.add(new Shown(placed.view(), placed.view().failure(), end));
+    shown.add(new Shown(readCheck(placed.view()), end));
     folders.add(new ReadOnlyFolder(placed.folder(context), inside));
   }
 
   /// Adds a view that has its folder already. `end` runs when the run has ended.
   void add(View view, Path folder, String inside, Runnable end) {
-    shown.add(new Shown(view, view.failure(), end));
+    add(folder, inside, readCheck(view), end);
+  }
+
+  /// @param check throws if the run may not have been able to read the folder's files
+  void add(Path folder, String inside, Runnable check, Runnable end) {
+    shown.add(new Shown(check, end));
     folders.add(new ReadOnlyFolder(folder, inside));
+  }
+
+  /// Returns a check that throws if a read of the view has failed since this call.
+  private static Runnable readCheck(View view) {
+    Optional<MillraceException> earlier = view.failure();
+    return () -> {
+      Optional<MillraceException> failure = view.failure();
+      if (failure.isPresent() && !failure.equals(earlier)) {
+        throw failure.get();
+      }
+    };
   }
 
   void set(String variable, String value) {
@@ -59,12 +75,7 @@ public final class RunFiles implements AutoCloseable {
   /// Throws what a read failed with during the run. The command only got an error number, and may
   /// have taken it for the end of the file.
   public void requireGoodReads() {
-    for (Shown one : shown) {
-      Optional<MillraceException> failure = one.view().failure();
-      if (failure.isPresent() && !failure.equals(one.earlierFailure())) {
-        throw failure.get();
-      }
-    }
+    shown.forEach(one -> one.check().run());
   }
 
   @Override

@@ -40,8 +40,9 @@ import org.slf4j.LoggerFactory;
 /// first use. Thread-safe. See decision 53.
 ///
 /// An input has a view for its one run. Small inputs of a job take turns in the same folders, so
-/// that their runs can reuse sandboxes (decision 208). The files of `--with` have one view for
-/// their job, so that all runs share the kernel's cache, or the copy.
+/// that their runs can reuse sandboxes (decision 208), and the smallest are [MemoryInputs]. The
+/// files of `--with` have one view for their job, so that all runs share the kernel's cache, or the
+/// copy.
 public final class Views implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
   private static final String INPUT_FOLDER = "/input";
@@ -49,6 +50,8 @@ public final class Views implements AutoCloseable {
   private static final String COMPANION = "MILLRACE_COMPANION";
   private static final String MOUNT = "mount";
   private static final String UNCACHED_MOUNT = "mount-uncached";
+  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+  private static final SecureRandom RANDOM = new SecureRandom();
   private static final int NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
 
@@ -60,18 +63,23 @@ public final class Views implements AutoCloseable {
 
   /// What exists after the first use.
   private record Place(
-      Path folder, ViewMount mount, ViewMount uncached, BlockCache cache, SecureRandom random) {
+      Path folder, ViewMount mount, ViewMount uncached, BlockCache cache, MemoryInputs memory) {
     PlacedView add(View view, ViewMount target) {
-      // No one can guess it, so a folder that an administrator shares does not reveal it.
-      byte[] name = new byte[NAME_BYTES];
-      random.nextBytes(name);
-      return new PlacedView(view, Text.hex(name), target, folder);
+      return new PlacedView(view, randomName(), target, folder);
     }
+  }
+
+  /// No one can guess it, so a folder that an administrator shares does not reveal it.
+  static String randomName() {
+    byte[] name = new byte[NAME_BYTES];
+    RANDOM.nextBytes(name);
+    return Text.hex(name);
   }
 
   /// The views of one job. Its fields are guarded by the lock of [Views].
   private static final class OfJob {
     final Deque<PlacedView> emptyInputs = new ArrayDeque<>();
+    final Deque<Path> emptyInMemory = new ArrayDeque<>();
     @Nullable PlacedView with;
     int runs;
     boolean ended;
@@ -79,6 +87,7 @@ public final class Views implements AutoCloseable {
 
     void close() {
       emptyInputs.forEach(PlacedView::close);
+      emptyInMemory.forEach(MemoryInputs::removeFolder);
       if (with != null) {
         with.close();
       }
@@ -87,6 +96,7 @@ public final class Views implements AutoCloseable {
 
   private final Sandbox sandbox;
   private final Consumer<Optional<String>> mountOutcomes;
+  private final Path tmpfs;
 
   @GuardedBy("this")
   private @Nullable Place place;
@@ -103,20 +113,27 @@ public final class Views implements AutoCloseable {
   ///
   /// @param mountOutcomes receives the reason for each failed mount, and empty for each success
   public Views(Sandbox sandbox, Consumer<Optional<String>> mountOutcomes) {
+    this(sandbox, mountOutcomes, SHARED_MEMORY);
+  }
+
+  Views(Sandbox sandbox, Consumer<Optional<String>> mountOutcomes, Path tmpfs) {
+    this.tmpfs = tmpfs;
     this.mountOutcomes = mountOutcomes;
     this.sandbox = sandbox;
   }
 
   /// Makes the files of one run visible. The caller closes the result.
   ///
+  /// @param unsandboxed whether the run has no sandbox
   /// @throws MillraceException when a copy fails
-  public RunFiles show(Optional<InputFile> input, WithPaths with, TaskContext context) {
+  public RunFiles show(
+      Optional<InputFile> input, WithPaths with, boolean unsandboxed, TaskContext context) {
     RunFiles files = new RunFiles();
     try {
       if (context.inputGroup().isEmpty()) {
-        input.ifPresent(file -> addInput(files, file, context));
+        input.ifPresent(file -> addInput(files, file, unsandboxed, context));
       } else {
-        addGroup(files, context);
+        addGroup(files, unsandboxed, context);
       }
       if (!with.files().isEmpty()) {
         addWith(files, with, context);
@@ -165,15 +182,24 @@ public final class Views implements AutoCloseable {
         });
   }
 
-  private void addInput(RunFiles files, InputFile file, TaskContext context) {
-
+  private void addInput(RunFiles files, InputFile file, boolean unsandboxed, TaskContext context) {
     files.set(Placeholder.VARIABLE, INPUT_FOLDER + "/" + file.name());
-    addInputs(files, Map.of(file.name(), file), context, file::close);
+    addInputs(files, Map.of(file.name(), file), unsandboxed, context, file::close);
   }
 
   private void addInputs(
-      RunFiles files, Map<String, StoredFile> byName, TaskContext context, Runnable end) {
+      RunFiles files,
+      Map<String, StoredFile> byName,
+      boolean unsandboxed,
+      TaskContext context,
+      Runnable end) {
     Place here = place();
+    // Only a mount namespace makes the copies read-only, and hides them from other runs.
+    if (!unsandboxed
+        && sandbox.report().level().hasNamespaces()
+        && addCopies(files, byName, here.memory(), context, end)) {
+      return;
+    }
     View view = new View(byName, here.cache());
     if (byName.values().stream().mapToLong(StoredFile::sizeBytes).sum() > SMALL_INPUT_BYTES) {
       PlacedView placed = here.add(view, here.mount());
@@ -201,6 +227,47 @@ public final class Views implements AutoCloseable {
         });
   }
 
+  /// Returns false, without running `end`, if the inputs can't be copied to memory.
+  private boolean addCopies(
+      RunFiles files,
+      Map<String, StoredFile> byName,
+      MemoryInputs memory,
+      TaskContext context,
+      Runnable end) {
+    OfJob job = beginRun(context.job());
+    Optional<MemoryInputs.Copy> copied = Optional.empty();
+    try {
+      copied = memory.copy(byName, () -> takeMemoryFolder(job));
+    } finally {
+      if (copied.isEmpty()) {
+        endRun(job);
+      }
+    }
+    copied.ifPresent(copy ->
+        files.add(
+            copy.folder(),
+            INPUT_FOLDER,
+            copy::requireIntact,
+            () -> {
+              returnMemoryFolder(job, copy);
+              end.run();
+              endRun(job);
+            }));
+    return copied.isPresent();
+  }
+
+  private synchronized Optional<Path> takeMemoryFolder(OfJob job) {
+    return Optional.ofNullable(job.emptyInMemory.poll());
+  }
+
+  private void returnMemoryFolder(OfJob job, MemoryInputs.Copy copy) {
+    if (copy.empty()) {
+      synchronized (this) {
+        job.emptyInMemory.push(copy.folder());
+      }
+    }
+  }
+
   private synchronized PlacedView takeFolder(OfJob job, View view) {
     return job.emptyInputs.isEmpty()
         ? place().add(view, place().uncached())
@@ -218,7 +285,7 @@ public final class Views implements AutoCloseable {
   }
 
   /// Shows an input beside its companions, also when it comes on standard input.
-  private void addGroup(RunFiles files, TaskContext context) {
+  private void addGroup(RunFiles files, boolean unsandboxed, TaskContext context) {
     Map<String, StoredFile> byName = new LinkedHashMap<>();
     List<Map.Entry<String, StoredFile>> group = context.inputGroup();
     for (int i = 0; i < group.size(); i++) {
@@ -233,7 +300,7 @@ public final class Views implements AutoCloseable {
           i == 0 ? Placeholder.VARIABLE : COMPANION + (i == 1 ? "" : "_" + i),
           INPUT_FOLDER + "/" + name);
     }
-    addInputs(files, byName, context, () -> {});
+    addInputs(files, byName, unsandboxed, context, () -> {});
   }
 
   private void addWith(RunFiles files, WithPaths with, TaskContext context) {
@@ -276,7 +343,7 @@ public final class Views implements AutoCloseable {
                   Mount.Use.COMMANDS_UNCACHED,
                   mountOutcomes),
               new BlockCache(CACHE_BYTES),
-              new SecureRandom());
+              new MemoryInputs(tmpfs, folder, Views::randomName));
       place = made;
     }
     return made;
@@ -362,6 +429,7 @@ public final class Views implements AutoCloseable {
   }
 
   private static void remove(Path folder) {
+    MemoryInputs.removeRemains(folder);
     List<MountPoint> points =
         Stream.of(MOUNT, UNCACHED_MOUNT).map(folder::resolve).map(MountPoint::new).toList();
     points.forEach(MountPoint::removeDeadMount);

@@ -53,9 +53,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commands in the real sandbox, over a real mount and over copies.
+/// Commands in the real sandbox, over a real mount, over copies on a disk, and over copies in
+/// memory.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("needs:sandbox")
 @Tag("needs:fuse")
@@ -67,6 +69,7 @@ final class ViewsTest {
   private final AtomicLong fetchedBytes = new AtomicLong();
   private BubblewrapSandbox sandbox;
   private Views views;
+  private Views withoutMemory;
   private volatile Optional<String> refusal = Optional.empty();
   private long job;
   private String name = "";
@@ -78,12 +81,14 @@ final class ViewsTest {
     sandbox =
         new BubblewrapSandbox(
             folder.resolve("sandbox"), Clock.system(), SharedFolders.NONE, DiskScratch.NONE);
-    views = new Views(sandbox, outcome -> refusal = outcome);
+    withoutMemory = new Views(sandbox, outcome -> refusal = outcome, Path.of("/nowhere"));
+    views = withoutMemory;
   }
 
   @BeforeEach
   void beginJob() {
     views.close();
+    views = withoutMemory;
     fetchedBytes.set(0);
     damaged = false;
     job++;
@@ -112,6 +117,24 @@ final class ViewsTest {
       assertThat(views.test().detail()).contains("copy whole files to scratch");
     }
     assertThat(refusal.isEmpty()).isEqualTo(fuse);
+  }
+
+  enum Way {
+    FUSE,
+    DISK,
+    MEMORY
+  }
+
+  private void use(Way way) throws IOException {
+    if (way == Way.MEMORY) {
+      views = new Views(sandbox);
+    } else {
+      useFuse(way == Way.FUSE);
+    }
+  }
+
+  private Path memoryRoot() throws IOException {
+    return Files.readSymbolicLink(sandbox.viewFolder().resolve("memory"));
   }
 
   /// Every file repeats the alphabet.
@@ -220,9 +243,9 @@ final class ViewsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void runsThatReuseASandboxSeeOnlyTheirOwnInput(boolean fuse) throws IOException {
-    useFuse(fuse);
+  @EnumSource
+  void runsThatReuseASandboxSeeOnlyTheirOwnInput(Way way) throws IOException {
+    use(way);
     String command =
         """
         for f in /input/{0,1,2}; do if [ -e $f ]; then stat -c '%n %s' $f; fi; done
@@ -233,7 +256,7 @@ final class ViewsTest {
     for (int i = 0; i < 40; i++) {
       name = Integer.toString(random.nextInt(3));
       shift = i;
-      int size = List.of(0, 7, 7, 4096, 200_000).get(random.nextInt(5));
+      int size = List.of(0, 7, 7, 4096, 200_000, 300_000).get(random.nextInt(6));
       String expected =
           "/input/%s %d\n%s\n%s ".formatted(name, size, name, new String(bytes(0, size), UTF_8));
       String output = run(command, size);
@@ -246,16 +269,16 @@ final class ViewsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aCommandSeesItsFilesAndCannotChangeThem(boolean fuse) throws IOException {
-    useFuse(fuse);
+  @EnumSource
+  void aCommandSeesItsFilesAndCannotChangeThem(Way way) throws IOException {
+    use(way);
     String command =
         """
         find /input /with | sort; wc -c; stat -c '%s %a %Y' {} $MILLRACE_WITH/lab/b
         tail -c 3 {}; cat /with/lab/ref/a
-        if echo x >> {} || touch /with/lab/new || rm -f /with/lab/b; then echo changed; fi
+        if echo x >> {} || chmod u+w {} || touch /input/new || touch /with/lab/new || rm -f /with/lab/b; then echo changed; fi
         """;
-    assertThat(run(command, 26 * 20_000, "ref/a", "b"))
+    assertThat(run(command, 26 * 2_000, "ref/a", "b"))
         .isEqualTo(
             """
             /input
@@ -266,7 +289,7 @@ final class ViewsTest {
             /with/lab/ref
             /with/lab/ref/a
             0
-            520000 444 946684800
+            52000 444 946684800
             5 444 946684800
             xyzabcde\
             """);
@@ -304,14 +327,43 @@ final class ViewsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aFailedReadFailsTheRunEvenWhenTheCommandIgnoresIt(boolean fuse) throws IOException {
-    useFuse(fuse);
+  @EnumSource
+  void aFailedReadFailsTheRunEvenWhenTheCommandIgnoresIt(Way way) throws IOException {
+    use(way);
     damaged = true;
     assertThatThrownBy(() -> run("cat {} || true", 10)).isSameAs(damage);
     assertThatThrownBy(() -> run("cat /with/lab/a || true", 0, "a")).isSameAs(damage);
     damaged = false;
     assertThat(run("cat /with/lab/a", 0, "a")).isEqualTo("abcde");
+  }
+
+  @Test
+  void aSmallInputIsInPrivateMemoryOnlyDuringItsRun() throws IOException {
+    use(Way.MEMORY);
+    String fileSystem = "stat -f -c %T {}";
+    assertThat(run(fileSystem, MemoryInputs.MAX_RUN_BYTES)).isEqualTo("tmpfs\n");
+    assertThat(run(fileSystem, MemoryInputs.MAX_RUN_BYTES + 1)).startsWith("fuse");
+    assertThat(run(fileSystem, 1, new JobOptions(TaskLimits.USUAL, true, Priority.NORMAL)))
+        .as("without a sandbox, a copy would be writable")
+        .startsWith("fuse");
+
+    Path root = memoryRoot();
+    assertThat(Files.readAttributes(root, "unix:uid,gid,mode"))
+        .isEqualTo(Files.readAttributes(sandbox.viewFolder(), "unix:uid,gid,mode"));
+    try (Stream<Path> left = Files.walk(root)) {
+      assertThat(left).as("the root and one /input").hasSize(2).allMatch(Files::isDirectory);
+    }
+    views.endJob(new Context().job());
+    assertThat(root).isEmptyDirectory();
+    views.close();
+    assertThat(root).doesNotExist();
+  }
+
+  @Test
+  void aDamagedSmallInputDoesNotFailACommandThatNeverReadsIt() throws IOException {
+    use(Way.MEMORY);
+    damaged = true;
+    assertThat(run("stat -c %s {}", 10)).isEqualTo("10\n");
   }
 
   @Test
