@@ -4,10 +4,12 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.Limits;
+import dev.millrace.base.Waits;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
@@ -44,6 +46,9 @@ import java.util.function.Consumer;
 public final class JobLogReader {
   private static final Duration POLL = Duration.ofMillis(500);
 
+  /// The runs of a cancelled job have five seconds to exit. This many polls take twice as long.
+  private static final int STOPPING_POLLS = 20;
+
   /// Listing the stored logs of a large job takes at most one part in this many of the time.
   private static final int LISTING_SHARE = 10;
 
@@ -72,7 +77,8 @@ public final class JobLogReader {
     poll(true, sink);
   }
 
-  /// Delivers lines as they are written, until the job has ended. Fails with NO_SUCH_JOB.
+  /// Delivers lines as they are written, until the job has ended and its runs have stopped. Fails
+  /// with NO_SUCH_JOB.
   ///
   /// @param proceed called before each wait. Returning false stops following
   public void follow(Consumer<LogLine> sink, BooleanSupplier proceed) {
@@ -84,11 +90,22 @@ public final class JobLogReader {
       }
       progress = jobs.await(job, Long.MAX_VALUE, POLL);
     }
+    for (int i = 0;
+        i < STOPPING_POLLS && progress.job().state() == JobState.CANCELLED && poll(false, sink);
+        i++) {
+      if (!proceed.getAsBoolean()) {
+        return;
+      }
+      // house: no event says that the last run of a cancelled job has exited
+      Waits.pause("the end of a cancelled job's runs", POLL);
+    }
     read(sink);
   }
 
   /// A worker lists an attempt until its log is stored, so asking in this order misses none.
-  private void poll(boolean last, Consumer<LogLine> sink) {
+  ///
+  /// @return whether any task is running
+  private boolean poll(boolean last, Consumer<LogLine> sink) {
     List<RunningTask> running = jobs.running(job, new LogRequest(TaskLog.MAX_BYTES, offsets));
     if (last || Clock.system().nanoTime() - nextListingNanos >= 0) {
       unreadLogs().forEach(entry -> readStored(entry, sink));
@@ -104,6 +121,7 @@ public final class JobLogReader {
         offsets.put(task.id(), task.log().end());
       }
     }
+    return !running.isEmpty();
   }
 
   private List<Listed> unreadLogs() {

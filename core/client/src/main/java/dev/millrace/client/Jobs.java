@@ -247,7 +247,8 @@ public interface Jobs {
   JobHistory pieces(JobId id, int from);
 
   /// Lists the tasks that are running now, with their CPU and memory use. To read logs line by
-  /// line, use [JobLogReader]. Fails with NO_SUCH_JOB.
+  /// line, use [JobLogReader]. If `logs` asks for any output, the tasks of a cancelled job are
+  /// listed until they have stopped. Fails with NO_SUCH_JOB.
   ///
   /// A server of release 0.5 or earlier reports only their nodes and times.
   default List<RunningTask> running(JobId id, LogRequest logs) {

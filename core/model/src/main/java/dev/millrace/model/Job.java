@@ -29,8 +29,19 @@ public record Job(
   /// How many failed tasks a job's record describes.
   public static final int FAILURES = 16;
 
+  /// Covers the grace period after SIGTERM, a slow worker, and clocks that differ.
+  private static final long STOPPING_MILLIS = 60_000;
+
   public Job {
     failures = List.copyOf(failures);
+  }
+
+  /// Whether it has ended so recently that its commands may still be handling SIGTERM, and have yet
+  /// to store their logs.
+  public boolean mayHaveStoppingRuns(long nowMillis) {
+    return (state == JobState.CANCELLED || state == JobState.FAILED)
+        && spec.program().startsProcesses()
+        && nowMillis - endedMillis < STOPPING_MILLIS;
   }
 
   /// A job as it is accepted.

@@ -459,8 +459,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public List<RunningTask> running(JobId id, LogRequest logs) {
-    var _ = progress(id); // fails if there is no such job
-    return live.running(id, logs).orElse(List.of());
+    return live.running(progress(id).job(), logs);
   }
 
   @Override

@@ -5,7 +5,7 @@ import sys
 
 try:
     if os.path.samestat(os.fstat(1), os.stat(os.environ["MILLRACE_LOG_PIPE"])):
-        sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
+        sys.stdout.reconfigure(line_buffering=True)  # type: ignore[attr-defined]
 except (AttributeError, KeyError, OSError):
     pass  # The stream is closed, or this Python is older than 3.7.
 

@@ -34,6 +34,29 @@ class LiveLogsTest {
   }
 
   @Test
+  void whatACancelledRunPrintsOnSigtermReachesTheLog(@TempDir Path home) {
+    try (Lab lab = new Lab(home)) {
+      Millrace anna = lab.user("anna");
+      // The handler first fills the pipe of its standard output.
+      JobId id =
+          start(
+              anna,
+              "trap 'head -c 3M /dev/zero; sleep 1; echo saved >&2; exit 0' TERM; sleep 100 & echo begun >&2; wait");
+      var reader = new JobLogReader(anna.jobs(), anna.files(), id, Optional.empty());
+      List<LogLine> lines = new ArrayList<>();
+      reader.follow(lines::add, lines::isEmpty);
+
+      anna.jobs().cancel(id);
+      reader.follow(lines::add, () -> true);
+
+      assertThat(lines).extracting(LogLine::text).containsExactly("begun", "saved");
+      lines.clear();
+      new JobLogReader(anna.jobs(), anna.files(), id, Optional.empty()).read(lines::add);
+      assertThat(lines).extracting(LogLine::text).containsExactly("begun", "saved");
+    }
+  }
+
+  @Test
   void onlyTheOwnerSeesARunningTaskAndItsTotalsSurviveARestart(@TempDir Path home) {
     try (Lab lab = new Lab(home)) {
       Millrace anna = lab.user("anna");

@@ -12,11 +12,13 @@ import java.util.function.Consumer;
 /// Copies a job's log to standard error while `run --logs` waits for the job.
 final class LogEcho implements AutoCloseable {
   private final JobLogReader reader;
+  private final JobId id;
   private final Session session;
   private final Thread thread;
   private volatile boolean closed;
 
   LogEcho(JobId id, Session session) {
+    this.id = id;
     this.session = session;
     this.reader = new JobLogReader(session.jobs(), session.files(), id, Optional.empty());
     this.thread = Thread.ofPlatform().daemon().name("job-log").start(this::copy);
@@ -26,7 +28,8 @@ final class LogEcho implements AutoCloseable {
     Consumer<LogLine> sink =
         line -> LogText.print(line, text -> Session.errorLine(session.terminal(), text));
     try {
-      reader.follow(sink, () -> !closed);
+      // The runs of a cancelled job may still print something.
+      reader.follow(sink, () -> !closed || session.jobs().progress(id).job().state().ended());
       reader.read(sink);
     } catch (MillraceException e) {
       session.remark("--logs has stopped: " + e.getMessage());

@@ -14,6 +14,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
@@ -531,11 +532,22 @@ public final class LiveJobs implements AutoCloseable {
     update(_ -> live.run.attempts().saved(change, clock.nanoTime()));
   }
 
-  /// The running tasks of a job that runs here. Waits for its workers.
-  public Optional<List<RunningTask>> running(JobId id, LogRequest logs) {
-    return locked(jobs ->
-            jobs.find(id).map(live -> new RunningTaskQuery(live, present, clock.nanoTime())))
-        .map(query -> query.run(logs));
+  /// The running tasks of a job. Waits for its workers. A reader of logs also gets the tasks of an
+  /// ended job that are still stopping.
+  public List<RunningTask> running(JobInfo job, LogRequest logs) {
+    boolean stopping =
+        logs.maxBytes() > 0
+            && job.state().ended()
+            && catalog
+                .query(new CatalogQuery.GetJob(job.id()))
+                .mayHaveStoppingRuns(clock.currentMillis());
+    Optional<RunningTaskQuery> query =
+        stopping
+            ? Optional.of(new RunningTaskQuery(job.id(), present))
+            : locked(jobs ->
+                jobs.find(job.id())
+                    .map(live -> new RunningTaskQuery(live, present, clock.nanoTime())));
+    return query.map(it -> it.run(logs)).orElse(List.of());
   }
 
   /// A page of the history of a job that runs here.

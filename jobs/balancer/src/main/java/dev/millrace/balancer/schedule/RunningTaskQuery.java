@@ -46,6 +46,12 @@ final class RunningTaskQuery {
     }
   }
 
+  /// Asks all workers, for a job that the scheduler has already forgotten.
+  RunningTaskQuery(JobId job, Map<NodeId, Worker> workers) {
+    this.job = job;
+    workers.forEach((node, worker) -> targets.put(node, new Target(worker, false, List.of())));
+  }
+
   private static RunningTask describe(LiveAttempt attempt, long now) {
     List<Segment> inputs =
         attempt.task.stage() == 0 ? attempt.live.layout.segments(attempt.piece) : List.of();
@@ -62,7 +68,8 @@ final class RunningTaskQuery {
 
   /// Returns the tasks in order.
   List<RunningTask> run(LogRequest logs) {
-    int tasks = targets.values().stream().mapToInt(target -> target.known().size()).sum();
+    int tasks =
+        targets.values().stream().mapToInt(target -> Math.max(1, target.known().size())).sum();
     var share =
         new LogRequest(
             Math.min(logs.maxBytes(), MAX_LOG_BYTES / Math.max(1, tasks)), logs.offsets());

@@ -313,6 +313,26 @@ final class JobKeysTest {
   }
 
   @Test
+  void aCancelledJobTakesLogsOnlyWhileItsRunsStop() {
+    Job command =
+        cluster.accept(
+            new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of()),
+            input);
+    TaskOrder run = cluster.order(command, TASK, carried(input));
+    Permit permit = worker.seals().open(command.id(), cluster.sealed(worker, run).keys()).permit();
+    cluster.catalog.execute(TestCommands.endJob(command.id(), JobState.CANCELLED, "cancelled"));
+    cluster.clock.advanceMillis(10_000);
+
+    Permit begun = ask(worker, KeyCalls.BEGIN_LOG, permit, Done.DONE).permit();
+    var empty = new Content.Chunked(Manifest.EMPTY);
+    Stored log = Stored.plain(0, "", empty, command.sessionKey(), Optional.of(command.id()));
+    ask(worker, KeyCalls.COMMIT_LOG, permit, new KeyCalls.WrittenLog(begun, TASK, 1, log));
+
+    cluster.clock.advanceMillis(60_000);
+    assertFails(ErrorCode.CANCELLED, () -> ask(worker, KeyCalls.BEGIN_LOG, permit, Done.DONE));
+  }
+
+  @Test
   void aResultNamesOnlyChunksThatItsTaskHasWritten() {
     TaskOrder neighbour = cluster.order(job, new TaskId(0, 1));
     WriteOrder itsFile =

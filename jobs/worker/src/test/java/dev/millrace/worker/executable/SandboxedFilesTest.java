@@ -93,6 +93,20 @@ final class SandboxedFilesTest {
   }
 
   @Test
+  @Tag("needs:python3")
+  void pythonFlushesEachLineOnlyIfItPrintsToTheLog() {
+    String command =
+        """
+        ask() { python3 -c "import sys; open('live', 'a').write(str(sys.stdout.line_buffering))"; }
+        ask; ask > o; ask 2>&1 | cat > p
+        """;
+    for (boolean unsandboxed : List.of(false, true)) {
+      assertThat(files(command, new JobOptions(TaskLimits.USUAL, unsandboxed, Priority.NORMAL)))
+          .isEqualTo(Map.of("live", "TrueFalseFalse", "o", "", "p", ""));
+    }
+  }
+
+  @Test
   void whatIsNoPlainFileFails() {
     for (String kind : List.of("ln -s /etc/passwd x", "mkfifo x")) {
       assertThatThrownBy(() -> files(kind, JobOptions.USUAL))

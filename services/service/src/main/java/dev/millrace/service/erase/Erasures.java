@@ -17,11 +17,13 @@ import dev.millrace.client.operation.EraseOperations.Remain;
 import dev.millrace.content.SharedReads;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.task.LogRequest;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
@@ -51,6 +53,11 @@ import java.util.stream.Stream;
 /// Answers [EraseOperations]. A search can outlast any request, so each runs on a thread of its
 /// own, and its caller asks again. Thread-safe. See decision 90.
 public final class Erasures implements AutoCloseable {
+  private static final Duration STOPPING_POLL = Duration.ofMillis(100);
+
+  /// The runs of a cancelled job have five seconds to exit. This many polls take twice as long.
+  private static final int STOPPING_POLLS = 100;
+
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
 
   /// Each running erasure holds its findings in memory.
@@ -252,11 +259,29 @@ public final class Erasures implements AutoCloseable {
         Text.printable(target.toString()) + ": nothing is stored under this name" + why);
   }
 
+  /// Cancels a job, and waits for its runs. They store their logs when they have stopped, and the
+  /// next search must find these.
   private void cancel(JobId id) {
     var _ =
-        unlessMissing(() -> parts.catalog().query(new CatalogQuery.GetJob(id)))
-            .filter(job -> !job.state().ended())
-            .flatMap(_ -> unlessMissing(() -> jobs.get().cancel(id)));
+        unlessMissing(() -> {
+          Job job = parts.catalog().query(new CatalogQuery.GetJob(id));
+          if (!job.state().ended()) {
+            var _ = jobs.get().cancel(id);
+            job = parts.catalog().query(new CatalogQuery.GetJob(id));
+          }
+          if (job.mayHaveStoppingRuns(parts.clock().currentMillis())) {
+            awaitRuns(id);
+          }
+          return job;
+        });
+  }
+
+  private void awaitRuns(JobId id) {
+    var anyLog = new LogRequest(1, Map.of());
+    for (int i = 0; i < STOPPING_POLLS && !jobs.get().running(id, anyLog).isEmpty(); i++) {
+      // house: no event says that the last run of a cancelled job has exited
+      Waits.pause("the end of a cancelled job's runs", STOPPING_POLL);
+    }
   }
 
   private List<TracedVersion> cached(List<TracedVersion> versions) {

@@ -9,6 +9,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
@@ -187,8 +188,12 @@ public final class JobKeyServer implements Registration {
   }
 
   private Job jobOf(NodeId caller, Permit permit) {
+    return jobOf(caller, permit, jobs::require);
+  }
+
+  private Job jobOf(NodeId caller, Permit permit, Function<JobId, Job> find) {
     requireIssued(caller, permit);
-    Job job = jobs.require(permit.job());
+    Job job = find.apply(permit.job());
     if (!permit.isAsNewAs(job.sessionKey())) {
       throw ChunkAudit.refusal("job " + job.id(), "the permit is older than the job");
     }
@@ -229,14 +234,16 @@ public final class JobKeyServer implements Registration {
   }
 
   private TaskKeys beginLog(NodeId caller, KeyCalls.Permitted<Done> asked) {
-    jobOf(caller, asked.permit());
+    jobOf(caller, asked.permit(), jobs::requireForLog);
     return grant(
         caller, BucketName.LOGS, new VersionId(ids.timeOrdered()), Set.of(keys.newDataKey()));
   }
 
   private Done commitLog(NodeId caller, KeyCalls.Permitted<KeyCalls.WrittenLog> asked) {
     KeyCalls.WrittenLog log = asked.request();
-    LogName name = new LogName(jobOf(caller, asked.permit()).id(), log.task(), log.tried());
+    LogName name =
+        new LogName(
+            jobOf(caller, asked.permit(), jobs::requireForLog).id(), log.task(), log.tried());
     String what = "log " + name.key();
     requireIssued(caller, log.permit());
     if (!log.permit().bucket().equals(BucketName.LOGS)

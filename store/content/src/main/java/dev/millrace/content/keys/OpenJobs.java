@@ -30,12 +30,25 @@ final class OpenJobs {
 
   /// @throws MillraceException NO_SUCH_JOB; CANCELLED when it has ended
   Job require(JobId id) {
+    return require(id, false);
+  }
+
+  /// Also accepts a job that has just been stopped, because its runs store their logs when they
+  /// have handled SIGTERM.
+  Job requireForLog(JobId id) {
+    return require(id, true);
+  }
+
+  private Job require(JobId id, boolean forLog) {
     Row known = rows.get(id);
     if (known != null && !isOld(known)) {
       return known.job();
     }
     Job job = catalog.query(new CatalogQuery.GetJob(id));
     if (job.state().ended()) {
+      if (forLog && job.mayHaveStoppingRuns(clock.currentMillis())) {
+        return job;
+      }
       throw new MillraceException(
           ErrorCode.CANCELLED,
           "job "
