@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.content.ContentWriter;
@@ -82,7 +83,7 @@ final class FilesOutput extends TaskOutput {
           "file '%s' of the result: piece %s wrote it twice: give each its own name"
               .formatted(Text.printable(name), order.task()));
     }
-    endOpen();
+    endOpen(ENDS);
     VersionId version =
         JobVersions.ofFile(
             order.job().job(), order.task().task(), order.tried().number(), names.size() - 1);
@@ -100,14 +101,15 @@ final class FilesOutput extends TaskOutput {
     }
   }
 
-  private void endOpen() {
+  private void endOpen(Executor executor) {
     Begun file = open;
     if (file == null) {
       return;
     }
     open = null;
     ending.add(
-        new Ending(file, CompletableFuture.supplyAsync(() -> file.writer().finish(true), ENDS)));
+        new Ending(
+            file, CompletableFuture.supplyAsync(() -> file.writer().finish(true), executor)));
     while (ending.size() > MAX_ENDING) {
       attempt.outside(this::takeFirst);
     }
@@ -147,6 +149,11 @@ final class FilesOutput extends TaskOutput {
     throw new IllegalStateException("bug: a file came back inline");
   }
 
+  /// Whether the output holds no more memory than one frame until it is finished.
+  boolean isOneSmallFile() {
+    return names.size() == 1 && writtenBytes() <= Limits.FRAME_BYTES;
+  }
+
   @Override
   boolean wroteNothing() {
     return names.isEmpty();
@@ -155,7 +162,7 @@ final class FilesOutput extends TaskOutput {
   @Override
   Part finish(Bytes state) {
     Check.that(state.length() == 0, "a program whose answer is files returned a state");
-    endOpen();
+    endOpen(Runnable::run); // This thread has nothing else to do.
     while (!ending.isEmpty()) {
       takeFirst();
     }

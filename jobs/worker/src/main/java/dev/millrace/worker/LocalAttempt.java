@@ -8,6 +8,7 @@ import dev.millrace.model.Evidence;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.LogRequest;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /// One attempt of one task. A command first waits for its memory and cores. Then it waits at the
 /// gate for a slot, computes in it, and gives it up when it is the turn of another attempt. After
-/// computing, it waits for disks without a slot.
+/// computing, it waits for disks without a slot. Short runs of `--each` form [TaskPacks].
 ///
 /// It is cancelled by a flag that reading, writing and [TaskContext#check] look at. The thread is
 /// not interrupted. When it does not return from a plug-in, the attempt ends without it.
@@ -55,6 +56,7 @@ final class LocalAttempt implements Runnable {
   ///
   /// @param node named in results
   /// @param ending permits for tasks that wait for disks after they were computed
+  /// @param endingSmall further permits for runs of `--each` that wrote one small file
   record Parts(
       TaskData.Source data,
       NodeId node,
@@ -64,6 +66,8 @@ final class LocalAttempt implements Runnable {
       TaskThreads threads,
       SpareSlots spareSlots,
       Semaphore ending,
+      Semaphore endingSmall,
+      TaskPacks packs,
       Reservations reservations) {}
 
   private final TaskOrder order;
@@ -162,23 +166,72 @@ final class LocalAttempt implements Runnable {
   private record Computed(
       TaskOutput output, Map<String, Long> counters, Bytes state, long elapsedMillis) {}
 
-  /// Runs the task and reports how it ended.
+  /// Runs the task and those that join its pack, and reports how each one ended.
   @Override
   public void run() {
-    Optional<Computed> computed = attempt(this::computeWithReservation);
-    if (computed.isEmpty()) {
-      return;
+    TaskPacks.Pack pack = parts.packs().newPack();
+    try {
+      Optional<LocalAttempt> next = Optional.of(this);
+      while (next.isPresent()) {
+        next = next.get().runIn(pack);
+      }
+    } finally {
+      pack.release();
     }
-    if (computed.get().output().wroteNothing()) {
-      end(computed.get());
-      return;
+  }
+
+  /// Whether this attempt can run under the reservation of an earlier one.
+  boolean canFollow(LocalAttempt earlier) {
+    return job.equals(earlier.job) && demand().equals(earlier.demand());
+  }
+
+  /// Returns the next attempt of the pack, if there is one.
+  private Optional<LocalAttempt> runIn(TaskPacks.Pack pack) {
+    Computed computed = attempt(() -> computeWithReservation(pack)).orElse(null);
+    if (computed == null) {
+      return Optional.empty();
+    }
+    if (canBePacked(computed) && parts.endingSmall().tryAcquire()) {
+      return pack.next(this, () -> endInBackground(computed));
+    }
+    pack.release();
+    if (computed.output().wroteNothing()) {
+      end(computed);
+      return Optional.empty();
     }
     parts.ending().acquireUninterruptibly();
     try {
       report(new TaskReport.LeftSlot(order.attempt()));
-      end(computed.get());
+      end(computed);
     } finally {
       parts.ending().release();
+    }
+    return Optional.empty();
+  }
+
+  private boolean canBePacked(Computed computed) {
+    Program program = order.job().program();
+    return program.settings().each()
+        && program.startsProcesses()
+        && computed.output() instanceof FilesOutput files
+        && files.isOneSmallFile();
+  }
+
+  /// Leaves the slot, and waits for the disks on another thread. That thread releases a permit of
+  /// [Parts#endingSmall].
+  private void endInBackground(Computed computed) {
+    try {
+      report(new TaskReport.LeftSlot(order.attempt()));
+    } finally {
+      Thread.ofVirtual()
+          .name("millrace-task-end")
+          .start(() -> {
+            try {
+              end(computed);
+            } finally {
+              parts.endingSmall().release();
+            }
+          });
     }
   }
 
@@ -242,14 +295,19 @@ final class LocalAttempt implements Runnable {
     }
   }
 
-  /// A suspended command keeps its memory, so the reservation outlasts its turns in the slots.
-  private Computed computeWithReservation() throws IOException {
+  /// A suspended command keeps its memory, so the reservation outlasts its turns in the slots. If
+  /// the task fails, the reservation is released before the failure is reported.
+  private Computed computeWithReservation(TaskPacks.Pack pack) throws IOException {
     if (!order.job().program().startsProcesses()) {
       return computeInSlot();
     }
-    try (var _ = parts.reservations().reserve(demand(), this::noteWait)) {
-      waitsForRoom = false;
+    pack.reserve(demand(), this::noteWait);
+    waitsForRoom = false;
+    try {
       return computeInSlot();
+    } catch (IOException | RuntimeException | Error e) {
+      pack.release();
+      throw e;
     }
   }
 

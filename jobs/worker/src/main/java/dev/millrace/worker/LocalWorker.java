@@ -45,6 +45,10 @@ public final class LocalWorker implements Worker {
   /// output.
   static final int ENDING_PER_SLOT = 1;
 
+  /// Further runs of `--each` for each slot that may wait for disks with one small file each. They
+  /// share syncs, so that a slow disk doesn't limit the job to a few inputs per sync.
+  static final int ENDING_SMALL_PER_SLOT = 8;
+
   private final int slots;
   private final LocalPrograms programs;
   private final TaskToolsPool tools;
@@ -87,6 +91,8 @@ public final class LocalWorker implements Worker {
             threads,
             new SpareSlots(gate, threads, slots),
             new Semaphore(slots * ENDING_PER_SLOT),
+            new Semaphore(slots * ENDING_SMALL_PER_SLOT),
+            new TaskPacks(reservations, clock),
             reservations);
   }
 
@@ -151,7 +157,10 @@ public final class LocalWorker implements Worker {
       return Acknowledgement.TAKEN;
     }
     try {
-      threads.execute(attempt);
+      // A closing worker may already have cancelled its attempts, so it must refuse this one.
+      if (threads.isShutDown() || !parts.packs().add(attempt)) {
+        threads.execute(attempt);
+      }
     } catch (RejectedExecutionException _) {
       attempts.fail(order.attempt());
       return Acknowledgement.CLOSED;
@@ -237,6 +246,8 @@ public final class LocalWorker implements Worker {
     attempts.inFlight().forEach(LocalAttempt::cancel);
     // Tasks have to end before their files do.
     threads.awaitEnd();
+    parts.endingSmall().acquireUninterruptibly(slots * ENDING_SMALL_PER_SLOT);
+    parts.endingSmall().release(slots * ENDING_SMALL_PER_SLOT);
     tools.close();
   }
 }

@@ -73,6 +73,10 @@ abstract sealed class TaskOutput extends OutputStream
     take(source, offset, length);
   }
 
+  final long writtenBytes() {
+    return writtenBytes;
+  }
+
   /// Returns a text such as `sort -r over 'a.log' and 2 more inputs`.
   private String subject() {
     List<InputPart> parts = order.parts();

@@ -54,6 +54,10 @@ final class TaskThreads {
     pool.shutdown();
   }
 
+  boolean isShutDown() {
+    return pool.isShutdown();
+  }
+
   /// Waits after [#shutdown] until only lost threads are left.
   void awaitEnd() {
     while (busy()) {

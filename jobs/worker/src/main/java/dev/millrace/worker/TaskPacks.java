@@ -1,0 +1,107 @@
+package dev.millrace.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.model.task.Resources;
+import dev.millrace.net.Registration;
+import dev.millrace.worker.reserve.Reservations;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Packs consecutive short tasks of one job, so that they share a thread and a reservation of
+/// memory and cores. Thread-safe. See decision 248.
+///
+/// A task reports that it has left its slot, and a balancer in the same process responds by
+/// starting the next task before that report returns. If that task belongs to the same job and
+/// needs the same reservation, the reporting thread runs it. No task ever waits in a pack behind
+/// another one, and each remains an attempt of its own.
+final class TaskPacks {
+  /// A pack takes no further task once it has held its reservation for this long. This bounds the
+  /// delay for other commands on the machine that wait for memory or cores.
+  static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final Reservations reservations;
+  private final Clock clock;
+
+  /// The packs whose threads are in [Pack#next] and have no next task yet.
+  @GuardedBy("this")
+  private final List<Pack> open = new ArrayList<>();
+
+  TaskPacks(Reservations reservations, Clock clock) {
+    this.reservations = reservations;
+    this.clock = clock;
+  }
+
+  Pack newPack() {
+    return new Pack();
+  }
+
+  /// Gives a new attempt to an open pack. If none can take it, all open packs release their
+  /// reservations, because the attempt may need their memory or cores.
+  ///
+  /// @return false if the caller must run the attempt on a thread of its own
+  synchronized boolean add(LocalAttempt attempt) {
+    for (Pack pack : open) {
+      if (pack.last != null && attempt.canFollow(pack.last)) {
+        pack.last = attempt;
+        open.remove(pack);
+        return true;
+      }
+    }
+    open.forEach(Pack::release);
+    open.clear();
+    return false;
+  }
+
+  /// The tasks that one thread runs in a row. Other threads only use a pack while it is open, and
+  /// then hold the lock of [TaskPacks].
+  final class Pack {
+    private @Nullable Registration reservation;
+    private long reservedNanos;
+    private @Nullable LocalAttempt last;
+
+    /// Waits for a reservation, unless the pack has one from its previous task.
+    void reserve(Resources demand, Runnable whileWaiting) throws IOException {
+      if (reservation == null) {
+        reservation = reservations.reserve(demand, whileWaiting);
+        reservedNanos = clock.nanoTime();
+      }
+    }
+
+    /// Runs `leaveSlot`, and returns the attempt that has joined the pack in the meantime. If there
+    /// is none, the reservation has been released.
+    Optional<LocalAttempt> next(LocalAttempt computed, Runnable leaveSlot) {
+      if (clock.nanoTime() - reservedNanos >= MAX_NANOS) {
+        release();
+        leaveSlot.run();
+        return Optional.empty();
+      }
+      synchronized (TaskPacks.this) {
+        last = computed;
+        open.add(this);
+      }
+      try {
+        leaveSlot.run();
+      } finally {
+        synchronized (TaskPacks.this) {
+          if (open.remove(this)) {
+            release();
+          }
+        }
+      }
+      return Optional.ofNullable(last).filter(joined -> !joined.equals(computed));
+    }
+
+    /// Releases the reservation, if the pack has one.
+    void release() {
+      if (reservation != null) {
+        reservation.close();
+        reservation = null;
+      }
+    }
+  }
+}
