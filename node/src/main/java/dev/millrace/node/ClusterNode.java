@@ -218,6 +218,10 @@ final class ClusterNode implements AutoCloseable {
         .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(members.askAll(), true));
     ResourceListing.addTo(
         service.handlers(), new ClusterResources(membership(), network.peers())::askAll);
+    GatewayListing.addTo(
+        service.handlers(),
+        service.volunteers().records(),
+        () -> membership().map().with(Role.GATEWAY));
     BandwidthOperations.addTo(
         service.handlers(), new BandwidthMeter(network.peers(), Clock.system()));
     var volunteers =

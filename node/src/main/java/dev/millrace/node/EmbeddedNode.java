@@ -263,6 +263,7 @@ public final class EmbeddedNode implements Millrace {
           service.handlers(),
           seconds ->
               List.of(sampler.report(seconds).of(home.node(), admin.nodes().getFirst().host())));
+      GatewayListing.addTo(service.handlers(), service.volunteers().records(), List::of);
       BandwidthOperations.addWithoutLines(service.handlers());
       service.homeTokenIsReplacedBy(token::replace);
     }

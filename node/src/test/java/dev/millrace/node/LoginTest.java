@@ -14,6 +14,7 @@ import dev.millrace.home.RunningNode;
 import dev.millrace.home.config.ConfigReader;
 import dev.millrace.http.tls.Fingerprint;
 import dev.millrace.http.tls.Pem;
+import dev.millrace.testkit.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -109,6 +110,42 @@ class LoginTest {
     }
     assertThat(run(1, "logout")).contains("could not be revoked");
     assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void aLoginSendsItsTokenOnlyToCurrentGateways() throws Exception {
+    Path home = temp.resolve("pc");
+    try (var first = new FakeGateway(temp.resolve("a"), FreePorts.next());
+        var second = new FakeGateway(temp.resolve("b"), 0)) {
+      first.list(first, second);
+      run(
+          0,
+          "login " + first.url() + " --token-stdin --fingerprint " + first.fingerprint(),
+          "a".repeat(64));
+      first.stop();
+
+      try (var stranger = new FakeGateway(temp.resolve("c"), first.port())) {
+        second.list(first, second);
+        run(0, "ls");
+        assertThat(stranger.calls()).isZero();
+        assertThat(second.calls()).isPositive();
+
+        // The stranger joins in place of the first gateway, and the list becomes due for an update.
+        second.list(stranger, second);
+        Path list = home.resolve("login-gateways");
+        Files.writeString(list, Files.readString(list).replaceFirst("updated \\d+", "updated 0"));
+        run(0, "ls");
+        second.stop();
+        run(0, "ls");
+        assertThat(stranger.calls()).isPositive();
+        assertThat(home.resolve("known-servers")).content().contains(stranger.fingerprint());
+      }
+
+      try (var removed = new FakeGateway(temp.resolve("a"), first.port())) {
+        assertThat(run(1, "ls")).contains("certificate has changed");
+        assertThat(removed.calls()).isZero();
+      }
+    }
   }
 
   @Test

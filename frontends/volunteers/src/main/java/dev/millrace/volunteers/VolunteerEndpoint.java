@@ -84,7 +84,7 @@ public final class VolunteerEndpoint implements Registration {
     return Route.open("GET", Packet.PATH, (exchange, _) -> connect(exchange));
   }
 
-  /// Lets the volunteers of all gateways of a cluster know this one.
+  /// Records this gateway's address, so that the volunteers and logins of other gateways learn it.
   public void advertise(NodeId gateway) {
     timers.add(
         duties.start(

@@ -98,6 +98,7 @@ final class RouteRightsTest {
           "GET /jobs/counts",
           "GET /instructions",
           "GET /me",
+          "GET /gateways",
           "GET /quotas",
           "GET /health",
           "GET /links",

@@ -9,6 +9,7 @@ import dev.millrace.client.operation.FindOperations;
 import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.client.operation.HistoryOperations;
 import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.NetworkOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.TrashOperations;
@@ -38,6 +39,7 @@ public final class Handlers {
           FileOperations.COPIES,
           FileOperations.LOST,
           FindOperations.FIND,
+          NetworkOperations.LIST_GATEWAYS,
           RetentionOperations.WHY,
           RetentionOperations.GET_KEEP_RULE,
           RetentionOperations.DESTROY_OLD_VERSION,

@@ -1,11 +1,11 @@
 package dev.millrace.client.login;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Url;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
-import dev.millrace.client.remote.Gateway;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.http.Hosts;
 import dev.millrace.model.Endpoint;
@@ -94,9 +94,14 @@ public record Login(URI server, String user, BearerToken token) {
     LoginFiles.write(home.resolve(FILE), Map.of());
   }
 
-  /// Returns a client for the server, signed in as this user. Connects at the first call.
+  /// Removes the list of the cluster's gateways, so that the next call fetches it again.
+  public static void forgetGateways(Path home) {
+    LoginFiles.write(home.resolve(LoginGateways.FILE), Map.of());
+  }
+
+  /// Returns a client that is signed in as this user. It connects at the first call, and fails over
+  /// to the other gateways of the server's cluster.
   public Millrace connect(Path home) {
-    return RemoteMillrace.of(
-        new Gateway(server, Optional.empty(), token, false, new KnownServers(home).tls(server)));
+    return RemoteMillrace.failingOver(new LoginGateways(this, home, Clock.system()));
   }
 }

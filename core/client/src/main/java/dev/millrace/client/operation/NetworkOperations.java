@@ -20,7 +20,22 @@ public final class NetworkOperations {
           LineMeasurement.class,
           "Measures bandwidth and round-trip time between two nodes for one second");
 
-  static final List<Operation<?, ?>> ALL = List.of(MEASURE_LINE);
+  /// An address of a gateway, and the SHA-256 fingerprint of the certificate that it presents.
+  public record VerifiedGateway(String url, String fingerprint) {}
+
+  /// The gateways of a cluster. The list is empty for a node that is not in a cluster.
+  public record Gateways(List<VerifiedGateway> gateways) {}
+
+  public static final Operation<Operation.None, Gateways> LIST_GATEWAYS =
+      Operation.of(
+          "list-gateways",
+          "GET /gateways",
+          Permission.SIGNED_IN,
+          Operation.None.class,
+          Gateways.class,
+          "Lists the cluster's gateways and their certificates, so that a client can fail over");
+
+  static final List<Operation<?, ?>> ALL = List.of(MEASURE_LINE, LIST_GATEWAYS);
 
   private NetworkOperations() {}
 }

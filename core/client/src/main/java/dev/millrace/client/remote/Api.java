@@ -381,7 +381,11 @@ final class Api implements Dispatch {
   static MillraceException unreached(String address, IOException e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof MillraceException refusal) {
-        return refusal;
+        // Nothing was sent to a server whose certificate was refused, so another may get the call.
+        return refusal.code() == ErrorCode.ACCESS_DENIED
+            ? new MillraceException(
+                refusal.code(), String.valueOf(refusal.getMessage()), new Unreached(e))
+            : refusal;
       }
     }
     String why =

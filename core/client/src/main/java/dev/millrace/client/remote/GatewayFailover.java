@@ -3,6 +3,8 @@ package dev.millrace.client.remote;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.NetworkOperations;
+import dev.millrace.client.operation.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Sends calls to one gateway of a cluster, and goes on to the next when that one fails. A call
 /// tries each gateway once. Thread-safe.
@@ -22,17 +23,15 @@ final class GatewayFailover implements Dispatch {
   /// wait again.
   private static final Duration LATE_REFUSAL = Duration.ofSeconds(5);
 
-  private final Supplier<List<Gateway>> finder;
+  private final GatewaySource source;
   private final Clock clock;
   private final ApiPool pool = new ApiPool();
   private volatile Gateway current;
 
-  /// @param finder gives at least one gateway. It is asked again after a failure, because gateways
-  ///   and tokens change
-  GatewayFailover(Supplier<List<Gateway>> finder, Clock clock) {
-    this.finder = finder;
+  GatewayFailover(GatewaySource source, Clock clock) {
+    this.source = source;
     this.clock = clock;
-    this.current = finder.get().getFirst();
+    this.current = source.gateways().getFirst();
   }
 
   @Override
@@ -44,7 +43,13 @@ final class GatewayFailover implements Dispatch {
       Api api = api(gateway);
       long startNanos = clock.nanoTime();
       try {
-        return call.apply(api);
+        T result = call.apply(api);
+        source.responded(
+            gateway.address(),
+            () ->
+                RemoteOperations.call(api, NetworkOperations.LIST_GATEWAYS, Operation.NONE)
+                    .gateways());
+        return result;
       } catch (MillraceException e) {
         if (!Dispatch.mayGoOn(e, repeatable)) {
           throw e;
@@ -67,7 +72,7 @@ final class GatewayFailover implements Dispatch {
 
   /// Goes round the list, so that two gateways that fail do not take turns.
   private Optional<Gateway> next(Gateway failed, Set<Api> tried) {
-    List<Gateway> all = new ArrayList<>(finder.get());
+    List<Gateway> all = new ArrayList<>(source.gateways());
     int index = all.stream().map(Gateway::address).toList().indexOf(failed.address());
     Collections.rotate(all, -Math.max(0, index));
     return all.stream().filter(gateway -> !tried.contains(api(gateway))).findFirst();
@@ -79,7 +84,7 @@ final class GatewayFailover implements Dispatch {
 
   @Override
   public Dispatch ownNode() {
-    return finder.get().stream()
+    return source.gateways().stream()
         .filter(Gateway::own)
         .findFirst()
         .map(this::api)

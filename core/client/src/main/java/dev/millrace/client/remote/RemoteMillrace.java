@@ -67,7 +67,12 @@ public final class RemoteMillrace implements Millrace {
   ///
   /// @param gateways gives at least one, the nearest first. It is asked again after a failure
   public static RemoteMillrace ofCluster(Supplier<List<Gateway>> gateways) {
-    return new RemoteMillrace(new GatewayFailover(gateways, Clock.system()));
+    return failingOver(gateways::get);
+  }
+
+  /// Returns a client like that of [#ofCluster], whose source can learn of further gateways.
+  public static RemoteMillrace failingOver(GatewaySource source) {
+    return new RemoteMillrace(new GatewayFailover(source, Clock.system()));
   }
 
   /// Returns a client that shares these connections, and uses another implementation of [Files].

@@ -99,7 +99,8 @@ public enum Duty {
   MISSED_KEY(KEY_HOLDER, ofMillis(250), "fetches them at once after a missed rotation"),
   CLIENT_KEYS(CLUSTER_GATEWAY, ofMillis(250), "reads the keys of ZeroMQ programs"),
   CLIENTS(CLUSTER_GATEWAY, ofMillis(250), "watches the sessions of these programs"),
-  VOLUNTEER_GATEWAYS(CLUSTER_GATEWAY, ofSeconds(10), "lists this gateway for volunteers"),
+  VOLUNTEER_GATEWAYS(
+      CLUSTER_GATEWAY, ofSeconds(10), "lists this gateway for volunteers and logins"),
   SANDBOX_TEST(
       WORKER, ofMinutes(1), "tests the sandbox, unless a command has done so", STARTS_LATE),
 

@@ -99,12 +99,23 @@ public final class LoginCommand implements Command {
         .filter(login -> !login.token().reveal().equals(current.token().reveal()))
         .flatMap(login -> LogoutCommand.endSession(login, home))
         .ifPresent(failure -> session.remark(String.valueOf(failure.getMessage())));
+    learnGateways(current, home);
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("server", server.toString());
     fields.put("user", user);
     session.answer(
         fields,
         "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");
+  }
+
+  /// Makes a first call with the saved login, which fetches the list of gateways.
+  private static void learnGateways(Login login, Path home) {
+    Login.forgetGateways(home);
+    try (Millrace remote = login.connect(home)) {
+      var _ = remote.call(AccountOperations.ME, Operation.NONE);
+    } catch (MillraceException _) {
+      // The login is valid, and its next successful call fetches the list.
+    }
   }
 
   /// Detects the address of a console page, which looks the same as a proxy's path prefix. Under a

@@ -31,6 +31,7 @@ public final class LogoutCommand implements Command {
     }
     Login.remove(home);
     endSession(login.get(), home).ifPresent(session::report);
+    Login.forgetGateways(home);
     session.answer(
         Map.of("loggedOut", true),
         "logged out of "

@@ -81,10 +81,9 @@ public final class VolunteerAdmin {
     fingerprint = () -> Optional.of(shown.get().text().replace(":", ""));
   }
 
-  /// Where volunteers reach this gateway.
+  /// Where clients reach this gateway.
   public GatewayAddress address() {
-    String url = publicUrl.get();
-    return new GatewayAddress(url, url.startsWith("https:") ? fingerprint.get() : Optional.empty());
+    return new GatewayAddress(publicUrl.get(), fingerprint.get());
   }
 
   private Invitation add(Caller caller, String name) {
@@ -94,7 +93,7 @@ public final class VolunteerAdmin {
           name,
           "invalid name: use up to 40 lowercase letters, digits, '.', '_' and '-', starting with a letter or digit");
     }
-    GatewayAddress gateway = address();
+    GatewayAddress gateway = address().forVolunteers();
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     String token = name + ":" + Text.hex(secret);

@@ -20,6 +20,7 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.service.volunteers.UncheckedJobs.History;
+import dev.millrace.wire.FeatureFormat;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,8 +52,13 @@ public final class VolunteerRecords implements VolunteerLedger {
   public record Presence(
       String session, VolunteerOperations.State state, VolunteerOperations.Connection connection) {}
 
-  /// Where volunteers reach a gateway, by its node's id.
-  public record GatewayAddress(String url, Optional<String> fingerprint) {}
+  /// A gateway's public address and the fingerprint of its certificate, stored under its node's id.
+  public record GatewayAddress(String url, Optional<String> fingerprint) {
+    /// Volunteers get a fingerprint only with an HTTPS address.
+    GatewayAddress forVolunteers() {
+      return url.startsWith("https:") ? this : new GatewayAddress(url, Optional.empty());
+    }
+  }
 
   /// The holder of a valid token.
   public record Holder(VolunteerId id, String name) {}
@@ -240,19 +246,26 @@ public final class VolunteerRecords implements VolunteerLedger {
     records.change(PRESENCES.replace(read, presence));
   }
 
-  /// Notes the address of a gateway, and returns those of all. Does nothing while there is no
-  /// volunteer.
+  /// Returns the address that a gateway has recorded with [#advertise].
+  public Optional<GatewayAddress> advertised(NodeId gateway) {
+    return records.get(GATEWAYS, gateway.toString()).map(Row::value);
+  }
+
+  /// Records the address of a gateway, for volunteers and for logins that fail over. Returns the
+  /// addresses of all gateways, or none if there is no volunteer to tell.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
-    if (records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty()) {
-      return List.of();
+    boolean hasVolunteers = !records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty();
+    if (hasVolunteers || records.inForce(FeatureFormat.RELEASE_07)) {
+      GatewayAddress own = address.get();
+      if (!advertised(gateway).equals(Optional.of(own))) {
+        records.change(GATEWAYS.put(gateway.toString(), own));
+      }
     }
-    GatewayAddress own = address.get();
-    if (records
-        .get(GATEWAYS, gateway.toString())
-        .filter(row -> row.value().equals(own))
-        .isEmpty()) {
-      records.change(GATEWAYS.put(gateway.toString(), own));
-    }
-    return records.all(GATEWAYS, "").stream().map(Row::value).distinct().toList();
+    return hasVolunteers
+        ? records.all(GATEWAYS, "").stream()
+            .map(row -> row.value().forVolunteers())
+            .distinct()
+            .toList()
+        : List.of();
   }
 }

@@ -1,0 +1,182 @@
+package dev.millrace.client.login;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.Digests;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.NetworkOperations.VerifiedGateway;
+import dev.millrace.client.remote.CertificateTrust;
+import dev.millrace.client.remote.Gateway;
+import dev.millrace.client.remote.GatewaySource;
+import dev.millrace.http.client.TlsChoice;
+import dev.millrace.http.tls.Fingerprint;
+import dev.millrace.http.tls.ServerTrust;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The gateways that a login may use: the server that the user named, and the other gateways of its
+/// cluster. Thread-safe.
+///
+/// A gateway that is already trusted lists the others with the fingerprints of their certificates,
+/// and the token is sent only to a server that presents one of these. The cluster's certificate
+/// authority would not do, because it also certifies workers and storage nodes.
+///
+/// The list is kept in the home's file `login-gateways`. Besides a line for each gateway, it has
+/// the hash of the login's token, the time of the last update, the gateway to try first, and the
+/// certificate of the user's server if that has left the cluster.
+final class LoginGateways implements GatewaySource {
+  static final String FILE = "login-gateways";
+
+  private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(10);
+  private static final int MAX_GATEWAYS = 64;
+  private static final String TOKEN = "token-sha256";
+  private static final String UPDATED = "updated";
+  private static final String PREFERRED = "preferred";
+  private static final String REMOVED = "removed";
+
+  private final Login login;
+  private final Path home;
+  private final KnownServers known;
+  private final Clock clock;
+  private final String tokenHash;
+
+  @GuardedBy("this")
+  private final Map<String, String> entries;
+
+  LoginGateways(Login login, Path home, Clock clock) {
+    this.login = login;
+    this.home = home;
+    this.known = new KnownServers(home);
+    this.clock = clock;
+    this.tokenHash = Text.hex(Digests.sha256().digest(login.token().reveal().getBytes(US_ASCII)));
+    Map<String, String> saved = LoginFiles.read(home.resolve(FILE));
+    // The list of an earlier login may describe another cluster.
+    this.entries = tokenHash.equals(saved.get(TOKEN)) ? saved : new LinkedHashMap<>();
+  }
+
+  @Override
+  public synchronized List<Gateway> gateways() {
+    List<URI> all =
+        Stream.concat(Stream.of(login.server()), listed().keySet().stream()).distinct().toList();
+    String preferred = entries.getOrDefault(PREFERRED, "");
+    return Stream.concat(all.stream().filter(it -> it.toString().equals(preferred)), all.stream())
+        .distinct()
+        .map(it ->
+            new Gateway(it, Optional.empty(), login.token(), it.equals(login.server()), tls(it)))
+        .toList();
+  }
+
+  /// Returns the fingerprints by address. A damaged line is ignored until the next update.
+  @GuardedBy("this")
+  private Map<URI, String> listed() {
+    Map<URI, String> listed = new LinkedHashMap<>();
+    entries.forEach((name, fingerprint) -> {
+      if (name.startsWith("https://")) {
+        Failures.emptyOn(Failures.USER_ERRORS, () -> Login.server(name))
+            .ifPresent(address -> listed.put(address, fingerprint));
+      }
+    });
+    return listed;
+  }
+
+  private TlsChoice tls(URI address) {
+    return address.getScheme().equals("http")
+        ? TlsChoice.PLAIN
+        : TlsChoice.of(ServerTrust.context(shown -> verify(address, shown)), Optional.empty());
+  }
+
+  private synchronized void verify(URI address, ServerTrust.PresentedChain shown) {
+    Fingerprint fingerprint = shown.fingerprint();
+    if (listed().containsValue(fingerprint.text())) {
+      return;
+    }
+    boolean named = address.equals(login.server());
+    Optional<Fingerprint> accepted = known.find(login.server());
+    if (!named
+        || fingerprint.text().equals(entries.get(REMOVED))
+        || !accepted.map(fingerprint::equals).orElseGet(shown::publiclyTrusted)) {
+      throw CertificateTrust.refusal(address, fingerprint, !named || accepted.isPresent());
+    }
+  }
+
+  @Override
+  public void responded(URI gateway, Supplier<List<VerifiedGateway>> list) {
+    if (startsUpdate(gateway)) {
+      try {
+        update(list);
+      } catch (MillraceException _) {
+        // The call itself succeeded. The server may be of an earlier release, or the home
+        // read-only.
+      }
+    }
+  }
+
+  /// Whether the list is old, or another gateway has taken over. If so, the update is now this
+  /// thread's job.
+  private synchronized boolean startsUpdate(URI gateway) {
+    long nowMillis = clock.currentMillis();
+    String updated = entries.getOrDefault(UPDATED, "");
+    if (updated.matches("\\d{1,18}")
+        && Math.abs(nowMillis - Long.parseLong(updated)) < REFRESH_INTERVAL.toMillis()
+        && gateway.toString().equals(entries.get(PREFERRED))) {
+      return false;
+    }
+    entries.put(UPDATED, Long.toString(nowMillis));
+    entries.put(PREFERRED, gateway.toString());
+    return true;
+  }
+
+  private void update(Supplier<List<VerifiedGateway>> list) {
+    // A token that is being tried, or has been logged out, must not replace the saved login's list.
+    if (Login.find(home)
+        .filter(saved -> saved.token().reveal().equals(login.token().reveal()))
+        .isEmpty()) {
+      return;
+    }
+    Map<URI, String> current = new LinkedHashMap<>();
+    try {
+      for (VerifiedGateway gateway : list.get().stream().limit(MAX_GATEWAYS).toList()) {
+        current.put(Login.server(gateway.url()), Fingerprint.parse(gateway.fingerprint()).text());
+      }
+    } finally {
+      save(current);
+    }
+  }
+
+  /// @param current empty if the server doesn't know, which leaves the list as it is
+  private synchronized void save(Map<URI, String> current) {
+    if (!current.isEmpty()) {
+      followNamedServer(current);
+      entries.keySet().removeIf(name -> name.startsWith("https://"));
+      current.forEach((address, fingerprint) -> entries.put(address.toString(), fingerprint));
+    }
+    entries.put(TOKEN, tokenHash);
+    LoginFiles.write(home.resolve(FILE), entries);
+  }
+
+  /// Stops trusting the certificate that the user accepted once it has left the cluster, and
+  /// accepts that of a new gateway at the same address. A proxy's certificate was never listed, so
+  /// it stays.
+  @GuardedBy("this")
+  private void followNamedServer(Map<URI, String> current) {
+    String accepted = known.find(login.server()).map(Fingerprint::text).orElse("");
+    if (listed().containsValue(accepted) && !current.containsValue(accepted)) {
+      entries.put(REMOVED, accepted);
+    }
+    String replacement = current.get(login.server());
+    if (replacement != null && accepted.equals(entries.get(REMOVED))) {
+      known.put(login.server(), Optional.of(Fingerprint.parse(replacement)));
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package dev.millrace.client.remote;
+
+import dev.millrace.client.operation.NetworkOperations.VerifiedGateway;
+import java.net.URI;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Tells a client which gateways it may call. Implementations must be thread-safe.
+@FunctionalInterface
+public interface GatewaySource {
+  /// Returns at least one gateway, the preferred one first. It is called again after a failure,
+  /// because gateways and tokens change.
+  List<Gateway> gateways();
+
+  /// Called after each successful call, so it should normally do nothing.
+  ///
+  /// @param list asks the gateway that responded for the cluster's current gateways
+  default void responded(URI gateway, Supplier<List<VerifiedGateway>> list) {}
+}

@@ -1,0 +1,39 @@
+package dev.millrace.node;
+
+import dev.millrace.client.operation.NetworkOperations;
+import dev.millrace.client.operation.NetworkOperations.VerifiedGateway;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.records.Handlers;
+import dev.millrace.service.volunteers.VolunteerRecords;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Connects [NetworkOperations#LIST_GATEWAYS] to the cluster's members and the certificates that
+/// they have advertised.
+final class GatewayListing {
+  private GatewayListing() {}
+
+  /// @param gateways returns the members that have the gateway role now
+  static void addTo(Handlers handlers, VolunteerRecords records, Supplier<List<Member>> gateways) {
+    handlers.add(
+        NetworkOperations.LIST_GATEWAYS,
+        (_, _) ->
+            new NetworkOperations.Gateways(
+                gateways.get().stream()
+                    .flatMap(member -> addresses(member, records))
+                    .distinct()
+                    .toList()));
+  }
+
+  /// A gateway's public address may be a proxy's, and its own may be on a private network.
+  private static Stream<VerifiedGateway> addresses(Member gateway, VolunteerRecords records) {
+    return records.advertised(gateway.id()).stream()
+        .flatMap(advertised ->
+            advertised.fingerprint().stream()
+                .flatMap(fingerprint ->
+                    Stream.of("https://" + gateway.addresses().api(), advertised.url())
+                        .filter(url -> url.startsWith("https://"))
+                        .map(url -> new VerifiedGateway(url, fingerprint))));
+  }
+}
