@@ -3,11 +3,17 @@
 These tests must run under the workers' python3.
 """
 
+import atexit
 import concurrent.futures
+import ctypes
 import functools
 import glob
+import gzip
 import importlib
+import io
 import logging
+import multiprocessing
+import multiprocessing.pool
 import os
 import random
 import signal
@@ -15,9 +21,11 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import traceback
 import uuid
 import warnings
+import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -475,3 +483,86 @@ def test_files_that_are_not_stored_whole_are_reported(mr: millrace.Client, place
     assert contents(mr, place) == {"a": "buffered"}
     with mr.executor(output=".logs/out/") as executor, fails("ACCESS_DENIED"):
         executor.submit(leave_open).result()
+
+
+def test_work_that_outlasts_a_call_is_stored_whole(mr: millrace.Client, place: str) -> None:
+    def late(name: str) -> None:
+        time.sleep(0.1)
+        Path(name).write_text("whole")
+
+    def start(name: str) -> None:
+        kind = name.partition("-")[0]
+        if kind == "shell":
+            subprocess.run(["bash", "-c", f"printf whole | tee >(sleep 0.1; cat > {name}) > /dev/null"], check=True)
+        elif kind == "pipe":
+            child: Any = subprocess.Popen(f"cat > {name}", shell=True, stdin=subprocess.PIPE, start_new_session=True)
+            child.stdin.write(b"whole")
+        elif kind == "pool":
+            pool = concurrent.futures.ThreadPoolExecutor(1)
+            pool.submit(time.sleep, 0.1)
+            pool.submit(late, name)
+        elif kind == "thread":
+            threading.Thread(target=late, args=[name]).start()
+        elif kind == "process":
+            multiprocessing.get_context("fork").Process(target=late, args=[name]).start()
+        elif kind == "atexit":
+            atexit.register(late, name)
+        elif kind == "failure":
+            subprocess.Popen(f"sleep 0.1; echo > {os.getcwd()}/{name}", shell=True)
+            raise KeyError(name)
+        else:
+            Path(name).write_text("whole")
+
+    warnings.simplefilter("ignore", ResourceWarning)
+    kinds = ["shell", "pipe", "pool", "thread", "process", "atexit", "failure", *["plain"] * 7] * 2
+    names = [f"{kind}-{index}" for index, kind in enumerate(random.Random(2).sample(kinds, len(kinds)))]
+    with mr.executor(output=place) as executor:
+        futures = {name: executor.submit(start, name) for name in names}
+    expected = {name: "whole" for name in names if not name.startswith("failure")}
+    assert [name for name in names if not futures[name].exception() and not futures[name].result()] == [*expected]
+    assert contents(mr, place) == expected
+
+
+def test_files_that_a_call_leaves_open_are_closed(mr: millrace.Client, place: str) -> None:
+    def leave_open() -> None:
+        text, archive = gzip.open("a.gz", "wt"), zipfile.ZipFile("a.zip", "w")  # noqa: SIM115 - the mistake under test
+        member, library = archive.open("a", "w"), ctypes.CDLL(None)
+        text.write("whole")
+        member.write(b"whole")
+        vars(sys)["kept"] = text, archive, member
+        library.fopen.restype = ctypes.c_void_p
+        library.fputs(b"whole", ctypes.c_void_p(library.fopen(b"a.txt", b"w")))
+
+    with mr.executor(output=place) as executor, pytest.warns(millrace.MillraceWarning, match="left files open"):
+        executor.submit(leave_open).result()
+    compressed, plain, archive = (mr.open(name).read() for name in mr.glob(place))
+    assert gzip.decompress(compressed) == plain == zipfile.ZipFile(io.BytesIO(archive)).read("a") == b"whole"
+
+
+def test_work_that_is_not_stored_is_reported(mr: millrace.Client, place: str) -> None:
+    def lose(kind: str) -> None:
+        if kind == "outside":
+            os.mkdir("../results")
+            Path("../results/a").touch()
+        elif kind == "idle":
+            subprocess.Popen(["sleep", "600"], stdin=subprocess.DEVNULL)
+        elif kind == "daemon":
+            threading.Thread(target=lambda: time.sleep(600), daemon=True).start()
+        elif kind == "pool":
+            multiprocessing.pool.ThreadPool(1).map_async(time.sleep, [600])
+        else:
+            tempfile.mkstemp(prefix="scratch")
+
+    warnings.simplefilter("ignore", ResourceWarning)
+    reasons = {
+        "outside": r"discarded \('../results/'",
+        "idle": r"stopped \('sleep'",
+        "daemon": "daemon",
+        "pool": "pool",
+    }
+    with mr.executor(output=place) as executor:
+        results = executor.map(lose, [kind for reason in reasons for kind in ("temporary", reason)])
+        for reason in reasons.values():
+            next(results)
+            with pytest.warns(millrace.MillraceWarning, match=reason):
+                next(results)

@@ -161,7 +161,8 @@ class CallJob:
                     return
                 ended = job["state"] == "SUCCEEDED"
                 if ended and _stores_files(job):
-                    yield self.runs[0], patiently(self._read_stored_report, self.is_wanted)
+                    report = patiently(self._read_stored_report, self.is_wanted)
+                    yield self.runs[0], _with_notes(report, status.get("notes", []))
                     return
                 news = not ended and len(self.runs) > 1 and (status["piecesDone"] > done or status["piecesFailed"])
                 finished, faults = self._tasks() if news else (set(), [])
@@ -243,6 +244,14 @@ class CallJob:
                     del buffer[: FRAME.size + length]
                     self._offset += FRAME.size + length
                     yield position, report
+
+
+def _with_notes(report: Any, notes: list[str]) -> Any:
+    """Adds the job's notes to the last call's warnings. Only that call can have left processes or files behind."""
+    for note in notes if report.get("outcomes") else ():
+        note = note.replace("end the command with 'wait'", "wait for them before the call returns")
+        report["outcomes"][-1] += (in_python_terms(note.replace("the command", "a call")),)
+    return report
 
 
 def _log(job: Any, task: int) -> str:

@@ -32,7 +32,7 @@ _VERSION = f"{sys.version_info.major}.{sys.version_info.minor}"
 _LOOKUPS_AT_ONCE = 8
 _QUEUED_PAUSE_SECONDS = 0.1
 _ORDER = itertools.count()
-_RUNNER_FILES = ("_runner.py", "_diagnostics.py", "_outputs.py", "_variables.py")
+_RUNNER_FILES = ("_runner.py", "_diagnostics.py", "_exit.py", "_outputs.py", "_variables.py")
 
 
 class RemoteError(Exception):

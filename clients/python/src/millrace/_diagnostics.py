@@ -106,7 +106,7 @@ class Diagnostics(logging.Handler):
         pickled = file.getvalue()
         # `tempfile` may have removed its files already. A name that the call was given may be one of the caller's.
         created = set(os.listdir(self._scratch)) - self._present
-        names = [rb"tmp\w{8}", b"out/", *(re.escape(name) for name in created)]
+        names = [rb"tmp\w{8}", rb"\.tmp/", b"out/", *(re.escape(name) for name in created)]
         temporary = re.compile(re.escape(self._scratch) + b"/(" + b"|".join(names) + b")")
         for text in pickled, b"\0".join(paths):
             found = (it for it in temporary.finditer(text) if os.path.lexists(it[0]) or it[1] not in self._given)

@@ -1,12 +1,8 @@
-"""Collects the files that calls write to their working directory. It runs on the worker. See decision 232."""
+"""Collects the files that calls write to their working directory. It runs on the worker. See decisions 232, 241."""
 
 import contextlib
-import gc
-import glob
-import io
 import os
 import shutil
-import stat
 
 # The server stores this file as .results/JOB, and not in the output folder.
 REPORT = ".millrace-report"
@@ -14,47 +10,49 @@ REPORT = ".millrace-report"
 # Staged files use up scratch space, so a run starts no more calls beyond these limits.
 _STAGED_BYTES = 32 << 20
 _STAGED_FILES = 500
-_LISTED_NAMES = 5
+_PR_SET_CHILD_SUBREAPER = 36
 
 
 class Outputs:
-    """Every call starts in an empty folder, so the files of earlier calls wait in a staging folder."""
+    """Every call starts in an empty folder, so the files of earlier calls wait in a staging folder.
+
+    A call that leaves processes or stray files behind is the last of its run. The worker then treats them like those
+    of any command: it waits for the processes, and reports the files.
+    """
 
     def __init__(self) -> None:
         # The worker sets this variable only for a job that stores files.
         self.are_stored = "MILLRACE_PIECE" in os.environ
         self.folder = os.path.realpath(os.environ["MILLRACE_OUT"])
-        self.staging = os.path.join(os.path.dirname(self.folder), ".mr-outputs")
+        self._scratch = os.path.dirname(self.folder)
+        self.staging = os.path.join(self._scratch, ".mr-outputs")
         self._names: list[str] = []
         self._bytes = 0
+        self._is_handed_over = False
+        self.sees_orphans = self.are_stored and _adopt_orphans()
         os.mkdir(self.staging)
+        if self.are_stored:  # Temporary files are not stray files, so they go to a hidden folder.
+            os.environ["TMPDIR"] = os.path.join(os.environ["TMPDIR"], ".tmp")
+            os.mkdir(os.environ["TMPDIR"])
+        self._visible = self._visible_names()
 
     def is_full(self) -> bool:
         return self._bytes > _STAGED_BYTES or len(self._names) > _STAGED_FILES
 
-    def flush(self, has_children: bool) -> "list[str]":
-        """Runs in the call's process, which exits without closing files. Returns warnings about incomplete ones."""
-        if not self.are_stored:
-            return []
-        notes = []
-        if has_children:
-            notes.append("a call left processes running, so their files may be incomplete: wait for them to exit")
-        if self._open_files():
-            for value in gc.get_objects():
-                with contextlib.suppress(Exception):
-                    if isinstance(value, io.IOBase):
-                        value.flush()
-            names = _listed(self._open_files())
-            notes.append(f"a call left files open, which may be incomplete ({names}): close them before it returns")
-        return notes
+    def has_stray_files(self) -> bool:
+        return self.are_stored and not self._visible_names() <= self._visible
 
-    def _open_files(self) -> "list[str]":
-        paths = []
-        for link in glob.glob("/proc/self/fd/*"):
-            with contextlib.suppress(OSError):
-                if os.lstat(link).st_mode & stat.S_IWUSR and os.path.isfile(os.readlink(link)):
-                    paths.append(os.readlink(link))
-        return [os.path.relpath(path, self.folder) for path in paths if path.startswith(self.folder + "/")]
+    def _visible_names(self) -> "set[str]":
+        return {name for name in os.listdir(self._scratch) if not name.startswith(".")}
+
+    def hand_over(self) -> "list[str] | None":
+        """Leaves the folder as it is, because processes of a successful call may still be writing to it.
+
+        Returns None if files of earlier calls are waiting, which those processes could overwrite. The call is then
+        repeated in another job.
+        """
+        self._is_handed_over = not self._names
+        return [] if self._is_handed_over else None
 
     def collect(self) -> "list[str] | None":
         """Stages the files of a successful call, and returns its warnings.
@@ -95,10 +93,12 @@ class Outputs:
 
     def finish(self, report: bytes) -> None:
         """Leaves exactly the staged files and the report in the folder, for the worker to store."""
-        self._written()
-        with contextlib.suppress(FileNotFoundError):
-            shutil.rmtree(self.folder)
-        os.mkdir(self.folder)
+        if not self._is_handed_over:
+            self._written()
+            with contextlib.suppress(FileNotFoundError):
+                shutil.rmtree(self.folder)
+        os.makedirs(self.folder, exist_ok=True)
+        os.chmod(self.folder, 0o700)
         _move(self._names, self.staging, self.folder)
         with open(os.path.join(self.folder, REPORT), "xb") as file:
             file.write(report)
@@ -110,6 +110,10 @@ def _move(names: "list[str]", source: str, target: str) -> None:
         shutil.move(os.path.join(source, name), os.path.join(target, name))
 
 
-def _listed(names: "list[str]") -> str:
-    more = len(names) - _LISTED_NAMES
-    return ", ".join(map(repr, sorted(names)[:_LISTED_NAMES])) + (f" and {more} more" if more > 0 else "")
+def _adopt_orphans() -> bool:
+    """Makes this process the parent of every process that outlives a call, such as the gzip of `tee >(gzip)`."""
+    with contextlib.suppress(ImportError, OSError, AttributeError):
+        import ctypes
+
+        return bool(ctypes.CDLL(None).prctl(_PR_SET_CHILD_SUBREAPER, *map(ctypes.c_ulong, (1, 0, 0, 0))) == 0)
+    return False

@@ -22,9 +22,10 @@ import time
 import traceback
 import warnings
 from collections.abc import Iterator
-from typing import Any, BinaryIO
+from typing import Any, BinaryIO, NoReturn
 
 from ._diagnostics import STRING_ADVICE, Diagnostics, is_about_a_stored_name
+from ._exit import CallExit
 from ._outputs import Outputs
 from ._variables import Changes
 
@@ -128,8 +129,13 @@ def _seed() -> None:
         sys.modules["numpy.random"].seed()
 
 
-def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str]", keeps: bool) -> "tuple[Any, ...]":
-    """How the call ended, its pickled value or exception, a text, and then its warnings. `keeps`: files are stored."""
+def _attempt(
+    function: Any, arguments: Any, imports: _Imports, stored: "list[str]", ending: "CallExit | None"
+) -> "tuple[Any, ...]":
+    """How the call ended, its pickled value or exception, a text, and then its warnings.
+
+    `ending` is given if the call's files are stored.
+    """
     import cloudpickle
 
     diagnostics = Diagnostics(b"".join(part for part in function + arguments if isinstance(part, bytes)), _SCRATCH)
@@ -139,7 +145,10 @@ def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str
         with imports.loading():
             function, (positional, keywords) = _load(function), _load(arguments)
         _seed()  # a module may have set a seed when it was imported
-        outcome = "returned", diagnostics.pickle_result(function(*positional, **keywords), stored, keeps), ""
+        outcome = "returned", diagnostics.pickle_result(function(*positional, **keywords), stored, bool(ending)), ""
+        if ending:
+            ending.run()
+            diagnostics.notes |= dict.fromkeys(ending.notes)
     except SystemExit as error:
         outcome = "ended", b"", f"exit({error.code!r})"
     except BaseException as error:  # noqa: BLE001 - the caller gets it
@@ -151,22 +160,23 @@ def _attempt(function: Any, arguments: Any, imports: _Imports, stored: "list[str
     return (*outcome, *diagnostics.notes, *diagnostics.warnings)
 
 
-def _child(pipe: int, header: Any, call: Any, stored: "list[str]", outputs: Outputs) -> None:
+def _child(pipe: int, header: Any, call: Any, stored: "list[str]", outputs: Outputs) -> NoReturn:
+    ending = CallExit(outputs.folder, header["local"]) if outputs.are_stored else None
     try:
-        if _HAS_NAMESPACES:  # Otherwise the worker finds the processes of a run by their session.
+        if _HAS_NAMESPACES:
             os.setsid()
+        elif ending:  # The worker finds the processes of a run by their session, so only the group may change.
+            os.setpgid(0, 0)
         os.chdir(outputs.folder)
         os.environ["PWD"] = outputs.folder
         own, changes = os.getpid(), Changes(header["variables"], header["own"])
         builtins.__import__ = imports = _Imports(changes)
-        outcome = _attempt(header["functions"][call[0]], call[1], imports, stored, outputs.are_stored)
+        outcome = _attempt(header["functions"][call[0]], call[1], imports, stored, ending)
         changes.check()
         for stream in sys.stdout, sys.stderr:
             with contextlib.suppress(Exception):
                 stream.flush()
         if os.getpid() == own:
-            if outcome[0] == "returned":
-                outcome += tuple(outputs.flush(_has_children()))
             differences = _differences(header["expected"])
             # Another version of a package has other variables too.
             notes = [note for name, note in changes.notes.items() if note and name.split(".")[0] not in differences]
@@ -175,7 +185,9 @@ def _child(pipe: int, header: Any, call: Any, stored: "list[str]", outputs: Outp
             with os.fdopen(pipe, "wb") as file:
                 pickle.dump(sent, file)
     finally:
-        os._exit(0)
+        if not (ending and ending.needs_shutdown):
+            os._exit(0)
+    sys.exit()
 
 
 def _has_children() -> bool:
@@ -194,8 +206,12 @@ def _send_signal(kill: Any, process: int, number: int) -> bool:
     return False
 
 
-def _await(child: int, pipe: BinaryIO, deadline: float) -> Any:
-    """What `_child` has sent, or else its exit code. None at the deadline. No process of its group is left."""
+def _await(child: int, pipe: BinaryIO, deadline: float, stores_files: bool) -> Any:
+    """What `_child` has sent, or else its exit code. None at the deadline.
+
+    The processes of its group are killed, unless the call has succeeded and its files are stored.
+    """
+    status = None
     try:
         # A process that the call has started can keep the pipe open.
         while not select.select([pipe], [], [], 0.05)[0]:
@@ -205,11 +221,17 @@ def _await(child: int, pipe: BinaryIO, deadline: float) -> Any:
                 return None
         with contextlib.suppress(EOFError, pickle.UnpicklingError):
             if select.select([pipe], [], [], 0)[0]:
-                return pickle.load(pipe)
+                sent = pickle.load(pipe)
+                if stores_files and sent[0][0] == "returned":
+                    status = os.waitpid(child, 0)[1]  # A crash during its shutdown may leave a file incomplete.
+                if not status:
+                    return sent
     finally:
-        for kill in os.kill, os.killpg:
-            _send_signal(kill, child, signal.SIGKILL)
-        status = os.waitpid(child, 0)[1]
+        if status is None:
+            _send_signal(os.kill, child, signal.SIGKILL)
+        if status != 0:
+            _send_signal(os.killpg, child, signal.SIGKILL)
+        status = os.waitpid(child, 0)[1] if status is None else status
     return os.waitstatus_to_exitcode(status)
 
 
@@ -263,11 +285,12 @@ def _run(header: Any, calls: "list[Any]", patience: float, answer: int, outputs:
         source, sink = os.pipe()
         child = os.fork()
         if child == 0:
-            os.close(answer)
+            os.dup2(2, answer, inheritable=False)  # It stays open, because a full shutdown closes it.
             _child(sink, header, call, stored, outputs)
         os.close(sink)
         with os.fdopen(source, "rb") as pipe:
-            sent = _await(child, pipe, float("inf") if alone or not can_stop else start + patience)
+            deadline = float("inf") if alone or not can_stop else start + patience
+            sent = _await(child, pipe, deadline, outputs.are_stored)
         report["seconds"] += time.monotonic() - start
         if sent in (None, -signal.SIGKILL):
             if alone:  # The worker knows whether the memory was the reason, and then tries with more.
@@ -278,8 +301,12 @@ def _run(header: Any, calls: "list[Any]", patience: float, answer: int, outputs:
         if isinstance(sent, int):
             sent = ("ended", b"", f"exit code {sent}" if sent >= 0 else f"signal {-sent}"), [], 0, [], [], True
         outcome, imported, import_seconds, notes, checked, has_children = sent
-        file_notes = outputs.collect() if outcome[0] == "returned" else []
+        left_processes = outputs.are_stored and (not outputs.sees_orphans or _has_children())
+        keep_files = outputs.hand_over if left_processes else outputs.collect
+        file_notes = keep_files() if outcome[0] == "returned" else []
         if file_notes is None:
+            _send_signal(os.killpg, child, signal.SIGKILL)
+            report["stopped"] = left_processes
             break
         for name in checked:
             header["expected"].pop(name, None)
@@ -289,7 +316,7 @@ def _run(header: Any, calls: "list[Any]", patience: float, answer: int, outputs:
         report["seconds"] -= import_seconds
         report["notes"] += notes
         size += len(outcome[1])
-        if has_children and not _HAS_NAMESPACES:
+        if left_processes or outputs.has_stray_files() or (has_children and not _HAS_NAMESPACES):
             break
     return report
 

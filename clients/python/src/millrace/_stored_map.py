@@ -58,6 +58,8 @@ class StoredMap:
         if (version := self.description["python"]).removesuffix(_FORMAT) != _calls._VERSION:
             raise MillraceError("PRECONDITION_FAILED", f"map {self.id}: Python {version} started it: use that version")
         shipped = {name: Payload(digest) for name, digest in self.description["shipped"].items()}
+        if "output" in self.description["settings"]:  # The runner of version 0.6 could store incomplete files.
+            shipped["runner"] = _calls.runner()
         batch = Batch.read(self.store.read(shipped["calls"].digest), shipped)
         if self.description["refused"]:
             batch.calls[-1].fail(MillraceError("JOB_FAILED", self.description["refused"]))

@@ -167,7 +167,9 @@ public final class RunNotes {
             notes.add(
                 "files that the command wrote were discarded ("
                     + files
-                    + "): the result is its standard output, unless you add --files"));
+                    + (files.startsWith("'../")
+                        ? "): only the files in its working folder are stored, so write results there"
+                        : "): the result is its standard output, unless you add --files")));
     names(all, STOPPED)
         .ifPresent(processes ->
             notes.add(

@@ -28,30 +28,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
       """
           .formatted(MARK, BackgroundProcesses.HOLD);
 
-  /// Notes the files that exist before the command, and defines `_list_files MAX_NAMES`, which
-  /// prints the reports of the others. Hidden files and empty folders are left out, because the
-  /// folder is also the command's `HOME`.
-  private static final String LIST_FILES =
-      """
-      _before=
-      for _name in *; do _before=$_before//$_name//; done
-      _list_files() {
-        _room=$1
-        for _name in * out/*; do
-          case $_before in *"//$_name//"*) continue ;; esac
-          if [ -d "$_name" ]; then
-            _name=$_name/
-            set -- "$_name"*
-            [ -e "$1" ] || continue
-          elif [ ! -f "$_name" ]; then
-            continue
-          fi
-          printf '\\0%s%%s\\0' "$_name"
-          [ $((_room -= 1)) -gt 0 ] || break
-        done
-      }
-      """
-          .formatted(MARK);
+  private static final String LIST_FILES = listFiles("*", "* out/*");
 
   /// The shell's own standard error is closed, because it would report a signal there.
   private static final String SCRIPT =
@@ -74,6 +51,35 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   public CommandWrapper {
     okStatuses = List.copyOf(okStatuses);
+  }
+
+  /// Shell code that notes the files that exist before the command, and defines `_list_files
+  /// MAX_NAMES`, which prints the reports of the others. Hidden files and empty folders are left
+  /// out, because the scratch folder is also the command's `HOME`.
+  ///
+  /// @param before the patterns to search before the command
+  /// @param after the patterns to search afterwards
+  public static String listFiles(String before, String after) {
+    return """
+    _before=
+    for _name in %s; do _before=$_before//$_name//; done
+    _list_files() {
+      _room=$1
+      for _name in %s; do
+        case $_before in *"//$_name//"*) continue ;; esac
+        if [ -d "$_name" ]; then
+          _name=$_name/
+          set -- "$_name"*
+          [ -e "$1" ] || continue
+        elif [ ! -f "$_name" ]; then
+          continue
+        fi
+        printf '\\0%s%%s\\0' "$_name"
+        [ $((_room -= 1)) -gt 0 ] || break
+      done
+    }
+    """
+        .formatted(before, after, MARK);
   }
 
   /// The accepted statuses, each between spaces, and the number of files to report.

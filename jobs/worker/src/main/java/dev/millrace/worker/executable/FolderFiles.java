@@ -6,6 +6,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.program.RunNotes;
 import dev.millrace.sandbox.CommandWrapper;
 import dev.millrace.sandbox.PythonSite;
 import dev.millrace.worker.executable.TarReader.Entry;
@@ -39,21 +40,32 @@ final class FolderFiles implements ProgramRun.Sink {
   /// The command gets the folder's real path: `/out` in a sandbox is a link, which it can't
   /// replace. Times, owners and what else has no place in a key is left out, so that the archive is
   /// small. `MILLRACE_LOG_PIPE` is for [PythonSite].
+  ///
+  /// Files next to the folder, such as `../results`, are reported as discarded. Their folder is
+  /// also `TMPDIR`, so a file doesn't count if it has a typical temporary name, or if the command
+  /// refers to it through `/tmp` or that variable.
   private static final String SCRIPT =
       """
       cd -P -- "$MILLRACE_OUT" || exit
       export MILLRACE_OUT=$PWD MILLRACE_LOG_PIPE=/proc/$$/fd/2
       _out=$PWD
+      %s
       /usr/bin/bash -e -u -o pipefail -c "$1" >&2 ||
         { status=$?; [[ $2 = *" $status "* ]] || exit $status; }
       _settle 3>&2
       PATH=/usr/bin:/bin
       unset TAR_OPTIONS
       cd / && cd -P -- "$_out" 2> /dev/null && [ "$PWD" = "$_out" ] || { printf '.\\0'; exit; }
-      find . -type s -printf %P -quit && printf '\\0' &&
+      for _name in ../*; do
+        [[ $_name = ../@(tmp|Rtmp|hsperfdata_|pymp-)* || $1 = *@(/tmp|TMPDIR?([\\"\\}]))"${_name#..}"* ]] &&
+          _before+=//$_name//
+      done
+      _list_files %d >&2
+      find . -type s -printf %%P -quit && printf '\\0' &&
         exec tar --create --format=pax --sort=name --hard-dereference --mtime=@0 \\
           --owner=0 --group=0 --numeric-owner --pax-option=delete=atime,delete=ctime .
-      """;
+      """
+          .formatted(CommandWrapper.listFiles("../*", "../*"), RunNotes.NAMED_FILES + 1);
 
   private final String what;
   private final Consumer<String> beginFile;
