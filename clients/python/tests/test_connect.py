@@ -3,6 +3,7 @@
 import os
 import pickle
 import re
+import shutil
 import socket
 import time
 from pathlib import Path
@@ -51,6 +52,33 @@ def test_the_login_of_the_command_is_used_for_its_server_only(
         assert [entry.name for entry in mr.ls()] == [f"mr://{account.name}/"]
     with fails("UNAUTHENTICATED", "call login()"), millrace.connect(url.replace("https:", "http:")) as other:
         other.ls()
+
+
+def test_without_a_named_server_it_finds_the_running_node(
+    bare: dict[str, str], account: Account, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with fails("INVALID_ARGUMENT", "millrace up"):
+        millrace.connect()
+    monkeypatch.setenv("MILLRACE_HOME", bare["MILLRACE_HOME"])
+    for token, name in (None, "(home)"), (account.token, account.name):
+        with millrace.connect(token=token) as mr:
+            assert mr.request("GET", "/me")["name"] == name
+    with fails("UNAUTHENTICATED"), millrace.connect(bare["MILLRACE_URL"].replace("https:", "http:")) as named:
+        named.ls()
+
+
+def test_a_node_of_a_local_cluster_is_found_over_https_until_it_is_killed(bare: dict[str, str], tmp_path: Path) -> None:
+    folder = tmp_path / "local/1"
+    shutil.copytree(Path(bare["MILLRACE_HOME"], "tls"), folder / "tls")
+    (folder / "token").write_text(bare["MILLRACE_TOKEN"])
+    (folder / "node").write_text(f"{os.getpid()} {bare['MILLRACE_URL']}\n")
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(f"/proc/self/fd/{os.open(folder, os.O_PATH)}/socket")
+        listener.listen()
+        with millrace.connect() as mr:
+            assert mr.request("GET", "/me")["name"] == "(home)"
+    with fails("INVALID_ARGUMENT", "no node is running"):
+        millrace.connect()
 
 
 def test_login_waits_for_the_approval(

@@ -1,15 +1,20 @@
 """put, get, open and ls."""
 
+import contextlib
 import io
 import os
 import random
 import zipfile
+from collections.abc import Generator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 import millrace
 from millrace import _download, _progress, _upload
+from millrace._names import Name
+from millrace._writer import Writer
 from support import MIB, Relay, fails
 
 LARGE = random.Random(1).randbytes(10 * MIB + 7)
@@ -193,3 +198,27 @@ def test_a_long_transfer_shows_a_bar(
     with millrace.connect(progress=True) as mr:
         mr.put(tmp_path / "a", place)
     assert capsys.readouterr().err.endswith("] 100% 1.0 of 1.0 MiB\n")
+
+
+@pytest.mark.parametrize("text", [False, True])
+def test_closing_a_generator_never_drops_or_replaces_a_file_silently(
+    mr: millrace.Client, place: str, text: bool
+) -> None:
+    def write(content: str, catches: bool = False) -> Generator[None, None, None]:
+        raw = Writer(mr._http, Name.parse(f"{place}a"), {})
+        raw.autocommit = True
+        file: Any = io.TextIOWrapper(raw, "utf-8") if text else raw
+        with file, contextlib.suppress(*[GeneratorExit] * catches):
+            file.write(content if text else content.encode())
+            yield
+
+    def close(generator: Generator[None, None, None]) -> bytes:
+        next(generator)
+        generator.close()
+        return bytes(mr.open(f"{place}a").read())
+
+    with pytest.warns(millrace.MillraceWarning, match="may be incomplete"):
+        assert close(write("first")) == b"first"
+    with pytest.warns(millrace.MillraceWarning, match="nothing was stored.*catch GeneratorExit"):
+        assert close(write("second")) == b"first"
+    assert close(write("third", catches=True)) == b"third"

@@ -4,9 +4,13 @@ import concurrent.futures
 import contextlib
 import functools
 import multiprocessing
+import os
 import random
 import signal
+import subprocess
+import sys
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,7 +18,7 @@ import pytest
 import millrace
 from millrace._names import Name
 from millrace._writer import Writer
-from support import MIB, fails
+from support import MIB, Account, fails
 
 
 def in_children(*tasks: Callable[[], object]) -> None:
@@ -74,6 +78,47 @@ def test_executor_works_in_a_child_although_its_locks_were_held(mr: millrace.Cli
         with executor._scheduler._changed, executor._scheduler.store._transferring.get():
             in_children(child)
         assert not endless.done()
+
+
+POOL_SCRIPT = """
+import multiprocessing, sys
+import millrace
+from millrace import _connections
+
+def user(_):
+    try:
+        return _connections.shared(None, None, None).call("GET", "/me")["name"]
+    except millrace.MillraceError as error:
+        return error.code
+
+if sys.argv[2] == "imported":
+    millrace.connect()
+if __name__ == "__main__":
+    context = multiprocessing.get_context(sys.argv[1])
+    with context.Pool(1) as early:
+        early.map(abs, [0])
+        millrace.connect(sys.argv[3], token=input())
+        with context.Pool(1) as pool:
+            print(*early.map(user, [0]), *pool.map(user, [0]))
+"""
+
+
+@pytest.mark.parametrize("method", ["fork", "forkserver", "spawn"])
+@pytest.mark.parametrize("first_client", ["none", "imported"])
+def test_pool_workers_use_the_server_of_their_parent_or_fail(
+    account: Account, tmp_path: Path, method: str, first_client: str
+) -> None:
+    """The saved login is for the same node under another address, and for an administrator."""
+    url = os.environ["MILLRACE_URL"].replace("https:", "http:")
+    saved = url.replace("127.0.0.1", "localhost")
+    (tmp_path / "login").write_text(f"server {saved}\ntoken {os.environ['MILLRACE_TOKEN']}\n")
+    (tmp_path / "script.py").write_text(POOL_SCRIPT)
+    variables = dict.fromkeys(["HOME", "MILLRACE_HOME"], str(tmp_path))
+    variables["PYTHONPATH"] = str(Path(millrace.__file__).parents[1])
+    words = [sys.executable, "-B", str(tmp_path / "script.py"), method, first_client, url]
+    printed = subprocess.check_output(words, input=account.token, env=variables, text=True)
+    assert printed.split() == ["CONFIGURATION", account.name]
+    assert not any(account.token in file.read_text() for file in tmp_path.rglob("*") if file.is_file())
 
 
 @pytest.mark.parametrize("route", ["/stat/", "/objects/"])

@@ -1,10 +1,8 @@
-"""The client, and how it finds its server and its token."""
+"""The client."""
 
-import functools
 import importlib.util
 import io
 import os
-import re
 import shlex
 import sys
 import time
@@ -13,11 +11,23 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, Any
 
-from . import _analyses, _download, _executor, _files, _jobs, _programs, _progress, _sql, _upload
+from . import (
+    _analyses,
+    _connections,
+    _discovery,
+    _download,
+    _executor,
+    _files,
+    _jobs,
+    _programs,
+    _progress,
+    _sql,
+    _upload,
+)
 from ._errors import MillraceError
 from ._executor import Executor
 from ._fork import PerProcess
-from ._http import Http, Query, server_address
+from ._http import Http, Query
 from ._names import Name, StoredPath
 from ._payloads import Store
 from ._scheduler import Scheduler
@@ -33,9 +43,6 @@ _SLOW_DOWN_SECONDS = 5
 
 _SPLITS = ("auto", "lines", "csv", "fasta", "fastq", "records", "bytes", "whole")
 
-_RECENT_CLIENTS = 8
-_recent: list[Http] = []
-
 
 def connect(
     url: str | None = None, *, token: str | None = None, fingerprint: str | None = None, progress: bool | None = None
@@ -43,62 +50,15 @@ def connect(
     """Returns a client. It sends nothing before its first call.
 
     What is not given comes from MILLRACE_URL, MILLRACE_TOKEN and MILLRACE_FINGERPRINT, or from `millrace login`.
+    If none of them names a server, it connects to the node that `millrace up` runs in your Millrace home.
     `fingerprint` pins the certificate that `millrace up` prints. `progress` turns the bars on or off.
     pandas and other users of fsspec read and write `mr://` through the newest client that is open.
     """
-    http = Http(*_settings(url, token, fingerprint))
-    _recent[:] = [*(one for one in _recent if not one.closed), http][-_RECENT_CLIENTS:]
+    http = Http(*_discovery.settings(url, token, fingerprint))
+    _connections.add(http)
     if importlib.util.find_spec("fsspec"):  # a package that is not installed has no entry point
         importlib.import_module("fsspec").register_implementation("mr", "millrace._filesystem.FileSystem", clobber=True)
     return Client(http, _progress.is_watched() if progress is None else progress)
-
-
-def shared_connection(url: str | None, token: str | None, fingerprint: str | None) -> Http:
-    """The connections of a file system. Without arguments, it has the server and the token of the newest client."""
-    for http in () if url or token or fingerprint else reversed(_recent):
-        if not http.closed:
-            return _connection(http.server, http.token, http.fingerprint)
-    return _connection(*_settings(url, token, fingerprint))
-
-
-def unpickled_connection(server: str, token: str | None, fingerprint: str | None) -> Http:
-    """Without a token, it uses one that this process has for the same server, and never one for another server."""
-    for http in () if token else reversed(_recent):
-        if http.server == server and http.token and not http.closed:
-            return _connection(server, http.token, http.fingerprint)
-    if not token:
-        own_server, own_token, _ = _settings(os.environ.get("MILLRACE_URL") or server, None, fingerprint)
-        token = own_token if own_server == server else None
-    return _connection(server, token, fingerprint)
-
-
-@functools.lru_cache(maxsize=_RECENT_CLIENTS)
-def _connection(server: str, token: str | None, fingerprint: str | None) -> Http:
-    return Http(server, token, fingerprint)
-
-
-def _settings(url: str | None, token: str | None, fingerprint: str | None) -> tuple[str, str | None, str | None]:
-    home = Path(os.environ.get("MILLRACE_HOME") or os.path.expanduser("~/.millrace"))
-    login = _read_pairs(home / "login")
-    url = url or os.environ.get("MILLRACE_URL") or login.get("server")
-    if not url:
-        raise MillraceError("INVALID_ARGUMENT", "connect: no server is named: give its address, https://HOST:9001")
-    server = server_address(url)
-    token = token or os.environ.get("MILLRACE_TOKEN") or (login.get("token") if login.get("server") == server else None)
-    if token and not re.fullmatch("[0-9A-Fa-f]{64}", token.strip()):
-        raise MillraceError("INVALID_ARGUMENT", "token: not 64 hexadecimal digits: copy it again")
-    if fingerprint:  # plain HTTP, which loopback allows, has no certificate to check
-        server = server.replace("http://", "https://")
-    origin = "/".join(server.split("/")[:3])
-    fingerprint = (
-        fingerprint or os.environ.get("MILLRACE_FINGERPRINT") or _read_pairs(home / "known-servers").get(origin)
-    )
-    return server, token and token.strip(), fingerprint
-
-
-def _read_pairs(file: Path) -> dict[str, str]:
-    lines = file.read_text(encoding="utf-8").splitlines() if os.path.isfile(file) else []
-    return {name: value for name, _, value in (line.strip().partition(" ") for line in lines)}
 
 
 def _ends_as_folder(path: LocalPath) -> bool:
@@ -411,6 +371,7 @@ class Client:
 
     def close(self) -> None:
         self._http.close()
+        _connections.announce()
 
     def __enter__(self) -> "Client":
         return self

@@ -12,7 +12,7 @@ from fsspec.callbacks import Callback
 from fsspec.implementations.local import LocalFileSystem
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
-from . import _client, _files, _handover, _upload
+from . import _connections, _files, _handover, _upload
 from ._errors import MillraceError, MillraceWarning, os_errors, tolerating
 from ._http import Http
 from ._names import Name
@@ -29,7 +29,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         self, url: str | None = None, token: str | None = None, fingerprint: str | None = None, **options: Any
     ) -> None:
         super().__init__(**options)
-        self._http = _client.shared_connection(url, token, fingerprint)
+        self._http = _connections.shared(url, token, fingerprint)
 
     def __reduce__(self) -> tuple[object, ...]:
         """The pickle has no token, because people save and share the datasets that contain it."""
@@ -182,7 +182,7 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
 
 def _unpickle(server: str, ticket: _handover.Ticket | None, fingerprint: str | None) -> FileSystem:
     system = FileSystem(server, fingerprint=fingerprint)
-    system._http = _client.unpickled_connection(server, _handover.redeem(ticket) if ticket else None, fingerprint)
+    system._http = _connections.unpickled(server, _handover.redeem(ticket) if ticket else None, fingerprint)
     return system
 
 

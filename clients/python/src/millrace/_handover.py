@@ -23,8 +23,7 @@ _tickets: dict[str, Ticket] = {}
 def issue(token: str) -> Ticket:
     if token not in _tickets or not os.path.exists(_tickets[token].pad_file):
         descriptor, path = _create_file()
-        # Unlike atexit, this runs in the workers of a process pool too, and never in a fork of this process.
-        multiprocessing.util.Finalize(None, Path(path).unlink, kwargs={"missing_ok": True}, exitpriority=-100)
+        remove_at_exit(Path(path))
         pad = secrets.token_bytes(len(token))
         with os.fdopen(descriptor, "wb") as file:
             file.write(pad)
@@ -42,17 +41,30 @@ def redeem(ticket: Ticket) -> str | None:
     return None
 
 
+def remove_at_exit(file: Path) -> None:
+    """Unlike atexit, this works in the workers of a process pool too, and never runs in a fork of this process."""
+    multiprocessing.util.Finalize(None, file.unlink, kwargs={"missing_ok": True}, exitpriority=-100)
+
+
+def process_file(kind: str, process: int) -> Path:
+    """A file that belongs to a process on this machine. A compute cluster's machines often share this folder."""
+    folder = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "millrace-python")
+    return folder / f"millrace-{kind}@{socket.gethostname()}@{process}@"
+
+
+def prepare_folder(folder: Path) -> None:
+    folder.mkdir(0o700, parents=True, exist_ok=True)
+    for file in filter(_is_stale, folder.glob("millrace-*@*@*@*")):
+        file.unlink(missing_ok=True)
+
+
 def _create_file() -> tuple[int, str]:
-    """Prefers the home directory, which the machines of a compute cluster often share."""
-    prefix = f"millrace-pad@{socket.gethostname()}@{os.getpid()}@"
     try:
-        folder = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "millrace-python")
-        folder.mkdir(0o700, parents=True, exist_ok=True)
-        for file in filter(_is_stale, folder.glob("millrace-pad@*")):
-            file.unlink(missing_ok=True)
-        return tempfile.mkstemp(prefix=prefix, dir=folder)
+        prefix = process_file("pad", os.getpid())
+        prepare_folder(prefix.parent)
+        return tempfile.mkstemp(prefix=prefix.name, dir=prefix.parent)
     except (OSError, RuntimeError, ValueError):
-        return tempfile.mkstemp(prefix=prefix)
+        return tempfile.mkstemp(prefix=f"millrace-pad@{socket.gethostname()}@{os.getpid()}@")
 
 
 def _is_stale(file: Path) -> bool:

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from . import _files, _fork, _upload
-from ._errors import MillraceWarning, os_errors
+from ._errors import MillraceWarning, os_errors, tolerating
 from ._http import Http
 from ._names import Name
 from ._progress import Bar
@@ -25,6 +25,9 @@ class Writer(io.BufferedRandom):
     pandas, `fsspec.open` and text wrappers call `close()` after a failure too, without passing the exception on.
     A write therefore counts as failed if the file is closed while an exception is being handled, unless that
     exception was already being handled when the file was opened.
+
+    A generator is closed both when its work is done and when the loop that consumes it fails, so a file that it was
+    writing may or may not be complete. It is stored unless it would replace a file, with a warning either way.
     """
 
     def __init__(self, http: Http, name: Name, condition: dict[str, str]) -> None:
@@ -68,14 +71,31 @@ class Writer(io.BufferedRandom):
         if self._owner != _fork.process():
             self.discard()
         elif _is_failure(error) and not any(error is earlier for earlier in self._earlier_errors):
-            self._give_up(f"it was closed while handling {type(error).__name__}")
+            if isinstance(error, GeneratorExit):
+                self._close_with_generator()
+            else:
+                self._give_up(f"it was closed while handling {type(error).__name__}")
         else:
-            super().close()
-            if self.autocommit:
-                self.commit()
+            self._finish()
+
+    def _finish(self) -> None:
+        super().close()
+        if self.autocommit:
+            self.commit()
+
+    def _close_with_generator(self) -> None:
+        why = "the generator that was writing it was closed early"
+        remedy = "if the file is complete by then, catch GeneratorExit before closing it"
+        if not self._condition:  # Otherwise the file is new, or is appended to.
+            with tolerating("NO_SUCH_KEY"):
+                _files.stat(self._http, self._target)
+                self._give_up(f"{why}, and the file already exists: {remedy}")
+                return
+        self._finish()
+        warnings.warn(f"{self._target}: it may be incomplete, because {why}: {remedy}", MillraceWarning, stacklevel=3)
 
     def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
-        (self.discard if _is_failure(error) else self.close)()
+        (self.discard if _is_failure(error) and not isinstance(error, GeneratorExit) else self.close)()
 
     def __del__(self) -> None:
         if not self._pending:

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What commands say where they differ from a local tool. Each opens the home again.
 final class SurprisesTest {
   @TempDir Path folder;
+  private final Map<String, String> variables = new HashMap<>();
 
   private record Said(String out, String err) {}
 
@@ -93,6 +95,23 @@ final class SurprisesTest {
   }
 
   @Test
+  @Tag("needs:sandbox")
+  void filesNextToTheOutputFolderAreNamedUnlessTheyAreTemporary() throws IOException {
+    Files.writeString(folder.resolve("in"), "a\n");
+    run(0, "mb lab");
+    String command = "mktemp; touch /tmp/a $TMPDIR/b \"$TMPDIR\"/c ${TMPDIR}/d kept ../lost";
+    assertThat(run(0, "run in --files -o mr://lab/out/ --exec", command).err())
+        .contains("discarded ('../lost')", "working folder");
+  }
+
+  @Test
+  void aScriptIsToldThatItsServerAddressIsIgnored() {
+    variables.put("MILLRACE_URL", "https://ward:9001");
+    assertThat(run(0, "mb lab").err())
+        .contains("ignores MILLRACE_URL", "local store in " + folder.resolve("home"));
+  }
+
+  @Test
   void aNewHomeAmongOtherFilesIsToldOnceAndOverwritesNone() throws IOException {
     Files.createDirectories(folder.resolve("home/lost+found"));
     Files.createDirectories(folder.resolve("home/logs"));
@@ -117,7 +136,7 @@ final class SurprisesTest {
   private Said run(int status, String line, String... more) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
-    Map<String, String> variables = Map.of("MILLRACE_HOME", folder.resolve("home").toString());
+    variables.put("MILLRACE_HOME", folder.resolve("home").toString());
     var around =
         new Terminal.ProcessContext(variables, folder, () -> ZoneOffset.UTC, false, () -> false);
     String[] words =

@@ -180,7 +180,9 @@ public final class Session implements AutoCloseable {
   public Millrace millrace() {
     if (millrace == null) {
       if (variable("MILLRACE_URL").isPresent() && !access.leadsToCluster(home())) {
-        hint("the command line ignores MILLRACE_URL: to use that server, run 'millrace login URL'");
+        remark(
+            "the command line ignores MILLRACE_URL, and is using the local store in %s: to use that server, run 'millrace login URL'"
+                .formatted(home()));
       }
       millrace = access.open(home(), waiting());
     }
