@@ -9,6 +9,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
 import dev.millrace.program.StoredFile;
 import dev.millrace.sandbox.Folders;
+import dev.millrace.sandbox.RunAs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// <view folder>/memory                     a link to the root, for cleaning up after a crash
-/// /dev/shm/millrace-inputs-RANDOM          the root, with the view folder's group and mode
+/// /dev/shm/millrace-inputs-RANDOM          the root, closed to all but the programs' user
 /// /dev/shm/millrace-inputs-RANDOM/RANDOM   the /input of one sandbox
 /// ```
 final class MemoryInputs {
@@ -198,8 +199,10 @@ final class MemoryInputs {
     Files.createSymbolicLink(viewFolder.resolve(LINK), folder);
     Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(mode("rwx------")));
     requireExecutableFiles(folder);
-    Files.setAttribute(folder, "unix:gid", Files.getAttribute(viewFolder, "unix:gid"));
-    Files.setPosixFilePermissions(folder, Files.getPosixFilePermissions(viewFolder));
+    if (ProcessUser.isRoot()) { // Other users run their programs themselves, and may share a group.
+      Files.setAttribute(folder, "unix:gid", RunAs.OUTSIDE);
+      Files.setPosixFilePermissions(folder, mode("rwx--x---"));
+    }
     return folder;
   }
 

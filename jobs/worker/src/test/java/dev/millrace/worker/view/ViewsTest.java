@@ -8,6 +8,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ProcessUser;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
@@ -38,6 +39,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -348,8 +350,10 @@ final class ViewsTest {
         .startsWith("fuse");
 
     Path root = memoryRoot();
-    assertThat(Files.readAttributes(root, "unix:uid,gid,mode"))
-        .isEqualTo(Files.readAttributes(sandbox.viewFolder(), "unix:uid,gid,mode"));
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
+        .isEqualTo(ProcessUser.isRoot() ? "rwx--x---" : "rwx------");
+    assertThat(Files.getAttribute(root, "unix:gid"))
+        .isEqualTo(Files.getAttribute(sandbox.viewFolder(), "unix:gid"));
     try (Stream<Path> left = Files.walk(root)) {
       assertThat(left).as("the root and one /input").hasSize(2).allMatch(Files::isDirectory);
     }
