@@ -286,11 +286,10 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     if (request.unsandboxed() || !(complete() instanceof SandboxedStart bubblewrap)) {
       return start(run.wrapped(request));
     }
+    Optional<String> sharing =
+        report().holds(IsolationProperty.REUSE) ? run.job() : Optional.empty();
     return foreign(request)
-        .or(() ->
-            run.job()
-                .filter(_ -> report().holds(IsolationProperty.REUSE))
-                .flatMap(job -> pool.start(bubblewrap, request, job, run.wrapper())))
+        .or(() -> sharing.flatMap(job -> pool.start(bubblewrap, request, job, run.wrapper())))
         .orElseGet(() -> bubblewrap.startWithNewIds(run.wrapped(request)));
   }
 
