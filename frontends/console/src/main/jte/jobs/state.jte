@@ -80,7 +80,7 @@
   @if(!succeeded || (view.result().isEmpty() && job.files().isEmpty()))
     <div class="row" id="job-actions">
       @if(summary.canRetryFailed())
-        <button class="button button--primary" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")Retry failed tasks</button>
+        <button class="button button--primary" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")${job.failures().isEmpty() ? "Store result" : "Retry failed tasks"}</button>
       @endif
       @if(summary.ended())
         <button class="button" id="again" type="button" hx-post="${summary.url()}/again">@template.frame.icon("run")Run again</button>

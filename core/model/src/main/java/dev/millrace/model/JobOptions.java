@@ -10,14 +10,26 @@ import java.util.Optional;
 /// @param volunteers whether they may compute its pieces
 /// @param sandbox set by the server. It is absent for a job that uses no sandbox, and for one that
 ///   was accepted before the upgrade to release 0.6 was finished
+/// @param overwrite which existing files its outputs may replace. If it is absent, they replace any
 
 public record JobOptions(
     TaskLimits limits,
     boolean unsandboxed,
     Priority priority,
     VolunteerUse volunteers,
-    Optional<JobSandbox> sandbox) {
+    Optional<JobSandbox> sandbox,
+    Optional<Overwrite> overwrite) {
   public static final JobOptions USUAL = new JobOptions(TaskLimits.USUAL, false, Priority.NORMAL);
+
+  /// The options of a job that may replace any file.
+  public JobOptions(
+      TaskLimits limits,
+      boolean unsandboxed,
+      Priority priority,
+      VolunteerUse volunteers,
+      Optional<JobSandbox> sandbox) {
+    this(limits, unsandboxed, priority, volunteers, sandbox, Optional.empty());
+  }
 
   /// The options of a job that the server has not seen yet.
   public JobOptions(
@@ -31,17 +43,32 @@ public record JobOptions(
   }
 
   public JobOptions with(VolunteerUse other) {
-    return new JobOptions(limits, unsandboxed, priority, other, sandbox);
+    return new JobOptions(limits, unsandboxed, priority, other, sandbox, overwrite);
   }
 
   /// Returns a copy with another priority.
   public JobOptions with(Priority other) {
-    return new JobOptions(limits, unsandboxed, other, volunteers, sandbox);
+    return new JobOptions(limits, unsandboxed, other, volunteers, sandbox, overwrite);
   }
 
   /// Returns a copy with another sandbox.
   public JobOptions withSandbox(Optional<JobSandbox> other) {
-    return new JobOptions(limits, unsandboxed, priority, volunteers, other);
+    return new JobOptions(limits, unsandboxed, priority, volunteers, other, overwrite);
+  }
+
+  /// Returns a copy with another overwrite policy.
+  public JobOptions with(Overwrite other) {
+    return withOverwrite(Optional.of(other));
+  }
+
+  /// Returns a copy with another overwrite policy, or with none.
+  public JobOptions withOverwrite(Optional<Overwrite> other) {
+    return new JobOptions(limits, unsandboxed, priority, volunteers, sandbox, other);
+  }
+
+  /// Whether the job must not replace certain files.
+  public boolean protectsFiles() {
+    return overwrite.filter(Overwrite::enforced).isPresent();
   }
 
   /// The isolation that the job's processes need, unless the job is unsandboxed.

@@ -9,11 +9,15 @@ import dev.millrace.client.LogLine;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Route;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.node.console.ConsoleUser.Answer;
+import dev.millrace.node.fixture.Lab;
 import dev.millrace.testkit.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -100,6 +104,75 @@ class ConsoleJobsTest {
     assertThat(result.body())
         .isEqualTo("mr://ada/logs/a.txt:-v here\nmr://ada/odd\nname:-V <b>too</b>\n");
     assertThat(ada.get(page).one("#result pre").text()).contains("<b>too</b>");
+  }
+
+  @Test
+  void runAgainReplacesTheEarlierResultButNotAFileSavedSince() {
+    console.put("ada", "again/in", "b\na\n");
+    String page = run(ada, "program", "sort", "path", "ada/again/in", "output", "ada/again/out");
+    assertThat(awaitEnd(page).job().spec().options().protectsFiles()).isTrue();
+    for (int i = 0; i < 2; i++) {
+      String next = ada.post(page + "/again").header("Millrace-Next");
+      assertThat(awaitEnd(next).job().state()).isEqualTo(JobState.SUCCEEDED);
+    }
+
+    console.put("ada", "again/out", "edited");
+
+    assertThat(ada.post(page + "/again").text()).contains("ada/again/out", "in the meantime");
+    assertThat(stored("ada/again/out")).isEqualTo("edited");
+  }
+
+  @Test
+  void replaceCoversOnlyWhatItsPreviewShowed() {
+    console.put("ada", "shown/in", "1\n2\n");
+    console.put("ada", "shown/out/xaa", "old");
+    String lines =
+        ada.get("/jobs/new/options?program=split").one("[name=option-lines]").attr("name");
+    Answer dialog =
+        ada.post(
+            "/jobs",
+            "program",
+            "split",
+            lines,
+            "1",
+            "input",
+            "ada/shown/in",
+            "output",
+            "ada/shown/out/",
+            "replace",
+            "on");
+    assertThat(dialog.text()).contains("ada/shown/out/xaa");
+
+    console.put("ada", "shown/out/xaa", "edited");
+    String page = ada.submit(dialog.one("form")).header("Millrace-Next");
+    awaitEnd(page);
+
+    Answer failed = ada.get(page);
+    assertThat(failed.text()).contains("ada/shown/out/xaa", "in the meantime");
+    assertThat(stored("ada/shown/out/xaa")).isEqualTo("edited");
+
+    console.node().files().delete(new BucketName("ada"), new ObjectKey("shown/out/xaa"));
+    ada.post(failed.one("#retry").attr("hx-post"));
+    awaitEnd(page);
+    assertThat(stored("ada/shown/out/xaa")).isEqualTo("1\n");
+
+    dialog =
+        ada.post(
+            "/jobs",
+            "program",
+            "sort",
+            "input",
+            "ada/shown/in",
+            "output",
+            "ada/shown/out/xaa",
+            "replace",
+            "on");
+    awaitEnd(ada.submit(dialog.one("form")).header("Millrace-Next"));
+    assertThat(stored("ada/shown/out/xaa")).isEqualTo("1\n2\n");
+  }
+
+  private static String stored(String name) {
+    return Lab.get(console.node(), Lab.ref(name));
   }
 
   @Test

@@ -36,12 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ConsolePreviewsTest {
   /// Actions that move, copy, restore, replace or delete files through `ChangePreview`. Each needs
-  /// a test in this class or in `StoreModelTest`.
+  /// a test in this class, in `ConsoleJobsTest` or in `StoreModelTest`.
   private static final String PREVIEWED =
       """
       /files/{bucket}/copy /files/{bucket}/move /files/{bucket}/rename /files/{bucket}/restore
       /files/{bucket}/undelete /files/{bucket}/delete /analyses/{bucket}/delete-data
       /files/{bucket}/existing /jobs/{id}/save /backup/files/restore /backup/files/restore/{id}
+      /jobs
       """;
 
   /// Actions whose API operation has a binding preview of its own.
@@ -51,7 +52,7 @@ final class ConsolePreviewsTest {
   private static final String GENERATED_FILES =
       """
       /analyses/{bucket}/delete /analyses/{bucket}/delete-one /analyses/{bucket}/samples
-      /analyses/{bucket}/start /files/{bucket}/new-rule /files/{bucket}/rows /jobs
+      /analyses/{bucket}/start /files/{bucket}/new-rule /files/{bucket}/rows
       /jobs/{id}/again /jobs/{id}/delete /jobs/{id}/retry /rules/{name}/edit /rules/{name}/prune
       /rules/{name}/resume /rules/{name}/retry /sql /sql/columns /sql/{id}/export
       """;

@@ -31,6 +31,23 @@ final class RuleOutputsTest extends AbstractRulesTest {
   private static final Program SORT = new Program.Instruction("sort", List.of());
 
   @Test
+  void aNewPartDoesNotReplaceAPersonsFileInTheOutputFolder() {
+    put("in/x", "1\n");
+    add("parts", "in/", "out/", new Program.Instruction("split", List.of("-l", "1")));
+    settle("parts");
+    put("out/x/xab", "mine");
+
+    put("in/x", "2\n3\n");
+    assertThat(settle("parts").toString()).contains("out/x/xab", "may not replace");
+    assertThat(get("out/x/xab")).isEqualTo("mine");
+
+    delete("out/x/xab");
+    call(RuleOperations.RETRY_RULE, "parts");
+    settle("parts");
+    assertThat(List.of(get("out/x/xaa"), get("out/x/xab"))).containsExactly("2\n", "3\n");
+  }
+
+  @Test
   void resultsAreInputsOnlyWhereTheyAreNamed() {
     put("in/bed.csv", TABLE);
     put("in/own/rejects.csv", TABLE);

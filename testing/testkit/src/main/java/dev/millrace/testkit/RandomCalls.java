@@ -21,6 +21,7 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
@@ -31,6 +32,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.KeyMove;
 import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.ObjectCommand;
@@ -218,7 +220,11 @@ public final class RandomCalls {
         new CatalogCommand.ReplaceOutputs(values.bucketName(), publishFiles().files(), removals()),
         new CatalogCommand.RedactJob(values.jobId()),
         new CatalogCommand.RequireFormat(FeatureFormat.MOVES),
-        new CatalogCommand.RestoreJob(jobs.job()));
+        new CatalogCommand.RestoreJob(jobs.job()),
+        new IfReplaceable<>(
+            new Overwrite(
+                Overwrite.Mode.GENERATED, Optional.of(7L), Optional.of(new JobId(new Id128(8, 9)))),
+            new CatalogCommand.Touch(Optional.empty())));
   }
 
   private CatalogCommand.Rewrap rewrap() {
@@ -389,6 +395,7 @@ public final class RandomCalls {
           case CatalogCommand.RewrapKeys _ -> values.smallNatural();
           case CatalogCommand.Fenced<R> fenced -> answer(fenced.command());
           case CatalogCommand.WithRecords<R> with -> answer(with.command());
+          case IfReplaceable<R> guarded -> answer(guarded.command());
           case CatalogCommand.IfCurrent<R> condition -> answer(condition.command());
           case CatalogCommand.ReplaceChunks _ -> Done.DONE;
           case CatalogCommand.ChangeRecords _ -> Done.DONE;

@@ -41,6 +41,7 @@ public final class JobJson {
   private static final String NEEDS_04 = "needsRelease0.4";
   private static final String NEEDS_05 = "needsRelease0.5";
   private static final String NEEDS_06 = "needsRelease0.6";
+  private static final String NEEDS_07 = "needsRelease0.7";
 
   private static final Set<String> REQUEST_FIELDS =
       Set.of(
@@ -59,7 +60,8 @@ public final class JobJson {
           NEEDS_03,
           NEEDS_04,
           NEEDS_05,
-          NEEDS_06);
+          NEEDS_06,
+          NEEDS_07);
 
   private static final Set<String> ONLY_FIELDS = Set.of("name", "wildcards", "include", "exclude");
 
@@ -82,6 +84,9 @@ public final class JobJson {
     }
     if (request.program().settings().needsRelease06()) {
       json.with(NEEDS_06, true);
+    }
+    if (request.options().protectsFiles()) {
+      json.with(NEEDS_07, true);
     }
     if (request.orphans().prune()) {
       json.with("prune", true);

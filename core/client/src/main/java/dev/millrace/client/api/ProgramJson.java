@@ -7,9 +7,11 @@ import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.CompanionRule;
 import dev.millrace.model.FailureKind;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSandbox;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
@@ -204,6 +206,12 @@ final class ProgramJson {
         .sandbox()
         .ifPresent(sandbox ->
             json.with("sandboxLevel", sandbox.level().label()).with("trusted", sandbox.trusted()));
+    options
+        .overwrite()
+        .ifPresent(policy -> {
+          json.with("overwrite", policy.mode().word()).withOptional("rerunOf", policy.rerunOf());
+          policy.cutoff().ifPresent(cutoff -> json.with("cutoff", cutoff.longValue()));
+        });
     return json.with("limits", of(options.limits()))
         .withOptional(
             "volunteers",
@@ -225,7 +233,13 @@ final class ProgramJson {
             .map(text ->
                 new JobSandbox(
                     parse(SandboxLevel.values(), "sandbox level", text),
-                    json.has("trusted") && json.flag("trusted"))));
+                    json.has("trusted") && json.flag("trusted"))),
+        json.optionalText("overwrite")
+            .map(text ->
+                new Overwrite(
+                    parse(Overwrite.Mode.values(), "overwrite mode", text),
+                    json.optionalNumber("cutoff"),
+                    json.optionalParsed("rerunOf", JobId::parse))));
   }
 
   private static JsonObject of(TaskLimits limits) {

@@ -47,6 +47,7 @@ import java.util.Set;
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public sealed interface CatalogCommand<R>
     permits ObjectCommand,
+        IfReplaceable,
         CatalogCommand.CreateBucket,
         CatalogCommand.SetLease,
         CatalogCommand.Fenced,
@@ -389,9 +390,9 @@ public sealed interface CatalogCommand<R>
   /// Publishes a job's answer as a version and ends the job as SUCCEEDED, in one step. The task
   /// results are deleted, and their chunks become garbage unless the answer names them. Fails with
   /// NO_SUCH_JOB; with CANCELLED when the job has ended without an answer; with PRECONDITION_FAILED
-  /// after [PublishFiles]. When the command is executed again, it returns the same version. If the
-  /// job was accepted with the key of a result, the answer is recorded under this key for
-  /// [ReuseResult].
+  /// after [PublishFiles], or if the job's overwrite policy protects the current file. When the
+  /// command is executed again, it returns the same version. If the job was accepted with the key
+  /// of a result, the answer is recorded under this key for [ReuseResult].
   ///
   /// @param nodes the nodes that computed the answer
   /// @param parts the parts that later jobs can reuse; only those of the newest [#KEPT_KIN] jobs of

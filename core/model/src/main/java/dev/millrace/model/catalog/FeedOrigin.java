@@ -68,6 +68,7 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
               .findFirst()
               .map(of(with.command())::withAttached)
               .orElseGet(() -> of(with.command()));
+      case IfReplaceable<?> guarded -> of(guarded.command());
       case CatalogCommand.IfCurrent<?> condition -> of(condition.command());
       case CatalogCommand.CopyVersion _, ObjectCommand.Move _ -> NONE.as(FeedEntry.Type.COPIED);
       case ObjectCommand.Put put when put.source().isPresent() -> NONE.as(FeedEntry.Type.COPIED);

@@ -9,6 +9,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FormerName;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.wire.catalog.CallCodec;
@@ -56,6 +57,7 @@ final class BalancerRights {
       case CatalogCommand.ChangeRecords change -> ofJobs(change.changes());
       case CatalogCommand.WithRecords<?> with ->
           ofJobs(with.changes()) && changesJob(with.command());
+      case IfReplaceable<?> guarded -> changesJob(guarded.command());
       case CatalogCommand.IfCurrent<?> condition -> changesJob(condition.command());
       case CatalogCommand.CreateBucket _,
           CatalogCommand.SetBucketPolicy _,

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.wire.proto.Answer;
 
@@ -60,6 +61,7 @@ public final class AnswerCodec {
               AnswerForm.STORED;
           case CatalogCommand.Fenced<R> fenced -> form(fenced.command());
           case CatalogCommand.WithRecords<R> with -> form(with.command());
+          case IfReplaceable<R> guarded -> form(guarded.command());
           case CatalogCommand.IfCurrent<R> condition -> form(condition.command());
           case ObjectCommand<R> object -> ObjectCommandCodec.form(object);
           case CatalogCommand.AddDeleteMarker _ -> AnswerForm.MARKER;

@@ -7,6 +7,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
@@ -95,6 +96,11 @@ public final class CommandCodec {
           message.setChangeRecords(GeneralRecordCodec.write(change.changes()));
       case CatalogCommand.WithRecords<?> with -> message.setWithRecords(message(with));
       case CatalogCommand.IfCurrent<?> condition -> message.setIfCurrent(message(condition));
+      case IfReplaceable<?> guarded ->
+          message.setIfReplaceable(
+              Command.IfReplaceable.newBuilder()
+                  .setPolicy(OutputsCodec.write(guarded.policy()))
+                  .setCommand(builder(guarded.command())));
       case CatalogCommand.SetLease set -> message.setSetLease(LeaseCodec.field(set.lease()));
       case CatalogCommand.AcceptJob accept -> {
         Command.AcceptJob.Builder job =
@@ -395,6 +401,10 @@ public final class CommandCodec {
           new CatalogCommand.ChangeRecords(GeneralRecordCodec.read(message.getChangeRecords()));
       case WITH_RECORDS -> withRecords(message.getWithRecords());
       case IF_CURRENT -> ifCurrent(message.getIfCurrent());
+      case IF_REPLACEABLE ->
+          new IfReplaceable<>(
+              OutputsCodec.read(message.getIfReplaceable().getPolicy()),
+              read(message.getIfReplaceable().getCommand()));
       case OBJECT -> ObjectCommandCodec.read(message.getObject());
       case KIND_NOT_SET -> throw ValueCodec.newer("a command");
     };

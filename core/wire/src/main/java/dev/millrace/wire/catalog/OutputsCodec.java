@@ -2,11 +2,15 @@ package dev.millrace.wire.catalog;
 
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
 import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.wire.proto.Command;
+import dev.millrace.wire.proto.OverwriteRow;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Converts the commands that add and remove the files of jobs to messages, and back.
 final class OutputsCodec {
@@ -47,6 +51,23 @@ final class OutputsCodec {
         new BucketName(replace.getBucket()),
         replace.getFilesList().stream().map(OutputsCodec::fromProto).toList(),
         replace.getRemovalsList().stream().map(OutputsCodec::fromProto).toList());
+  }
+
+  static OverwriteRow write(Overwrite policy) {
+    OverwriteRow.Builder row = OverwriteRow.newBuilder().setMode(policy.mode().word());
+    policy.cutoff().ifPresent(row::setCutoff);
+    policy.rerunOf().ifPresent(job -> row.setRerunOf(ValueCodec.write(job.value())));
+    return row.build();
+  }
+
+  static Overwrite read(OverwriteRow row) {
+    return new Overwrite(
+        Stream.of(Overwrite.Mode.values())
+            .filter(mode -> mode.word().equals(row.getMode()))
+            .findAny()
+            .orElseThrow(() -> ValueCodec.newer("a job's overwrite policy")),
+        row.hasCutoff() ? Optional.of(row.getCutoff()) : Optional.empty(),
+        row.hasRerunOf() ? Optional.of(ValueCodec.jobId(row.getRerunOf())) : Optional.empty());
   }
 
   private static Command.PublishFiles.File.Builder message(PublishedFile file) {

@@ -211,6 +211,7 @@ public final class ProgramCodec {
 
   public static JobOptionsRow write(JobOptions options) {
     JobOptionsRow.Builder row = JobOptionsRow.newBuilder();
+    options.overwrite().map(OutputsCodec::write).ifPresent(row::setOverwrite);
     options
         .sandbox()
         .ifPresent(sandbox ->
@@ -244,7 +245,8 @@ public final class ProgramCodec {
         row.getUnsandboxed(),
         priority,
         row.getVolunteers() ? checks : VolunteerUse.NONE,
-        sandbox(row));
+        sandbox(row),
+        row.hasOverwrite() ? Optional.of(OutputsCodec.read(row.getOverwrite())) : Optional.empty());
   }
 
   private static Optional<JobSandbox> sandbox(JobOptionsRow row) {

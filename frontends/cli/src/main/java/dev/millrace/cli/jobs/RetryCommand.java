@@ -14,6 +14,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Overwrite;
 import java.util.List;
 import java.util.Optional;
 
@@ -64,7 +65,9 @@ public final class RetryCommand implements Command {
             from.inputs().stream().map(Explanation.Input::label).toList(),
             named ? Optional.of(spec.outputBucket()) : Optional.<BucketName>empty(),
             named ? Optional.of(spec.outputKey()) : Optional.<ObjectKey>empty(),
-            spec.options(),
+            spec.options().protectsFiles()
+                ? spec.options().with(Overwrite.forRerun(from.job()))
+                : spec.options(),
             JobRequest.Reuse.FRESH,
             List.of()));
   }

@@ -21,6 +21,7 @@ record RunArguments(
   static final String DETACH = "--detach";
   static final String EACH = "--each";
   static final String PRUNE = "--prune";
+  static final String NO_CLOBBER = "--no-clobber";
   private static final String PRIORITY = "--priority";
   static final Set<String> ONCE =
       Set.of(
@@ -41,6 +42,7 @@ record RunArguments(
           DETACH,
           EACH,
           PRUNE,
+          NO_CLOBBER,
           VolunteerOptions.VOLUNTEERS);
 
   RunArguments {

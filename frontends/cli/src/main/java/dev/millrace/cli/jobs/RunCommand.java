@@ -65,6 +65,7 @@ public final class RunCommand implements Command {
             "Run the --exec command once per row of this CSV file, instead of on input files. Each value is passed in an environment variable named after its column",
             ExecutableOptions.ROWS)
         .flag("With --each, delete outputs whose inputs no longer exist", RunArguments.PRUNE)
+        .flag(NoClobber.HELP, RunArguments.NO_CLOBBER)
         .flag("Recompute the result instead of reusing an earlier one", "--fresh")
         .flag(
             "Print what the tasks write to standard error while they run, each line prefixed with its input",
@@ -237,6 +238,7 @@ public final class RunCommand implements Command {
       RunOutput.folder(running.output());
     }
     check(running, session);
+    NoClobber.check(running.options(), running.output(), running.each(), session);
     RunInputs inputs = new RunInputs(session, running.filter(), running.each());
     inputs.check(running.inputs(), running.choices(), running.archives() && !running.each());
     Optional<RowsFile> rows = running.rows().map(word -> RowsFile.read(word, session));
@@ -266,7 +268,7 @@ public final class RunCommand implements Command {
               inputs.labels(),
               sink.published().map(ObjectName::bucket),
               sink.published().map(ObjectName::key),
-              options,
+              NoClobber.apply(running.options(), options),
               running.has("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
               inputs.prefixes(),
               Optional.empty(),
@@ -293,7 +295,9 @@ public final class RunCommand implements Command {
         .output()
         .filter(word -> !word.equals("-") && !word.startsWith(ObjectName.SCHEME))
         .ifPresent(word -> inputs.refuseAsOutput(session.path(word)));
-    return RunOutput.open(running.output(), running.files() || running.each(), session);
+    return NoClobber.apply(
+        running.options(),
+        RunOutput.open(running.output(), running.files() || running.each(), session));
   }
 
   private static JobOptions withScheduling(JobOptions options, Arguments arguments) {

@@ -70,7 +70,7 @@ interface RunOutput extends AutoCloseable {
     if (SpecialFiles.isStandardOutput(target)) {
       return new Standard(session.out());
     }
-    return new Local(target, AtomicFile.create(target));
+    return new Local(target, AtomicFile.create(target), true);
   }
 
   /// Standard output.
@@ -86,11 +86,16 @@ interface RunOutput extends AutoCloseable {
   }
 
   /// A local file, which appears only when it is complete.
-  record Local(Path target, AtomicFile file) implements RunOutput {
+  ///
+  /// @param replace whether it may replace an existing file
+  record Local(Path target, AtomicFile file, boolean replace) implements RunOutput {
     @Override
     public void receive(Jobs jobs, JobId id, Session session) {
       pass(jobs, id, new WatchedOutput(target, file, session.stop(), _ -> {}));
       session.stop().check();
+      if (!replace) {
+        NoClobber.requireAbsent(target);
+      }
       file.commit(true);
     }
 

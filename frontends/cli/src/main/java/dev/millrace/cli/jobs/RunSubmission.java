@@ -141,7 +141,8 @@ final class RunSubmission {
     }
     follow(id, sink);
     boolean volunteers = request.options().volunteers().wanted();
-    if (!json && !volunteers && !request.program().startsProcesses()) {
+    boolean mayHaveNotes = request.program().startsProcesses() || request.outputKey().isPresent();
+    if (!json && !volunteers && !mayHaveNotes) {
       return begun;
     }
     JobProgress ended = jobs.progress(id);

@@ -50,6 +50,7 @@ public final class SqlCommand implements Command {
             "[FILE:]NAME=VALUE",
             "Specify how to read ambiguous values, such as dates=day-first or decimal=comma. The query tells you when this is needed",
             "--answer")
+        .flag(NoClobber.HELP, RunArguments.NO_CLOBBER)
         .flag("Recompute the result instead of reusing an earlier one", "--fresh")
         .group("Limits")
         .value("SIZE", "Memory to reserve for the query (default: 1GiB)", "--memory")
@@ -82,6 +83,7 @@ public final class SqlCommand implements Command {
   public void run(Arguments arguments, Session session) {
     Optional<String> output = arguments.value("-o").filter(name -> !name.equals("-"));
     ResultFormat format = format(arguments, output, session);
+    NoClobber.check(arguments, output, false, session);
     var query =
         new Query(
             QueryUploads.throughDeltaTables(
@@ -100,12 +102,12 @@ public final class SqlCommand implements Command {
     try (RunOutput sink =
         format == ResultFormat.TABLE
             ? new RunOutput.Standard(table)
-            : RunOutput.open(output, false, session)) {
+            : NoClobber.apply(arguments, RunOutput.open(output, false, session))) {
       JobRequest request =
           query.request(
               uploads.upload(),
               sink.published().map(name -> name.ref(Optional.empty())),
-              options,
+              NoClobber.apply(arguments, options),
               arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
       new RunSubmission(
               session, false, session.json() && output.isPresent(), false, false, Optional.empty())

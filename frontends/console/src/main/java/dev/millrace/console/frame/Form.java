@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The fields of a form or a query (`application/x-www-form-urlencoded`). A name may occur several
 /// times. All failures are INVALID_ARGUMENT.
@@ -55,6 +56,13 @@ public final class Form {
   /// change the line breaks in the values of a form.
   public List<String> decoded(String name) {
     return all(name).stream().map(Form::decode).toList();
+  }
+
+  /// All fields except the named ones, for a dialog that sends the form again.
+  public Map<String, List<String>> without(Set<String> names) {
+    Map<String, List<String>> rest = new HashMap<>(fields);
+    rest.keySet().removeAll(names);
+    return rest;
   }
 
   /// Whether a checkbox was checked.

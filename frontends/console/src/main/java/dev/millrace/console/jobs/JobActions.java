@@ -9,6 +9,7 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
+import dev.millrace.model.Overwrite;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,23 +47,28 @@ public final class JobActions {
     request.done(tooLate ? "The job had already ended." : "Cancelled the job.", job.url());
   }
 
-  /// Unlike [Jobs#again], this keeps the name of the result.
+  /// Unlike [Jobs#again], this keeps the name of the result. It replaces the earlier result, but no
+  /// file that was saved under that name since.
   private static void again(ConsoleRequest request) {
     Jobs jobs = request.jobs();
     Explanation from = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);
     JobSpec spec = from.job().spec();
     Optional<JobSpec> named =
         Optional.of(spec).filter(it -> !it.outputBucket().equals(BucketName.RESULTS));
-    var apiRequest =
-        new JobRequest(
-            spec.program(),
-            from.inputs().stream().map(Explanation.Input::ref).toList(),
-            from.inputs().stream().map(Explanation.Input::label).toList(),
-            named.map(JobSpec::outputBucket),
-            named.map(JobSpec::outputKey),
-            spec.options(),
-            JobRequest.Reuse.FRESH,
-            List.of());
-    request.done("Started the job again.", JobPages.url(jobs.submit(apiRequest).job().id()));
+    String page =
+        JobOutput.submit(
+            request,
+            Overwrite.forRerun(from.job()),
+            policy ->
+                new JobRequest(
+                    spec.program(),
+                    from.inputs().stream().map(Explanation.Input::ref).toList(),
+                    from.inputs().stream().map(Explanation.Input::label).toList(),
+                    named.map(JobSpec::outputBucket),
+                    named.map(JobSpec::outputKey),
+                    spec.options().with(policy),
+                    JobRequest.Reuse.FRESH,
+                    List.of()));
+    request.done("Started the job again.", page);
   }
 }

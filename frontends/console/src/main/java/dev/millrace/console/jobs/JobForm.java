@@ -17,6 +17,7 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut.Unit;
 import dev.millrace.model.ProgramSettings;
@@ -92,8 +93,7 @@ public final class JobForm {
           case Program.Executable command -> command.files();
           case Program.Instruction named -> jobs.instruction(named.name()).files();
         };
-    JobRequest apiRequest = request(request, program, makesFiles || form.checked("each"));
-    request.redirect(JobPages.url(jobs.submit(apiRequest).job().id()));
+    start(request, program, makesFiles || form.checked("each"));
   }
 
   /// The program that a form describes.
@@ -215,7 +215,7 @@ public final class JobForm {
         .toList();
   }
 
-  private static JobRequest request(ConsoleRequest request, Program program, boolean makesFiles) {
+  private static void start(ConsoleRequest request, Program program, boolean makesFiles) {
     Form form = request.form();
     List<Location> inputs =
         Stream.concat(form.decoded("input").stream(), form.optional("path").stream())
@@ -241,14 +241,33 @@ public final class JobForm {
     }
 
     Optional<Location> output = JobOutput.of(request, program, inputs, makesFiles);
-    return new JobRequest(
-        program,
-        files,
-        labels,
-        output.map(Location::bucket),
-        output.map(it -> new ObjectKey(it.path())),
-        JobOptions.USUAL.with(form.checked("volunteers") ? VolunteerUse.SAMPLE : VolunteerUse.NONE),
-        form.checked("fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
-        folders);
+    Optional<Overwrite> confirmed =
+        output.isPresent()
+            ? JobOutput.confirm(request, output.get(), makesFiles)
+            : Optional.of(Overwrite.ALWAYS);
+    if (confirmed.isEmpty()) {
+      return;
+    }
+    String page =
+        JobOutput.submit(
+            request,
+            confirmed.get(),
+            policy ->
+                new JobRequest(
+                    program,
+                    files,
+                    labels,
+                    output.map(Location::bucket),
+                    output.map(it -> new ObjectKey(it.path())),
+                    JobOptions.USUAL
+                        .with(form.checked("volunteers") ? VolunteerUse.SAMPLE : VolunteerUse.NONE)
+                        .with(policy),
+                    form.checked("fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
+                    folders));
+    if (form.checked("confirmed")) {
+      request.done("Started the job.", page);
+    } else {
+      request.redirect(page);
+    }
   }
 }

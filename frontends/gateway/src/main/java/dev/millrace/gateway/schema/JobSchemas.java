@@ -6,6 +6,7 @@ import dev.millrace.client.Jobs.JobRequest.Reuse;
 import dev.millrace.gateway.schema.FileSchemas.Reference;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobState;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.VolunteerUse;
@@ -32,7 +33,8 @@ public final class JobSchemas {
       @JsonProperty("needsRelease0.3") Optional<Boolean> needsRelease03,
       @JsonProperty("needsRelease0.4") Optional<Boolean> needsRelease04,
       @JsonProperty("needsRelease0.5") Optional<Boolean> needsRelease05,
-      @JsonProperty("needsRelease0.6") Optional<Boolean> needsRelease06) {}
+      @JsonProperty("needsRelease0.6") Optional<Boolean> needsRelease06,
+      @JsonProperty("needsRelease0.7") Optional<Boolean> needsRelease07) {}
 
   record Instruction(
       String instruction,
@@ -86,7 +88,10 @@ public final class JobSchemas {
       Optional<List<Selection>> localFolders,
       Optional<VolunteerUse> volunteers,
       Optional<Boolean> unsandboxed,
-      Optional<Priority> priority) {}
+      Optional<Priority> priority,
+      Optional<Overwrite.Mode> overwrite,
+      Optional<Long> cutoff,
+      Optional<String> rerunOf) {}
 
   record Options(
       Optional<SandboxLevel> sandboxLevel,
@@ -94,7 +99,10 @@ public final class JobSchemas {
       Optional<Limits> limits,
       Optional<VolunteerUse> volunteers,
       Optional<Boolean> unsandboxed,
-      Optional<Priority> priority) {}
+      Optional<Priority> priority,
+      Optional<Overwrite.Mode> overwrite,
+      Optional<Long> cutoff,
+      Optional<String> rerunOf) {}
 
   record Limits(
       Optional<Long> memoryBytes,

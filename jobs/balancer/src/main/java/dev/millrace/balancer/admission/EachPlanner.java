@@ -13,6 +13,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
@@ -201,6 +202,7 @@ public final class EachPlanner {
         .filter(set -> upToDate.contains(set.path()))
         .flatMap(set -> set.writer().provenance().stream())
         .flatMap(from -> from.notes().stream())
+        .filter(note -> !Overwrite.isNote(note))
         .findFirst()
         .map(note -> "in an earlier run, " + note);
   }

@@ -159,7 +159,7 @@ public final class JobAdmission {
         found,
         bucket,
         outputKey(request, call).orElseGet(() -> new ObjectKey(id.toString())),
-        request.options(),
+        new OutputAdmission(catalog).options(request, !(call.combine() instanceof Combine.Files)),
         request.owner());
   }
 

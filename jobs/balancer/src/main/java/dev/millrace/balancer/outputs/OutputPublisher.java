@@ -13,11 +13,13 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.OutputMark;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
@@ -28,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -50,7 +53,7 @@ public final class OutputPublisher {
   private static final int LOCKS = 64;
 
   /// What becomes of the output of one input.
-  private record Change(List<PublishedFile> files, List<ObjectRef> outdated) {}
+  private record Change(String path, List<PublishedFile> files, List<ObjectRef> outdated) {}
 
   private final Catalog catalog;
   private final IdSource ids;
@@ -109,12 +112,14 @@ public final class OutputPublisher {
   /// stored twice, also by a retry of the job, is one version.
   ///
   /// @param labels of these inputs
-  public void storeFinished(
+  /// @return a description of the first conflict with the job's overwrite policy, if there was one
+  public Optional<String> storeFinished(
       JobId job, JobSpec spec, Set<String> labels, List<PublishedFile> files) {
     synchronized (lock(spec)) {
-      changes(job, spec, labels::contains, files).stream()
+      return changes(job, spec, labels::contains, files).stream()
           .gather(Gatherers.mapConcurrent(COMMITS, change -> tryToStore(job, spec, change)))
-          .forEach(_ -> {});
+          .flatMap(Optional::stream)
+          .reduce((first, _) -> first);
     }
   }
 
@@ -175,7 +180,7 @@ public final class OutputPublisher {
                 .map(file ->
                     new PublishedFile(file.key(), file.versionId(), mark.applyTo(file.stored())))
                 .toList();
-        changes.put(group.getKey(), new Change(marked, new ArrayList<>()));
+        changes.put(group.getKey(), new Change(group.getKey(), marked, new ArrayList<>()));
       }
       input += group.getValue().versions().size();
     }
@@ -191,16 +196,45 @@ public final class OutputPublisher {
                 "file '" + Text.printable(path) + "': it is the output of no input: report this"));
   }
 
-  private boolean tryToStore(JobId job, JobSpec spec, Change change) {
+  /// Stores the output of one input, and returns a description of any overwrite conflict.
+  private Optional<String> tryToStore(JobId job, JobSpec spec, Change change) {
     try {
-      store(spec.outputBucket(), change);
-      return true;
+      return storeByPolicy(spec, change);
     } catch (MillraceException e) {
       if (e.code().kind() == ErrorCode.Kind.RETRYABLE) {
         throw e;
       }
       LOG.warn("event=output-not-stored job={} reason=\"{}\"", job, e.getMessage());
-      return false; // the next job computes it again
+      return Optional.empty(); // the next job computes it again
+    }
+  }
+
+  private Optional<String> storeByPolicy(JobSpec spec, Change change) {
+    BucketName bucket = spec.outputBucket();
+    Optional<Overwrite> policy = spec.options().overwrite();
+    if (policy.isEmpty()) {
+      store(bucket, change);
+      return Optional.empty();
+    }
+    // A job that may replace any file tries the stricter mode first, to find out whether to warn.
+    boolean enforced = policy.get().enforced();
+    try {
+      catalog.execute(
+          new IfReplaceable<>(
+              enforced ? policy.get() : policy.get().with(Overwrite.Mode.UNCHANGED),
+              new ReplaceOutputs(bucket, change.files(), removeExcess(bucket, change.outdated()))));
+      return Optional.empty();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      if (enforced) {
+        return Optional.of("not stored: " + e.getMessage());
+      }
+      store(bucket, change);
+      return Optional.of(
+          "the output '%s' replaced what was saved while the job was running"
+              .formatted(Text.printable(change.path())));
     }
   }
 

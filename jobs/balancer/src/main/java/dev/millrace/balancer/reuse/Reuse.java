@@ -20,18 +20,19 @@ import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.RecordedResult;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.ReuseResult;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
-import dev.millrace.program.RunNotes;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -64,8 +65,15 @@ public final class Reuse {
     }
     Optional<Job> job =
         execute(
-            new ReuseResult(
-                result, id, JobVersions.answer(id), asked.bucket(), asked.key(), asked.owner()));
+            IfReplaceable.of(
+                asked.options().overwrite().orElse(Overwrite.ALWAYS),
+                new ReuseResult(
+                    result,
+                    id,
+                    JobVersions.answer(id),
+                    asked.bucket(),
+                    asked.key(),
+                    asked.owner())));
     job.ifPresent(given ->
         LOG.info("event=job-reused job={} from={}", given.id(), given.reusedFrom().orElseThrow()));
     return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
@@ -74,12 +82,16 @@ public final class Reuse {
   /// Adds the notes of a job that has ended. A reused answer has those of the job that computed it.
   public JobProgress withNotes(JobProgress recorded) {
     JobInfo job = recorded.job();
-    if (!job.state().ended() || !job.spec().program().startsProcesses()) {
+    if (!job.state().ended()) {
       return recorded;
     }
-    Optional<Provenance> computed = job.reusedFrom().flatMap(this::provenance).or(job::provenance);
-    return recorded.withNotes(
-        RunNotes.all(job.spec().program(), computed.map(Provenance::notes).orElse(List.of())));
+    return JobViews.withNotes(
+        recorded,
+        () ->
+            job.reusedFrom().flatMap(this::provenance).or(job::provenance).stream()
+                .flatMap(computed -> computed.notes().stream())
+                .filter(note -> !Overwrite.isNote(note))
+                .toList());
   }
 
   private Optional<Provenance> provenance(JobId id) {
@@ -144,7 +156,7 @@ public final class Reuse {
   }
 
   /// A repeated command gives the same job, so a lost reply does no harm.
-  private Optional<Job> execute(ReuseResult command) {
+  private Optional<Job> execute(CatalogCommand<Optional<Job>> command) {
     return Retry.forOutage(ATTEMPTS, time -> Waits.pause("job", time))
         .run(e -> e.code().kind() == ErrorCode.Kind.RETRYABLE, () -> catalog.execute(command));
   }

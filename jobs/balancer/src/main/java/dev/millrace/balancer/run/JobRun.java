@@ -9,7 +9,6 @@ import dev.millrace.model.FailureKind;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
-import dev.millrace.model.Program;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolunteerWork;
@@ -582,14 +581,11 @@ public final class JobRun {
             ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
             : job;
     JobProgress progress = meter.progress(seen, revision, shown, goesOn, now, usableSlots);
-    return ended() && job.spec().program().startsProcesses()
-        ? progress.withNotes(notes())
-        : progress;
+    return ended() ? JobViews.withNotes(progress, this::notes) : progress;
   }
 
   private List<String> notes() {
     List<TaskResult> pieces = stages.getFirst().finishedResults();
-    Program program = job.spec().program();
-    return RunNotes.all(program, RunNotes.ofTasks(program, pieces, stage.finishedResults()));
+    return RunNotes.ofTasks(job.spec().program(), pieces, stage.finishedResults());
   }
 }

@@ -6,12 +6,17 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.Program;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.program.RunNotes;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// What people are told of jobs that don't run here, and why jobs ended.
 public final class JobViews {
@@ -42,6 +47,22 @@ public final class JobViews {
         outputBytes,
         Optional.empty(),
         List.of());
+  }
+
+  /// Adds the notes of a job that has ended: those from its runs, and the one about changed files
+  /// that it replaced.
+  ///
+  /// @param ofTasks supplies the notes from the runs. It is called only if the program has runs
+  public static JobProgress withNotes(JobProgress ended, Supplier<List<String>> ofTasks) {
+    Program program = ended.job().spec().program();
+    List<String> notes =
+        new ArrayList<>(
+            program.startsProcesses() ? RunNotes.all(program, ofTasks.get()) : ended.notes());
+    ended.job().provenance().stream()
+        .flatMap(from -> from.notes().stream())
+        .filter(Overwrite::isNote)
+        .forEach(notes::add);
+    return ended.withNotes(notes);
   }
 
   public static JobProgress ended(JobProgress last) {

@@ -11,6 +11,7 @@ import dev.millrace.model.Evidence;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.NodeId;
@@ -57,6 +58,10 @@ final class JobDriver implements Runnable {
 
   /// The present stage, when it is a further one.
   private Optional<Stage> stage = Optional.empty();
+
+  /// Whether the job's overwrite policy has kept it from publishing. It then fails, but keeps its
+  /// finished tasks so that a retry can publish them.
+  private boolean outputConflict;
 
   JobDriver(LiveJobs jobs, LiveJob live, Catalog catalog) {
     this.jobs = jobs;
@@ -276,12 +281,32 @@ final class JobDriver implements Runnable {
       return;
     }
     LOG.info("event=job-succeeded job={} bytes={}", id, version.sizeBytes());
+    Job succeeded = duty.job().succeeded(version.createdMillis(), version.id(), nodes);
+    Job ended = withStoredNotes(succeeded);
     jobs.change(
         live,
         (run, now) -> {
           run.answered(version.sizeBytes());
-          run.ended(duty.job().succeeded(version.createdMillis(), version.id(), nodes));
+          run.ended(ended);
         });
+  }
+
+  /// Fetches the note that the catalog adds when a job replaces a file that had changed.
+  private Job withStoredNotes(Job job) {
+    if (job.spec().options().overwrite().isEmpty() || job.spec().options().protectsFiles()) {
+      return job;
+    }
+    try {
+      return job.withNotes(
+          catalog
+              .query(new CatalogQuery.GetJob(id))
+              .provenance()
+              .map(Provenance::notes)
+              .orElse(List.of()));
+    } catch (MillraceException e) {
+      LOG.warn("event=job-notes-not-read job={} reason=\"{}\"", id, e.getMessage());
+      return job;
+    }
   }
 
   private static List<String> notes(CatalogAction.Publish duty) {
@@ -314,6 +339,14 @@ final class JobDriver implements Runnable {
   private void refused(MillraceException why) {
     if (why.code() == ErrorCode.CANCELLED) {
       adoptEnd();
+    } else if (why.code() == ErrorCode.PRECONDITION_FAILED
+        && live.job.spec().options().protectsFiles()) {
+      outputConflict = true;
+      notPublished(
+          new MillraceException(
+              why.code(),
+              "job %s: %s, then run 'millrace retry %s --failed' to store the result without computing it again"
+                  .formatted(id, why.getMessage(), id)));
     } else {
       notPublished(why);
     }
@@ -372,7 +405,8 @@ final class JobDriver implements Runnable {
     }
   }
 
-  private void storeFinishedOutputs() {
+  /// Returns a description of the first overwrite conflict, if there was one.
+  private Optional<String> storeFinishedOutputs() {
     List<TaskResult> finished = CatalogQuery.GetTasks.all(catalog::query, id).toList();
     Set<String> labels =
         finished.stream()
@@ -380,24 +414,26 @@ final class JobDriver implements Runnable {
             .flatMap(piece -> live.layout.segments(piece).stream())
             .map(Segment::label)
             .collect(Collectors.toSet());
-    jobs.outputs()
-        .storeFinished(id, live.admitted.spec(), labels, FilesAnswer.of(live.job, finished));
+    // Only the stored job has the cutoff of its overwrite policy.
+    JobSpec spec = live.admitted.spec().with(live.job.spec().options());
+    return jobs.outputs().storeFinished(id, spec, labels, FilesAnswer.of(live.job, finished));
   }
 
   private void end(CatalogAction.End duty) {
+    boolean keepTasks = duty.keepTasks() || (outputConflict && duty.state() == JobState.FAILED);
     try {
-      if (duty.keepTasks() && live.job.spec().program().settings().each()) {
-        storeFinishedOutputs();
+      String failure = duty.failure();
+      if (keepTasks && live.job.spec().program().settings().each()) {
+        Optional<String> conflict = storeFinishedOutputs();
+        failure +=
+            outputConflict
+                ? "; the outputs of any other inputs were stored"
+                : conflict.map(text -> "; " + text).orElse("");
       }
       Job ended =
           catalog.execute(
               new CatalogCommand.EndJob(
-                  id,
-                  duty.state(),
-                  duty.failure(),
-                  duty.failures(),
-                  duty.keepTasks(),
-                  jobs.unsaved(live)));
+                  id, duty.state(), failure, duty.failures(), keepTasks, jobs.unsaved(live)));
       LOG.info(
           "event=job-ended job={} state={} reason=\"{}\"",
           ended.id(),

@@ -33,6 +33,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Priority;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.records.FileIndex;
@@ -164,6 +165,7 @@ public final class AnalysisRecords {
                 Optional.of(request.path()),
                 JobOptions.USUAL
                     .with(priority)
+                    .withOverwrite(overwrite(request))
                     .with(request.volunteers().orElse(VolunteerUse.NONE))));
     var started =
         new StoredAnalysis(
@@ -188,6 +190,17 @@ public final class AnalysisRecords {
       deleteResult(caller, started, current);
     }
     return view(started).orElseGet(() -> view(started, State.WAITING, Optional.empty()));
+  }
+
+  /// An analysis keeps files that are saved while it runs, except those of the analysis that it
+  /// replaces, which may still be running.
+  private Optional<Overwrite> overwrite(AnalysisOperations.Start request) {
+    if (!records.inForce(FeatureFormat.RELEASE_07)) {
+      return Optional.empty();
+    }
+    Optional<JobId> earlier =
+        records.get(KIND, request.bucket() + "/" + request.path()).map(row -> row.value().job());
+    return Optional.of(new Overwrite(Overwrite.Mode.UNCHANGED, Optional.empty(), earlier));
   }
 
   /// A new analysis of a recording answers the earlier ones that came to no judgement, wherever

@@ -19,6 +19,7 @@ import dev.millrace.model.JobState;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.StoredVersion;
@@ -170,9 +171,14 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     var _ = parts.guard().jobs(owner, id).submit(request(files));
   }
 
-  /// The options of the rule's jobs, which are never trusted.
+  /// The options of the rule's jobs, which are never trusted and never replace a person's file.
   JobOptions options() {
-    return pattern.options().withSandbox(Optional.of(JobSandbox.STRICTEST));
+    return pattern
+        .options()
+        .withSandbox(Optional.of(JobSandbox.STRICTEST))
+        .withOverwrite(
+            Optional.of(Overwrite.of(Overwrite.Mode.GENERATED))
+                .filter(_ -> parts.records().inForce(FeatureFormat.RELEASE_07)));
   }
 
   private JobRequest request(List<TrackedFile> files) {

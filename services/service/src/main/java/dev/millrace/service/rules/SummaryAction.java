@@ -15,6 +15,7 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.records.DeltaTables;
@@ -200,6 +201,14 @@ record SummaryAction(EachAction each) implements RuleAction {
       job = progress.job();
     }
     if (job.state() != JobState.SUCCEEDED) {
+      ObjectRef output = ObjectRef.current(job.spec().outputBucket(), job.spec().outputKey());
+      long cutoff =
+          job.spec().options().overwrite().flatMap(Overwrite::cutoff).orElse(Long.MAX_VALUE);
+      if (each.parts().versions().find(output).filter(it -> it.sequence() > cutoff).isPresent()) {
+        // The next attempt finds out whether the new file is a summary or a person's file.
+        throw new MillraceException(
+            ErrorCode.UNAVAILABLE, "rule: its summary has changed: try again");
+      }
       throw invalid(job.failure().orElse("its job was cancelled: retry the rule"));
     }
   }

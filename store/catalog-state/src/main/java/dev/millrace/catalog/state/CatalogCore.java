@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.wire.FeatureFormat;
@@ -152,6 +153,7 @@ public final class CatalogCore {
   private static boolean restores(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.WithRecords<?> with -> restores(with.command());
+      case IfReplaceable<?> guarded -> restores(guarded.command());
       case CatalogCommand.IfCurrent<?> condition -> restores(condition.command());
       case ObjectCommand.Put put -> put.restores();
       case CatalogCommand.CopyVersion copy ->

@@ -21,6 +21,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.wire.FeatureFormat;
@@ -92,6 +93,7 @@ final class Decider {
         yield decide(with.command());
       }
       case CatalogCommand.IfCurrent<?> condition -> ifCurrent(condition);
+      case IfReplaceable<?> guarded -> ifReplaceable(guarded);
       case CatalogCommand.SetLease set -> LeaseRows.decide(rows.view(), set.lease(), records);
       case CatalogCommand.SetRegistry set -> RegistryRow.decide(rows.view(), set, records);
       case CatalogCommand.AcceptJob accept -> jobs().accept(accept);
@@ -107,7 +109,7 @@ final class Decider {
       case CatalogCommand.RedactJob redact -> jobs().redact(redact);
       case CatalogCommand.RestoreJob restore -> jobs().restore(restore.job());
       case CatalogCommand.RetryJob retry -> jobs().retry(retry);
-      case CatalogCommand.ReuseResult reuse -> jobs().reuse(reuse);
+      case CatalogCommand.ReuseResult reuse -> jobs().reuse(reuse, Optional.empty());
       case CatalogCommand.IndexJobs _ -> {
         records.add(new CatalogRecord.JobsIndexed());
         yield Done.DONE;
@@ -128,6 +130,18 @@ final class Decider {
     Bucket bucket = rows.requireBucket(condition.bucket());
     condition.require(rows.current(bucket.id(), condition.key().utf8()).map(ListingRow::id));
     return decide(condition.command());
+  }
+
+  private Object ifReplaceable(IfReplaceable<?> guarded) {
+    int first = records.size();
+    // A job that reuses a result records the policy, so that a rerun of it can apply the same one.
+    Object result =
+        guarded.command() instanceof CatalogCommand.ReuseResult reuse
+            ? jobs().reuse(reuse, Optional.of(guarded.policy()))
+            : decide(guarded.command());
+    var _ =
+        new OverwriteCheck(rows).apply(guarded.policy(), records.subList(first, records.size()));
+    return result;
   }
 
   Bucket createBucket(BucketName name, StoragePolicy policy, BucketSettings settings) {

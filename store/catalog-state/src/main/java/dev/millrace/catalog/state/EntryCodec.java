@@ -11,6 +11,7 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.CommandCodec;
@@ -63,6 +64,8 @@ public final class EntryCodec {
           commit.stored().details().equals(ObjectDetails.NONE)
               ? FeatureFormat.IDS
               : FeatureFormat.RECORDS;
+      case CatalogCommand.AcceptJob accept when accept.spec().options().protectsFiles() ->
+          FeatureFormat.RELEASE_07;
       case CatalogCommand.AcceptJob accept
           when accept.spec().program().settings().needsRelease06() ->
           FeatureFormat.RELEASE_06;
@@ -93,10 +96,14 @@ public final class EntryCodec {
           CatalogCommand.RedactJob _,
           CatalogCommand.ReplaceOutputs _ ->
           FeatureFormat.INDEXES;
-      case CatalogCommand.RestoreJob _ -> FeatureFormat.RELEASE_05;
+      case CatalogCommand.RestoreJob restore ->
+          restore.job().spec().options().overwrite().isPresent()
+              ? FeatureFormat.RELEASE_07
+              : FeatureFormat.RELEASE_05;
       case CatalogCommand.RequireFormat(int format) -> Math.max(FeatureFormat.MOVES, format);
       case CatalogCommand.WithRecords<?> with ->
           Math.max(FeatureFormat.RECORDS, formatOf(with.command()));
+      case IfReplaceable<?> _ -> FeatureFormat.RELEASE_07;
       case CatalogCommand.IfCurrent<?> condition ->
           Math.max(FeatureFormat.RECORDS, formatOf(condition.command()));
       case CatalogCommand.Fenced<?> fenced ->

@@ -14,6 +14,7 @@ import dev.millrace.model.Missing;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.RecordedResult;
 import dev.millrace.model.Sha256;
@@ -49,7 +50,7 @@ final class JobDecider {
   private final boolean keepNotes;
   private final boolean keepMarks;
   private final boolean keepSandbox;
-
+  private final boolean keepOverwrite;
   private final boolean keepUsage;
 
   /// @param format of the log entry
@@ -62,6 +63,7 @@ final class JobDecider {
     this.keepNotes = format >= FeatureFormat.INDEXES;
     this.keepMarks = format >= FeatureFormat.RELEASE_05;
     this.keepSandbox = format >= FeatureFormat.RELEASE_06;
+    this.keepOverwrite = format >= FeatureFormat.RELEASE_07;
     this.keepUsage = format >= FeatureFormat.RELEASE_06;
     this.versions = versions;
     this.rows = rows;
@@ -76,11 +78,7 @@ final class JobDecider {
     }
     rows.requireBucket(accept.spec().outputBucket());
     boolean takesOver = accept.takeOver().filter(this::canTake).isPresent();
-    // Masters of release 0.5 drop the sandbox, and all replicas must store the same row.
-    JobSpec spec =
-        keepSandbox
-            ? accept.spec()
-            : accept.spec().with(accept.spec().options().withSandbox(Optional.empty()));
+    JobSpec spec = accept.spec().with(toStore(accept.spec().options()));
     Job job =
         Job.accepted(
             accept.id(),
@@ -114,6 +112,31 @@ final class JobDecider {
               job.id(), keepMarks ? sources : SourceRecords.beforeFormat11(sources)));
     }
     return job;
+  }
+
+  /// The options as the job's row stores them. Older masters drop the fields that they don't know,
+  /// and all replicas must store the same row.
+  private JobOptions toStore(JobOptions options) {
+    return options
+        .withSandbox(options.sandbox().filter(_ -> keepSandbox))
+        .withOverwrite(
+            options
+                .overwrite()
+                .filter(_ -> keepOverwrite)
+                .map(policy -> policy.orCutoff(rows.last(Rows.Counter.SEQUENCE))));
+  }
+
+  /// Applies the job's overwrite policy to the records from index `first` on, and returns the notes
+  /// to store with the job.
+  private List<String> checkOverwrites(Job job, int first, List<String> notes) {
+    List<String> all = new ArrayList<>(keepNotes ? notes : List.of());
+    job.spec()
+        .options()
+        .overwrite()
+        .flatMap(policy ->
+            new OverwriteCheck(rows).apply(policy, records.subList(first, records.size())))
+        .ifPresent(all::add);
+    return all;
   }
 
   /// Whether the answer is there: then its chunks are too.
@@ -187,16 +210,18 @@ final class JobDecider {
     }
     requireGoingOn(job);
     keep(job, publish.history());
+    int first = records.size();
     StoredVersion version =
         versions.addVersion(
             bucket, job.spec().outputKey(), publish.versionId(), timeMillis, publish.stored());
+    List<String> notes = checkOverwrites(job, first, publish.notes());
     // The answer names its chunks first, so that those which tasks wrote never count zero.
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(
         new CatalogRecord.JobSet(
             published(job)
                 .with(publish.volunteers())
-                .withNotes(keepNotes ? publish.notes() : List.of())
+                .withNotes(notes)
                 .succeeded(timeMillis, publish.versionId(), publish.nodes())));
     record(job, publish.nodes(), new RecordedResult.One(ObjectRef.of(version)));
     publish.parts().ifPresent(parts -> records.add(new CatalogRecord.PartsKept(job.id(), parts)));
@@ -222,7 +247,7 @@ final class JobDecider {
   }
 
   /// A job whose answer is there already. Reads neither the inputs nor the job that computed it.
-  Optional<Job> reuse(CatalogCommand.ReuseResult reuse) {
+  Optional<Job> reuse(CatalogCommand.ReuseResult reuse, Optional<Overwrite> policy) {
     Optional<Job> there = rows.job(reuse.id());
     if (there.isPresent()) {
       return there;
@@ -244,7 +269,7 @@ final class JobDecider {
                     List.of(),
                     reuse.bucket(),
                     reuse.key(),
-                    JobOptions.USUAL,
+                    toStore(JobOptions.USUAL.withOverwrite(policy)),
                     Optional.empty())
                 .ownedBy(reuse.owner()),
             timeMillis,
@@ -336,13 +361,15 @@ final class JobDecider {
     }
     requireGoingOn(job);
     keep(job, publish.history());
+    int first = records.size();
     replaceOutputs(bucket, publish.files(), publish.removals());
+    List<String> notes = checkOverwrites(job, first, publish.notes());
     records.add(new CatalogRecord.JobReleased(job.id()));
     long sizeBytes = publish.files().stream().mapToLong(file -> file.stored().sizeBytes()).sum();
     Job succeeded =
         published(job)
             .with(publish.volunteers())
-            .withNotes(keepNotes ? publish.notes() : List.of())
+            .withNotes(notes)
             .succeeded(
                 timeMillis, new JobFiles(publish.files().size(), sizeBytes), publish.nodes());
     records.add(new CatalogRecord.JobSet(succeeded));

@@ -15,6 +15,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -45,6 +46,7 @@ record ShortResult(long number, long millis) {
     return switch (command) {
       case CatalogCommand.Fenced<?> fenced -> of(fenced.command(), rows);
       case CatalogCommand.WithRecords<?> with -> of(with.command(), rows);
+      case IfReplaceable<?> guarded -> of(guarded.command(), rows);
       case CatalogCommand.IfCurrent<?> condition -> of(condition.command(), rows);
       case CatalogCommand.CreateBucket create ->
           new Bucket(

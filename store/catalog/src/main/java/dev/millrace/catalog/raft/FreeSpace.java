@@ -8,6 +8,7 @@ import dev.millrace.base.ReserveFile;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.RecordChange;
 import java.io.IOException;
@@ -253,6 +254,7 @@ final class FreeSpace {
       case CatalogCommand.EndJob c -> true;
       case CatalogCommand.SetLease c -> true;
       case CatalogCommand.Fenced<?> c -> freeing(c.command());
+      case IfReplaceable<?> c -> freeing(c.command());
       case CatalogCommand.IfCurrent<?> c -> freeing(c.command());
       case CatalogCommand.ChangeRecords c -> small(c.changes());
       case CatalogCommand.WithRecords<?> c -> small(c.changes()) && freeing(c.command());

@@ -1,0 +1,146 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Which existing files a job may replace or delete when it publishes its outputs. The catalog
+/// enforces this in the command that publishes them. See decision 236.
+///
+/// Only the current version of a key counts. A name whose file was deleted or moved away is free.
+///
+/// @param cutoff a position in the catalog's order of commits. A file that was saved, restored or
+///   moved to its name after this position counts as changed. If it is absent, the catalog uses the
+///   position at which it accepts the job
+/// @param rerunOf the job that this job repeats. The outputs of that job and of its other reruns
+///   count as unchanged
+public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunOf) {
+  /// The default for the command line and the API.
+  public static final Overwrite ALWAYS = of(Mode.ALWAYS);
+
+  private static final String NOTE = "replaced what was saved while the job was running: ";
+  private static final int NAMED_FILES = 3;
+
+  /// The files that may be replaced.
+  public enum Mode {
+    /// Any file. The job gets a note if it replaces one that has changed.
+    ALWAYS,
+    /// Files that haven't changed.
+    UNCHANGED,
+    /// Files that a job produced and that haven't changed. Rules use this mode.
+    GENERATED,
+    /// No file.
+    NEVER;
+
+    /// The mode's name in the HTTP API.
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Overwrite {
+    if (cutoff.orElse(0L) < 0) {
+      throw MillraceException.invalid("cutoff: it is negative: leave it out, or use 0 or more");
+    }
+  }
+
+  /// A policy whose cutoff is the moment at which the job is accepted.
+  public static Overwrite of(Mode mode) {
+    return new Overwrite(mode, Optional.empty(), Optional.empty());
+  }
+
+  /// Whether a conflict stops the job from publishing. Such a policy needs feature format 13.
+  public boolean enforced() {
+    return mode != Mode.ALWAYS;
+  }
+
+  /// Returns a copy with another mode.
+  public Overwrite with(Mode other) {
+    return new Overwrite(other, cutoff, rerunOf);
+  }
+
+  /// Returns a copy with this cutoff, unless the policy already has one.
+  public Overwrite orCutoff(long sequence) {
+    return new Overwrite(mode, cutoff.or(() -> Optional.of(sequence)), rerunOf);
+  }
+
+  /// The policy for repeating a job. The rerun may replace that job's outputs and the files that
+  /// the job itself could have replaced, but nothing that was saved since.
+  public static Overwrite forRerun(JobInfo job) {
+    Overwrite earlier = job.spec().options().overwrite().orElse(ALWAYS);
+    return new Overwrite(
+            earlier.enforced() ? earlier.mode : Mode.UNCHANGED,
+            earlier.cutoff,
+            earlier.rerunOf.or(() -> Optional.of(job.id())))
+        .orCutoff(0);
+  }
+
+  /// Whether replacing this file is a conflict. In the mode [Mode#ALWAYS], a conflict only leads to
+  /// a note.
+  ///
+  /// @param current the current version of an output's key
+  /// @param policies looks up the policy of another job
+  public boolean conflictsWith(
+      StoredVersion current, Function<JobId, Optional<Overwrite>> policies) {
+    Optional<JobId> producer = current.stored().producer();
+    boolean changed = current.sequence() > cutoff.orElse(Long.MAX_VALUE);
+    boolean conflict =
+        switch (mode) {
+          case ALWAYS, UNCHANGED -> changed;
+          case GENERATED -> changed || producer.isEmpty();
+          case NEVER -> true;
+        };
+    boolean earlierRun =
+        rerunOf.isPresent()
+            && (rerunOf.equals(producer)
+                || rerunOf.equals(producer.flatMap(policies).flatMap(Overwrite::rerunOf)));
+    return conflict && !earlierRun;
+  }
+
+  /// The PRECONDITION_FAILED error for these conflicting files.
+  public MillraceException refusal(List<StoredVersion> files) {
+    boolean one = files.size() == 1;
+    boolean changed = cutoff.orElse(0L) > 0 && files.getFirst().sequence() > cutoff.orElseThrow();
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED,
+        "%s %s: %s, and the job may not replace %s: move or rename %s"
+            .formatted(
+                one ? "output" : "outputs",
+                names(files),
+                changed
+                    ? "someone saved " + (one ? "this file" : "these files") + " in the meantime"
+                    : one ? "a file with this name exists" : "files with these names exist",
+                one ? "it" : "them",
+                one ? "that file" : "those files"));
+  }
+
+  /// The note for a job that has replaced these files although they had changed.
+  public static String note(List<StoredVersion> files) {
+    return NOTE
+        + names(files)
+        + (files.stream().anyMatch(StoredVersion::nullVersion)
+            ? ""
+            : " (still available as earlier versions)")
+        + "; use --no-clobber to keep existing files";
+  }
+
+  /// Whether one of a job's notes came from [#note]. Such a note describes where the result was
+  /// stored, so it doesn't apply to later jobs that reuse the result.
+  public static boolean isNote(String note) {
+    return note.startsWith(NOTE);
+  }
+
+  private static String names(List<StoredVersion> files) {
+    List<String> first =
+        files.stream()
+            .limit(NAMED_FILES)
+            .map(file -> "'" + Text.printable(file.bucket() + "/" + file.key()) + "'")
+            .toList();
+    int more = files.size() - first.size();
+    return String.join(", ", first) + (more > 0 ? " and " + more + " more" : "");
+  }
+}

@@ -1,0 +1,27 @@
+package dev.millrace.model.catalog;
+
+import dev.millrace.base.Check;
+import dev.millrace.model.Overwrite;
+
+/// Executes a command only if the policy allows it to replace or delete every file that it would
+/// replace or delete. Otherwise it fails with PRECONDITION_FAILED and changes nothing. It can't
+/// contain a move. Available from format 13 on.
+///
+/// [CatalogCommand.PublishJob] and [CatalogCommand.PublishFiles] don't need this wrapper, because
+/// they apply the policy of their job.
+public record IfReplaceable<R>(Overwrite policy, CatalogCommand<R> command)
+    implements CatalogCommand<R> {
+  public IfReplaceable {
+    Check.that(
+        !(command instanceof Fenced
+            || command instanceof WithRecords
+            || command instanceof ObjectCommand.Move),
+        "overwrite policy around %s",
+        command.getClass());
+  }
+
+  /// Wraps a command if the policy is enforced, and otherwise returns the command itself.
+  public static <R> CatalogCommand<R> of(Overwrite policy, CatalogCommand<R> command) {
+    return policy.enforced() ? new IfReplaceable<>(policy, command) : command;
+  }
+}

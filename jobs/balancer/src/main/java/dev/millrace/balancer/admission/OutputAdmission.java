@@ -1,0 +1,47 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.Failures;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import java.util.List;
+import java.util.Optional;
+
+/// Chooses the [Overwrite] policy of a new job. Thread-safe.
+record OutputAdmission(Catalog catalog) {
+  /// Returns the request's options with the policy to record. Only a job that writes to a user's
+  /// bucket has one.
+  ///
+  /// A job whose single output is already protected is refused here, to save the computation. The
+  /// binding check takes place when the job publishes.
+  JobOptions options(JobRequest request, boolean singleOutput) {
+    if (request.outputBucket().filter(bucket -> !bucket.system()).isEmpty()) {
+      return request.options().withOverwrite(Optional.empty());
+    }
+    Overwrite policy =
+        request.options().overwrite().filter(Overwrite::enforced).orElse(Overwrite.ALWAYS);
+    if (policy.enforced() && singleOutput) {
+      var output =
+          ObjectRef.current(
+              request.outputBucket().orElseThrow(), request.outputKey().orElseThrow());
+      if (find(new CatalogQuery.GetVersion(output)).orElse(null) instanceof StoredVersion file
+          && policy.conflictsWith(file, this::policyOf)) {
+        throw policy.refusal(List.of(file));
+      }
+    }
+    return request.options().with(policy);
+  }
+
+  private Optional<Overwrite> policyOf(JobId job) {
+    return find(new CatalogQuery.GetJob(job)).flatMap(found -> found.spec().options().overwrite());
+  }
+
+  private <R> Optional<R> find(CatalogQuery<R> query) {
+    return Failures.emptyOn(Failures.USER_ERRORS, () -> catalog.query(query));
+  }
+}
