@@ -16,6 +16,7 @@ import java.nio.file.Path;
 /// The calls of the C library that the sandbox needs and the JDK lacks. Thread-safe.
 final class Libc {
   static final int SIGTERM = 15;
+  static final int SIGKILL = 9;
   static final int SIGCONT = 18;
   static final int SIGSTOP = 19;
 

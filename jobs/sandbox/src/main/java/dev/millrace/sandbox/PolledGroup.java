@@ -236,6 +236,10 @@ final class PolledGroup implements ControlGroup {
     }
     var _ = members();
     known.values().forEach(ProcessHandle::destroyForcibly);
+    if (onDisk.isPresent() && root.isAlive()) {
+      // With hidepid, /proc hides a program that isn't dumpable. Its launcher still lists it.
+      ProcessTree.children(root.pid()).forEach(child -> Libc.signal(child, Libc.SIGKILL));
+    }
     cgroup.killAll();
   }
 

@@ -1,7 +1,11 @@
 package dev.millrace.sandbox;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.Clock;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,7 +17,8 @@ final class ChildMain {
   /// `report FOLDER` prints the report and the output of a program. `hold FOLDER` starts a program
   /// whose children have their own sessions, prints the ids of all its processes, and waits. `pause
   /// FOLDER` does the same, but pauses the program before it waits. `restricted FOLDER ABI
-  /// COMMAND…` prints the output of a command under Landlock.
+  /// COMMAND…` prints the output of a command under Landlock. `killed FOLDER COMMAND…` kills such a
+  /// command after its first line.
   public static void main(String[] arguments) throws IOException {
     if (arguments[0].equals("restricted")) {
       try (var restricted =
@@ -30,11 +35,27 @@ final class ChildMain {
       }
       return;
     }
+    if (arguments[0].equals("killed")) {
+      kill(Path.of(arguments[1]), List.of(arguments).subList(2, arguments.length));
+      return;
+    }
     BubblewrapSandbox sandbox = Sandboxes.of(Path.of(arguments[1]), Clock.system());
     if (arguments[0].equals("report")) {
       report(sandbox);
     } else {
       hold(sandbox, arguments[0].equals("pause"));
+    }
+  }
+
+  private static void kill(Path folder, List<String> command) throws IOException {
+    Facts facts = Facts.container(Integer.MAX_VALUE);
+    try (var sandbox = Sandboxes.of(folder, Clock.system(), facts, Facts.UNCHANGED);
+        RunningProgram running = sandbox.start(Runs.request(command, Runs.LIMITS))) {
+      var lines = new BufferedReader(new InputStreamReader(running.stdout(), UTF_8));
+      System.out.println(lines.readLine());
+      running.kill();
+      running.stderr().transferTo(System.out); // The pipe closes only when the program is gone.
+      System.out.println("ended with " + running.await());
     }
   }
 

@@ -62,6 +62,31 @@ final class LandlockTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("needs:root")
+  void theLimitsHoldWhenProcHidesProcesses() throws Exception {
+    Files.setPosixFilePermissions(owned(temp), PosixFilePermissions.fromString("rwxr-xr-x"));
+    String mount =
+        "mount -t proc -o hidepid=2 proc /proc && exec setpriv --reuid=%1$d --regid=%1$d --clear-groups \"$@\""
+            .formatted(USER);
+    String hide =
+        "import ctypes, time; ctypes.CDLL(None).prctl(4, 0); print('hidden', flush=True); time.sleep(1000)";
+    Process node =
+        new ChildJvm(temp)
+            .start(
+                List.of("unshare", "--mount", "--propagation", "private", "sh", "-c", mount, "sh"),
+                ChildMain.class,
+                "killed",
+                temp + "/sandbox",
+                "/usr/bin/python3",
+                "-c",
+                hide);
+
+    assertThat(Runs.text(node.getInputStream())).startsWith("hidden\nended");
+    assertThat(node.waitFor()).isZero();
+  }
+
+  @Test
   void swappingAFolderForAPipeDoesNotEvadeTheTimeLimit() {
     String swap =
         "import ctypes, os\nos.mkdir('a'); os.mkfifo('b'); libc = ctypes.CDLL(None)\nwhile True: libc.renameat2(-100, b'a', -100, b'b', 2)";

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
 
 /// A Landlock ruleset that forbids everything its ABI version knows about, except what is allowed
 /// explicitly. See landlock(7) and `linux/landlock.h`.
@@ -18,6 +20,7 @@ final class Landlock implements AutoCloseable {
   private static final int RESTRICT_SELF = 446;
   private static final int GET_VERSION = 1;
   private static final int PATH_BENEATH = 1;
+  private static final int SCOPES_ABI = 6;
   private static final int O_PATH = 010000000;
 
   private static final long EXECUTE = 1;
@@ -39,25 +42,49 @@ final class Landlock implements AutoCloseable {
   private final List<Integer> descriptors = new ArrayList<>();
 
   Landlock(int abi) throws IOException {
-    handled = ALL_OF_ABI_1 | (abi >= 2 ? REFER : 0) | (abi >= 3 ? TRUNCATE : 0);
+    handled = handled(abi);
+    ruleset = Native.check("landlock_create_ruleset", create(abi));
+    descriptors.add(ruleset);
+  }
+
+  private static long handled(int abi) {
+    return ALL_OF_ABI_1 | (abi >= 2 ? REFER : 0) | (abi >= 3 ? TRUNCATE : 0);
+  }
+
+  private static int create(int abi) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attributes =
           arena.allocateFrom(
               JAVA_LONG,
-              handled,
+              handled(abi),
               abi >= 4 ? TCP_BIND_AND_CONNECT : 0,
-              abi >= 6 ? ABSTRACT_SOCKETS_AND_SIGNALS : 0);
-      ruleset =
-          Native.check(
-              "landlock_create_ruleset",
-              Native.call("syscall", CREATE_RULESET, attributes.address(), attributes.byteSize()));
+              abi >= SCOPES_ABI ? ABSTRACT_SOCKETS_AND_SIGNALS : 0);
+      return Native.call("syscall", CREATE_RULESET, attributes.address(), attributes.byteSize());
     }
-    descriptors.add(ruleset);
   }
 
-  /// The kernel's ABI version, or 0 if Landlock is missing or disabled.
+  /// The newest ABI version that works on this kernel, or 0 if Landlock is missing or disabled.
   static int abi() {
-    return Math.max(0, Native.call("syscall", CREATE_RULESET, 0, 0, GET_VERSION));
+    return usableAbi(
+        Native.call("syscall", CREATE_RULESET, 0, 0, GET_VERSION),
+        Landlock::create,
+        ruleset -> Native.call("close", ruleset));
+  }
+
+  /// Some kernels of RHEL 9 report version 6, but reject its signal scope. With version 5, the
+  /// seccomp filter refuses signals instead. Other failures, such as a lack of memory, don't lower
+  /// the version.
+  ///
+  /// @param create returns the descriptor of a ruleset for an ABI version, or the negated `errno`
+  static int usableAbi(int reported, IntUnaryOperator create, IntConsumer close) {
+    if (reported < SCOPES_ABI) {
+      return Math.max(0, reported);
+    }
+    int ruleset = create.applyAsInt(reported);
+    if (ruleset >= 0) {
+      close.accept(ruleset);
+    }
+    return ruleset == -Native.EINVAL || ruleset == -Native.E2BIG ? SCOPES_ABI - 1 : reported;
   }
 
   void allow(Launch launch) throws IOException {

@@ -1,6 +1,7 @@
 package dev.millrace.sandbox.launcher;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -11,6 +12,8 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +47,9 @@ public final class LauncherMain {
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Native.call("setsid"); // Ctrl-C is meant for the node alone.
-    Native.check("prctl", Native.call("prctl", PR_SET_DUMPABLE, 0));
+    if (!procHidesProcesses()) {
+      Native.check("prctl", Native.call("prctl", PR_SET_DUMPABLE, 0));
+    }
     Native.check("prctl", Native.call("prctl", PR_SET_CHILD_SUBREAPER, 1));
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("sweep").unstarted(LauncherMain::killAll));
@@ -59,6 +64,14 @@ public final class LauncherMain {
     } finally {
       killAll(); // The hook needs a new thread, which the machine may refuse.
     }
+  }
+
+  /// With the mount option `hidepid`, the node can't see a launcher that isn't dumpable, and so
+  /// can't measure its descendants. Landlock then protects the launcher's memory alone, as it does
+  /// the node's.
+  private static boolean procHidesProcesses() throws IOException {
+    return Files.readAllLines(Path.of("/proc/self/mounts"), ISO_8859_1).stream()
+        .anyMatch(mount -> mount.contains(" /proc proc ") && mount.contains("hidepid="));
   }
 
   /// A failure is reported to the node, and ends the launcher.

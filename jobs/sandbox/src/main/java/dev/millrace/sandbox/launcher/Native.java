@@ -16,7 +16,9 @@ import java.util.Arrays;
 final class Native {
   static final int ENOENT = 2;
   static final int EINTR = 4;
+  static final int E2BIG = 7;
   static final int EACCES = 13;
+  static final int EINVAL = 22;
   static final int O_CLOEXEC = 02000000;
 
   private static final int MAX_ARGUMENTS = 6;
