@@ -64,6 +64,9 @@ final class OwnEquipment implements Supplier<Equipment> {
           report.properties().forEach(property -> holds.put(property.name(), property.holds()));
           holds.put(Equipment.COMPLETE, false);
           holds.put(Equipment.entryOf(report.level()), report.complete());
+          if (!report.level().hasNamespaces()) {
+            holds.put(Equipment.RELOCATION, true);
+          }
         });
     return new Equipment(cores, memoryBytes, programs, holds);
   }

@@ -19,7 +19,7 @@ public enum SandboxLevel {
     return compareTo(other) >= 0;
   }
 
-  /// Whether programs have fixed paths, such as `/program`, and can use environments.
+  /// Whether programs have fixed paths, such as `/program` and `/env`.
   public boolean hasNamespaces() {
     return isAtLeast(WATCHED);
   }

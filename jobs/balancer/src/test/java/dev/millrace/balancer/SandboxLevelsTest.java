@@ -23,14 +23,20 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.SandboxPolicy;
+import dev.millrace.model.Sha256;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.task.JobProgram;
+import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.SandboxSettings;
 import dev.millrace.sandbox.SandboxRequest;
+import dev.millrace.testkit.TestValues;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -136,12 +142,33 @@ final class SandboxLevelsTest {
   }
 
   @Test
-  void anEnvironmentNeedsNamespaces() {
-    jobs = workers.alone(RESTRICTED);
+  void anEnvironmentWithoutNamespacesGoesOnlyToWorkersThatRelocateIt() {
+    var _ = workers.join(1, RESTRICTED).report(); // It reports what release 0.6 does.
     Program program =
         command("cat").with(ProgramSettings.NONE.withEnvironmentArchive(Optional.of(input)));
-    assertThatThrownBy(() -> run(program, true))
-        .hasMessageContainingAll("environment", "run 'millrace doctor'");
+    var request =
+        new JobRequest(
+            program,
+            List.of(input),
+            List.of("in"),
+            Optional.of(JobFixture.BUCKET),
+            Optional.of(JobFixture.OUT));
+    JobInfo job = jobs.submit(request.withSandbox(Optional.of(new JobSandbox(NONE, true)))).job();
+    assertThat(job.sandboxLevel()).contains(RESTRICTED);
+
+    JobOptions options = job.spec().options();
+    var task = new JobProgram(job.id(), program, Sha256.of(new byte[0]), options, 1);
+    var plain = new JobProgram(job.id(), command("cat"), Sha256.of(new byte[0]), options, 1);
+    String restricted = Equipment.entryOf(RESTRICTED);
+    assertThat(offer(Map.of(restricted, true)).canRun(plain)).isTrue();
+    assertThat(offer(Map.of(restricted, true)).canRun(task)).isFalse();
+    assertThat(offer(Map.of(restricted, true, Equipment.RELOCATION, true)).canRun(task)).isTrue();
+    assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
+  }
+
+  private static WorkerOffer offer(Map<String, Boolean> sandbox) {
+    var node = MixedWorkers.node(1);
+    return TestValues.workerOffer(node, node, 1, 1, new Equipment(1, 0, Map.of(), sandbox), 1);
   }
 
   @Test

@@ -62,7 +62,7 @@ public final class RunNotes {
 
   private RunNotes() {}
 
-  /// Gives the notes of a query to its job.
+  /// Gives the notes of a query or a run to its job.
   public static void report(List<String> notes, TaskContext context) {
     List<String> all =
         notes.stream().map(note -> Text.printable(note, NOTE_CHARS)).distinct().toList();
@@ -141,6 +141,7 @@ public final class RunNotes {
       return program.isQuery() ? reported(pieces) : List.of();
     }
     List<String> notes = kinds(command, pieces);
+    notes.addAll(reported(pieces));
     runs(command, pieces).ifPresent(notes::add);
     if (sum(pieces, ESCAPED_QUOTES) > 0) {
       notes.add(

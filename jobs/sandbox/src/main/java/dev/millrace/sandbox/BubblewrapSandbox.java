@@ -305,11 +305,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   @Override
   public Path newEnvironmentFolder() {
-    if (!complete().level().hasNamespaces()) {
-      throw new MillraceException(
-          ErrorCode.SANDBOX_INCOMPLETE,
-          "--environment: it needs bubblewrap, which this machine can't use: run 'millrace doctor' to see why and how to fix it");
-    }
+    var _ = complete();
     return resources().newEnvironmentFolder();
   }
 

@@ -8,14 +8,22 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// An unpacked environment, which a program sees at [#INSIDE]. The sandbox does not look into it.
+/// An unpacked environment, which a program sees at [#INSIDE], or at `host` if there are no
+/// namespaces. The sandbox does not look into it.
 ///
 /// @param host made by [Sandbox#newEnvironmentFolder]
-/// @param prefixes further paths at which the program finds it. Its scripts and libraries contain
-///   the path at which it was made
-/// @param writable true only for the run that unpacks it
+/// @param prefixes the paths at which it was created. With namespaces, the program finds it there
+///   too
+public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
+  /// What a program may do with the folder. Only the runs that set it up can change it.
+  public enum Access {
+    READ,
+    WRITE,
+    /// Like [#WRITE], for `tar` alone. Even under the strict profile of the restricted level, the
+    /// program can set the times of open files, which Python compares with its compiled modules.
+    UNPACK
+  }
 
-public record EnvironmentFolder(Path host, List<Path> prefixes, boolean writable) {
   public static final String INSIDE = "/env";
 
   /// The size of an environment, at most.
@@ -43,6 +51,10 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, boolean writable
                 .formatted(Text.printable(prefix.toString())));
       }
     }
+  }
+
+  boolean writable() {
+    return access != Access.READ;
   }
 
   /// Whether the environment takes the place of a folder of the machine.

@@ -2,7 +2,6 @@ package dev.millrace.sandbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.base.Check;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.sandbox.launcher.Launch;
 import java.io.IOException;
@@ -70,7 +69,6 @@ final class LaunchedStart implements ProgramStart {
 
   @Override
   public Attempt start(SandboxRequest request) {
-    Check.that(request.software().isEmpty(), "an environment without namespaces");
     return resources.prepare((name, group, undo) -> start(request, name, group, undo));
   }
 
@@ -135,6 +133,12 @@ final class LaunchedStart implements ProgramStart {
         .forEach(path -> readable.add(path.toString()));
     List<String> writable = new ArrayList<>(DEVICES);
     writable.add(folder.scratch().toString());
+    request
+        .software()
+        .ifPresent(software ->
+            (software.writable() ? writable : readable).add(software.host().toString()));
+    boolean unpacks =
+        request.software().filter(it -> it.access() == EnvironmentFolder.Access.UNPACK).isPresent();
     if (relaxed) {
       readable.addAll(List.of("/proc", "/sys/fs/cgroup"));
       writable.add("/dev/shm");
@@ -142,7 +146,8 @@ final class LaunchedStart implements ProgramStart {
     Path filter =
         folder.write(
             "filter",
-            SeccompAllowList.bytes(resources.architecture().orElseThrow(), landlockAbi, relaxed));
+            SeccompAllowList.bytes(
+                resources.architecture().orElseThrow(), landlockAbi, relaxed, unpacks));
     Undo spareEnds = new Undo();
     try {
       List<ReusablePipe> pipes = List.of(pipe(spareEnds), pipe(spareEnds), pipe(spareEnds));

@@ -33,6 +33,9 @@ public final class RealPaths {
   private static final String PROGRAM_FOLDER =
       "(?<=\\bcd )/program(?=/?(?:[\\s;&|)]|$))|(?<=\\s)/program(?=/[\\w.-]*\\*)";
 
+  private static final String ENVIRONMENT_FOLDERS =
+      EnvironmentFolder.INSIDE + "/(?:bin|etc|include|lib|libexec|share)";
+
   private static final String INPUT_LABEL = "MILLRACE_INPUT";
 
   private final SandboxRequest request;
@@ -51,6 +54,10 @@ public final class RealPaths {
     this.ownFile = ownFile(request);
     for (ReadOnlyFolder view : request.folders()) {
       Files.createSymbolicLink(Path.of(folder + view.inside()), view.host());
+    }
+    if (request.software().isPresent()) {
+      Files.createSymbolicLink(
+          Path.of(folder + EnvironmentFolder.INSIDE), request.software().get().host());
     }
   }
 
@@ -78,6 +85,9 @@ public final class RealPaths {
           paths.add(Pattern.quote(view.inside() + "/" + name));
         }
       }
+    }
+    if (request.software().isPresent()) {
+      paths.add(ENVIRONMENT_FOLDERS);
     }
     return Pattern.compile(paths.toString());
   }
@@ -131,6 +141,10 @@ public final class RealPaths {
   }
 
   private String word(String word) {
+    if (request.software().isPresent() && isWithin(word, EnvironmentFolder.INSIDE)) {
+      return request.software().get().host()
+          + text(word.substring(EnvironmentFolder.INSIDE.length()));
+    }
     String replaced = text(word);
     if (isWithin(word, "/out")) {
       return scratch + replaced;

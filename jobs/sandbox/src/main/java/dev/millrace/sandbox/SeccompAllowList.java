@@ -51,7 +51,7 @@ final class SeccompAllowList {
           .toList();
 
   private static final int TRUNCATE_ABI = 3;
-  private static final int SIGNAL_ABI = 6;
+  static final int SIGNAL_ABI = 6;
 
   private static final int DENIED = ERRNO | EPERM;
   private static final int IGNORED = ERRNO;
@@ -79,13 +79,18 @@ final class SeccompAllowList {
 
   private final SeccompFilter filter;
 
-  private SeccompAllowList(Architecture architecture) {
+  private final boolean keepsTimes;
+
+  private SeccompAllowList(Architecture architecture, boolean keepsTimes) {
+    this.keepsTimes = keepsTimes;
     this.filter = new SeccompFilter(architecture);
   }
 
   /// @param relaxed see [SandboxRequest.Trust#RELAXED]
-  static byte[] bytes(Architecture architecture, int landlockAbi, boolean relaxed) {
-    SeccompAllowList list = new SeccompAllowList(architecture);
+  /// @param keepsTimes see [EnvironmentFolder.Access#UNPACK]
+  static byte[] bytes(
+      Architecture architecture, int landlockAbi, boolean relaxed, boolean keepsTimes) {
+    SeccompAllowList list = new SeccompAllowList(architecture, keepsTimes);
     for (String[] call : CALLS) {
       String number =
           switch (architecture) {
@@ -157,9 +162,10 @@ final class SeccompAllowList {
   }
 
   private void touch(int call, boolean relaxed) {
-    filter.jump(JUMP_EQUAL, call, 0, 6);
-    filter.add(LOAD_WORD, ARGUMENT_1); // the path
-    filter.jump(JUMP_EQUAL, 0, 2, 0);
+    filter.jump(JUMP_EQUAL, call, 0, 7);
+    filter.add(LOAD_WORD, ARGUMENT_1); // the path, or 0 for an open file
+    filter.jump(JUMP_EQUAL, 0, 0, 1);
+    filter.add(RETURN, relaxed || keepsTimes ? ALLOW : IGNORED);
     filter.add(LOAD_WORD, ARGUMENT_2); // the times
     filter.jump(JUMP_EQUAL, 0, 1, 0);
     filter.add(RETURN, relaxed ? ALLOW : IGNORED);

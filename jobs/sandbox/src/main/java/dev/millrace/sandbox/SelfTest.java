@@ -159,11 +159,20 @@ final class SelfTest {
               "the kernel doesn't offer it, so programs are not isolated",
               Remedies.LANDLOCK));
     } else {
-      found.add(Property.held(LANDLOCK, "ABI version " + launched.landlockAbi()));
+      found.add(Property.held(LANDLOCK, describeLandlock(launched.landlockAbi())));
       found.addAll(lookAround(start::start, ""));
     }
     found.add(polledScratch());
     return found;
+  }
+
+  private static String describeLandlock(int abi) {
+    return "ABI version "
+        + abi
+        + (abi < SeccompAllowList.SIGNAL_ABI
+            ? ", which can't confine signals: an administrator's commands can signal the node, and other programs can send none"
+            : "")
+        + (abi == 1 ? "; programs can't rename files across folders" : "");
   }
 
   private boolean hasSizedScratch() {

@@ -23,6 +23,10 @@ public record Equipment(
   /// The only property of a sandbox that commands can do without.
   public static final String PROCESSOR_LIMIT = "processor limit";
 
+  /// The entry of `sandbox` that says whether the node can run environments without namespaces,
+  /// which nodes before release 0.7 can't.
+  public static final String RELOCATION = "relocates environments";
+
   /// The equipment of a node that has not reported yet.
   public static final Equipment UNKNOWN = new Equipment(0, 0, Map.of(), Map.of());
 

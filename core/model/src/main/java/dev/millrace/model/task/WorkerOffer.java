@@ -78,7 +78,13 @@ public record WorkerOffer(
             || equipment
                 .sandboxLevel()
                 .filter(level -> job.options().requiredSandbox().permits(level, job.program()))
+                .filter(level -> level.hasNamespaces() || canRelocateFor(job.program()))
                 .isPresent());
+  }
+
+  private boolean canRelocateFor(Program program) {
+    return program.settings().environmentArchive().isEmpty()
+        || equipment.sandbox().getOrDefault(Equipment.RELOCATION, false);
   }
 
   public WorkerOffer hostedBy(NodeId member) {

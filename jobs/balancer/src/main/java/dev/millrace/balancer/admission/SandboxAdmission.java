@@ -95,11 +95,6 @@ public final class SandboxAdmission {
     if (level == SandboxLevel.FULL) {
       return Optional.empty(); // Every policy allows it, so the catalog need not be read.
     }
-    if (program.settings().environmentArchive().isPresent() && !level.hasNamespaces()) {
-      return Optional.of(
-          "an environment needs namespaces, which the sandbox level '%s' lacks: run 'millrace doctor' to see how to enable the full sandbox"
-              .formatted(level.label()));
-    }
     boolean singleUser = level == SandboxLevel.NONE && !inCluster && settings.hasOnlyOwner();
     return settings.policy().refusal(sandbox, program.isQuery(), singleUser);
   }

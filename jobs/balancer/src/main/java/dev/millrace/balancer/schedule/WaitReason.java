@@ -44,6 +44,10 @@ final class WaitReason {
       SandboxLevel level = live.program.options().requiredSandbox().level();
       String sandbox =
           level == SandboxLevel.FULL ? "a complete sandbox" : "a " + level.label() + " sandbox";
+      if (!level.hasNamespaces()
+          && live.program.program().settings().environmentArchive().isPresent()) {
+        sandbox += " and release 0.7.0 or later (for the environment)";
+      }
       return switch (live.program.program()) {
         case Program.Instruction instruction ->
             "no available worker has its version of '%s'%s"

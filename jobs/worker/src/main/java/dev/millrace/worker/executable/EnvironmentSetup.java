@@ -11,6 +11,7 @@ import dev.millrace.model.ProgramFiles;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.EnvironmentFolder;
+import dev.millrace.sandbox.EnvironmentFolder.Access;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxLimits;
@@ -38,20 +39,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Unpacks the archive of an environment. Its links, its relocation and its scripts for activation
-/// are a user's code, so all of it happens in a sandbox, where the folder has its final path.
+/// Unpacks the archive of an environment. Its links, its `conda-unpack` and its activation scripts
+/// are a user's code, so they only take effect in a sandbox, where the folder has its final path.
+/// Without namespaces that path is the real one, and a [Relocation] comes before the activation.
 final class EnvironmentSetup {
-  /// The status of the script when its last line gives both a reason and a remedy.
+  /// The remedy for an environment that doesn't work outside its original folder.
+  static final String INSTALL_INSTEAD =
+      "ask an administrator to install the software on the workers and list its folder in compute.sandbox-folders, or see 'millrace doctor' for how to enable the full sandbox";
+
+  /// The status of a script when its last line gives both a reason and a remedy.
   private static final int EXPLAINED_STATUS = 65;
 
-  private static final String PREFIXES = "MILLRACE_PREFIXES";
+  /// The variable that shows that the activation has run to its end.
+  private static final String ACTIVATED = "MILLRACE_ACTIVATED";
 
-  /// The script reads the archive, and prints the variables of the activated environment.
-  private static final String SCRIPT =
+  /// The first argument of both scripts is the environment's path in the sandbox.
+  private static final String PROLOGUE =
       """
       exec 3>&1 >&2
       refuse() { echo "$*"; exit %d; }
-      cd /env
+      root=$1
+      shift
+      cd "$root"
+      """
+          .formatted(EXPLAINED_STATUS);
+
+  /// Reads the archive, and prints the paths at which the environment expects to be. It runs none
+  /// of the archive's files.
+  private static final String UNPACK =
+      """
       tar --extract --no-same-owner --no-same-permissions "$@"
       chmod -R u+rX .
       here=linux-$(uname -m | sed s/x86_64/64/)
@@ -59,24 +75,39 @@ final class EnvironmentSetup {
         [[ $made = "$here" || $made = noarch ]] ||
           refuse "it is for $made, and this worker is $here: add its environment.yml on a machine like the workers"
       done
-      [[ -d bin ]] || refuse 'it has no folder bin at its top: add the folder of the environment itself'
+      [[ -d bin || -L bin ]] || refuse 'it has no folder bin at its top: add the folder of the environment itself'
       prefixes=$(find %s -maxdepth 0 -type f -exec cat {} + 2> /dev/null || true)
-      PATH=/env/bin:$PATH
+      [[ -f bin/conda-unpack ]] || : "${prefixes:=%s}"
+      echo -n "$prefixes" >&3
+      """
+          .formatted(ProgramFiles.PREFIXES, EnvironmentFolder.INSIDE);
+
+  /// Prints the variables of the activated environment, without those that the restricted level
+  /// sets anew for each run.
+  private static final String ACTIVATE =
+      """
+      unset TZ GIT_CONFIG_NOSYSTEM JAVA_TOOL_OPTIONS
+      PATH=$root/bin:$PATH
       if [[ -f bin/conda-unpack ]]; then
-        "$(command -v python || echo python3)" /env/bin/conda-unpack
+        "$(command -v python || echo python3)" "$root/bin/conda-unpack"
       fi
       if [[ -f pyvenv.cfg ]]; then
         bin/python -c 'import os, site; assert any(map(os.path.isdir, site.getsitepackages([os.getcwd()])))' ||
           refuse 'this worker lacks the version of Python of this venv: install it, or add a conda environment, which brings its own'
-        export VIRTUAL_ENV=/env
+        export VIRTUAL_ENV=$root
       elif [[ -d conda-meta ]]; then
-        export CONDA_PREFIX=/env
+        export CONDA_PREFIX=$root
         set +eu
-        for script in /env/etc/conda/activate.d/*.sh; do [[ ! -f $script ]] || . "$script"; done
+        for script in "$root"/etc/conda/activate.d/*.sh; do [[ ! -f $script ]] || . "$script"; done
       fi
-      %s=$prefixes exec /usr/bin/env -0 >&3
+      %s=1 exec /usr/bin/env -0 >&3
       """
-          .formatted(EXPLAINED_STATUS, ProgramFiles.PREFIXES, PREFIXES);
+          .formatted(ACTIVATED);
+
+  /// Bounds the work of a [Relocation]. `environments add` records at most two prefixes.
+  private static final int MAX_PREFIXES = 16;
+
+  private static final int MAX_NAME_CHARS = 60;
 
   private static final SandboxLimits LIMITS =
       new SandboxLimits(ByteUnits.GIB, 64, 2, 256 * ByteUnits.MIB, TimeUnit.MINUTES.toMillis(30));
@@ -95,7 +126,19 @@ final class EnvironmentSetup {
       Map.of("1f8b", "--gzip", "28b52ffd", "--zstd", "425a68", "--bzip2");
 
   /// An environment that is ready for runs.
-  record Unpacked(EnvironmentFolder folder, Map<String, String> variables, long sizeBytes) {}
+  ///
+  /// @param notRelocated one of the files that still refer to a path that doesn't exist in a run
+  record Unpacked(
+      EnvironmentFolder folder,
+      Map<String, String> variables,
+      long sizeBytes,
+      Optional<Path> notRelocated) {
+    Optional<String> note() {
+      return notRelocated.map(file ->
+          "without bubblewrap, the environment runs in another folder, and its original path remains in '%s': if that causes problems, install the software in one of compute.sandbox-folders"
+              .formatted(Text.printable(String.valueOf(file.getFileName()), MAX_NAME_CHARS)));
+    }
+  }
 
   private final Sandbox sandbox;
   private final LongUnaryOperator headRoom;
@@ -113,39 +156,95 @@ final class EnvironmentSetup {
   }
 
   /// @param folder new, and removed by the caller when this fails
+  /// @param relocate whether runs will see the environment at its real path
   /// @throws MillraceException INVALID_ARGUMENT for a wrong archive; DISK_FULL, CANCELLED, and what
   ///   reading fails with
-  Unpacked unpack(ObjectRef name, StoredFile archive, Path folder, TaskContext context) {
-    List<String> words = new ArrayList<>(List.of("/usr/bin/bash", "-euc", SCRIPT, "bash"));
-    words.addAll(compression(archive));
-    SandboxRequest request =
-        new SandboxRequest(words, Map.of(), List.of(), LIMITS, false, List.of(), Optional.empty())
-            .in(new EnvironmentFolder(folder, List.of(), true));
-    var printed = new ByteArrayOutputStream();
-    ProgramRun.Ended ended =
-        new ProgramRun(sandbox.start(request), context, VARIABLE_BYTES)
-            .guardedBy(() -> requireRoom(name, folder))
-            .run(stdin -> feed(archive, stdin), stdout -> ProgramRun.copy(stdout, printed));
-    requireRoom(name, folder);
-    check(name, ended);
-    Map<String, String> variables = variables(printed.toString(UTF_8));
-    if (!variables.containsKey(PREFIXES)) {
+  Unpacked unpack(
+      ObjectRef name, StoredFile archive, Path folder, boolean relocate, TaskContext context) {
+    if (relocate && !Relocation.isPossibleIn(folder)) {
+      throw refused(
+          name,
+          "without bubblewrap it must run in '%s', and that path has spaces or special characters, or more than %d bytes: move the worker's home, or %s"
+              .formatted(
+                  Text.printable(folder.toString()), Relocation.MAX_PATH_BYTES, INSTALL_INSTEAD));
+    }
+    String root = relocate ? folder.toString() : EnvironmentFolder.INSIDE;
+    List<String> unpack = new ArrayList<>(words(UNPACK, root));
+    unpack.addAll(compression(archive));
+    String paths =
+        run(
+            name,
+            unpack,
+            new EnvironmentFolder(folder, List.of(), Access.UNPACK),
+            stdin -> feed(archive, stdin),
+            context);
+    try {
+      List<Path> prefixes = paths.lines().limit(MAX_PREFIXES).map(Path::of).distinct().toList();
+      EnvironmentFolder ready = readOnly(name, folder, prefixes);
+      Optional<Path> notRelocated = Optional.empty();
+      if (relocate) {
+        var _ = sizeBytes(name, folder); // An environment that is too large isn't read.
+        Runnable check =
+            () -> {
+              context.check();
+              requireRoom(name, folder);
+            };
+        notRelocated = new Relocation(folder, prefixes, check).run();
+      }
+      Map<String, String> variables = activate(name, folder, root, context);
+      return new Unpacked(ready, variables, sizeBytes(name, folder), notRelocated);
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
+      throw refused(
+          name,
+          "it has a path that this worker can't use: create it again with plain names and readable files"
+              + (relocate ? ", or " + INSTALL_INSTEAD : ""));
+    }
+  }
+
+  private static EnvironmentFolder readOnly(ObjectRef name, Path folder, List<Path> prefixes) {
+    try {
+      return new EnvironmentFolder(folder, prefixes, Access.READ);
+    } catch (MillraceException e) {
+      throw refused(name, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Map<String, String> activate(
+      ObjectRef name, Path folder, String root, TaskContext context) {
+    var writable = new EnvironmentFolder(folder, List.of(), Access.WRITE);
+    Map<String, String> variables =
+        variables(run(name, words(ACTIVATE, root), writable, _ -> {}, context));
+    if (!variables.containsKey(ACTIVATED)) {
       throw refused(
           name,
           "a script in etc/conda/activate.d exits the shell: use 'return' in place of 'exit'");
     }
-    List<Path> prefixes = new ArrayList<>();
-    try {
-      variables.getOrDefault(PREFIXES, "").lines().map(Path::of).forEach(prefixes::add);
-      variables.keySet().removeIf(NOT_KEPT.asMatchPredicate());
-      return new Unpacked(
-          new EnvironmentFolder(folder, prefixes, false), Map.copyOf(variables), sizeBytes(folder));
-    } catch (MillraceException e) {
-      throw refused(name, String.valueOf(e.getMessage()));
-    } catch (IOException | UncheckedIOException | InvalidPathException e) {
-      throw refused(
-          name, "it has a path that this worker can't use: make it again, with plain names");
-    }
+    variables.keySet().removeIf(NOT_KEPT.asMatchPredicate());
+    return Map.copyOf(variables);
+  }
+
+  private static List<String> words(String script, String root) {
+    return List.of("/usr/bin/bash", "-euc", PROLOGUE + script, "bash", root);
+  }
+
+  /// Returns what the script has printed.
+  private String run(
+      ObjectRef name,
+      List<String> words,
+      EnvironmentFolder folder,
+      ProgramRun.Feed feed,
+      TaskContext context) {
+    SandboxRequest request =
+        new SandboxRequest(words, Map.of(), List.of(), LIMITS, false, List.of(), Optional.empty())
+            .in(folder);
+    var printed = new ByteArrayOutputStream();
+    ProgramRun.Ended ended =
+        new ProgramRun(sandbox.start(request), context, VARIABLE_BYTES)
+            .guardedBy(() -> requireRoom(name, folder.host()))
+            .run(feed, stdout -> ProgramRun.copy(stdout, printed));
+    requireRoom(name, folder.host());
+    check(name, ended);
+    return printed.toString(UTF_8);
   }
 
   private static List<String> compression(StoredFile archive) {
@@ -193,7 +292,7 @@ final class EnvironmentSetup {
     }
   }
 
-  private static void check(ObjectRef name, ProgramRun.Ended ended) {
+  private void check(ObjectRef name, ProgramRun.Ended ended) {
     if (ended.end() instanceof SandboxEnd.Refused refused) {
       throw Shell.refusal(what(name), refused);
     }
@@ -215,7 +314,10 @@ final class EnvironmentSetup {
                 Shell.said("it can't be unpacked", ended);
           };
       throw refused(
-          name, why + ": see 'millrace logs', and store it with 'millrace environments add'");
+          name,
+          why
+              + ": see 'millrace logs', and store it with 'millrace environments add'"
+              + (sandbox.report().level().hasNamespaces() ? "" : ", or " + INSTALL_INSTEAD));
     }
   }
 
@@ -231,7 +333,7 @@ final class EnvironmentSetup {
   }
 
   /// Follows no link.
-  private static long sizeBytes(Path folder) throws IOException {
+  private static long sizeBytes(ObjectRef name, Path folder) throws IOException {
     long bytes = 0;
     try (Stream<Path> all = Files.walk(folder)) {
       for (Iterator<Path> paths = all.iterator(); paths.hasNext(); ) {
@@ -242,7 +344,8 @@ final class EnvironmentSetup {
                         paths.next(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                     .size());
         if (bytes > EnvironmentFolder.MAX_BYTES) {
-          throw MillraceException.invalid(
+          throw refused(
+              name,
               "it is larger than %s: remove some packages, and pass data files with --with"
                   .formatted(ByteUnits.format(EnvironmentFolder.MAX_BYTES)));
         }

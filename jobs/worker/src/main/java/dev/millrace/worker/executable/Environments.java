@@ -44,16 +44,21 @@ public final class Environments {
 
   private static final long LOOK_MILLIS = 50;
 
+  /// A worker can gain namespaces while it runs, and a relocated copy doesn't work in them.
+  private record Key(VersionId version, boolean relocated) {}
+
   /// Only the thread that holds `unpacking` unpacks it. The lock of [Environments] guards the
   /// numbers.
   private static final class Copy {
     final ObjectRef archive;
+    final Key key;
     final ReentrantLock unpacking = new ReentrantLock();
     volatile @Nullable Unpacked unpacked;
     int runs;
     long idlePeriods;
 
-    Copy(ObjectRef archive) {
+    Copy(ObjectRef archive, Key key) {
+      this.key = key;
       this.archive = archive;
     }
 
@@ -77,7 +82,7 @@ public final class Environments {
 
   /// The least recently used is first. A copy that is taken out is removed by its last run.
   @GuardedBy("this")
-  private final Map<VersionId, Copy> copies = new LinkedHashMap<>();
+  private final Map<Key, Copy> copies = new LinkedHashMap<>();
 
   /// Changes nothing on the disk yet.
   ///
@@ -92,7 +97,7 @@ public final class Environments {
   ///
   /// @param archive names its version
   Hold hold(ObjectRef archive, TaskContext context) {
-    Copy copy = take(archive);
+    Copy copy = take(archive, !sandbox.report().level().hasNamespaces());
     try {
       Unpacked ready = copy.unpacked;
       return new Hold(ready == null ? unpack(copy, context) : ready, () -> release(copy));
@@ -102,10 +107,10 @@ public final class Environments {
     }
   }
 
-  private synchronized Copy take(ObjectRef archive) {
-    VersionId version = archive.version().orElseThrow();
-    Copy copy = Objects.requireNonNullElseGet(copies.remove(version), () -> new Copy(archive));
-    copies.put(version, copy);
+  private synchronized Copy take(ObjectRef archive, boolean relocated) {
+    Key key = new Key(archive.version().orElseThrow(), relocated);
+    Copy copy = Objects.requireNonNullElseGet(copies.remove(key), () -> new Copy(archive, key));
+    copies.put(key, copy);
     copy.runs++;
     return copy;
   }
@@ -132,7 +137,7 @@ public final class Environments {
     try {
       Unpacked ready = copy.unpacked;
       if (ready == null) {
-        ready = unpack(copy.archive, context);
+        ready = unpack(copy.archive, copy.key.relocated(), context);
         copy.unpacked = ready;
       }
       return ready;
@@ -141,12 +146,12 @@ public final class Environments {
     }
   }
 
-  private Unpacked unpack(ObjectRef archive, TaskContext context) {
+  private Unpacked unpack(ObjectRef archive, boolean relocate, TaskContext context) {
     StoredFile stored = context.openWith(archive);
     Path folder = sandbox.newEnvironmentFolder();
     try {
       makeRoom(GROWTH * stored.sizeBytes() - setup.freeBytes(folder));
-      Unpacked ready = setup.unpack(archive, stored, folder, context);
+      Unpacked ready = setup.unpack(archive, stored, folder, relocate, context);
       LOG.info(
           "event=environment-unpacked version={} bytes={}",
           archive.version().orElseThrow(),

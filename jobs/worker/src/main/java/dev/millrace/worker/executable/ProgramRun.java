@@ -96,6 +96,7 @@ final class ProgramRun {
   ///
   /// @param wroteTooMuch whether it was ended because it wrote more than it may
   /// @param lastLine the last thing that it said on standard error
+  /// @param errorTail the last few lines of standard error
   /// @param reached a limit that may have made it fail
   /// @param settling whether the command itself had exited, and the run waited for its background
   ///   processes
@@ -103,6 +104,7 @@ final class ProgramRun {
       SandboxEnd end,
       boolean wroteTooMuch,
       String lastLine,
+      String errorTail,
       boolean scratchOnDisk,
       Optional<ReachedLimit> reached,
       boolean settling) {}
@@ -159,6 +161,7 @@ final class ProgramRun {
           end,
           tooMuch,
           lastLine.text(),
+          lastLine.tail(),
           running.scratchOnDisk(),
           ReachedLimit.of(end, running.reachedProcessLimit(), lastLine.tail()),
           stopped != null);

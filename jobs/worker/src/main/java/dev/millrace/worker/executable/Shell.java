@@ -25,6 +25,7 @@ import dev.millrace.sandbox.SandboxRequest;
 import dev.millrace.worker.view.InputFile;
 import dev.millrace.worker.view.RunFiles;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -81,6 +82,10 @@ final class Shell {
   private final Sandbox sandbox;
   private final ShippedFiles files;
   private final Environments environments;
+
+  /// The paths at which the job's environment was created, once a run has unpacked it.
+  private volatile List<Path> prefixes = List.of();
+
   private final List<Shipped> shipped;
   private final ProgramSettings settings;
   private final JobOptions options;
@@ -226,6 +231,8 @@ final class Shell {
       SandboxRequest request = request(words, environment, limits).with(shown.folders());
       if (held != null) {
         request = request.in(held.unpacked().folder());
+        prefixes = held.unpacked().folder().prefixes();
+        held.unpacked().note().ifPresent(note -> RunNotes.report(List.of(note), context));
       }
       if (!hasNamespaces() && RealPaths.affects(request)) {
         context.add(RunNotes.REAL_PATHS, 1);
@@ -364,12 +371,7 @@ final class Shell {
   }
 
   private String remedy(int code, ProgramRun.Ended ended) {
-    Optional<String> hint =
-        hasNamespaces()
-            ? Optional.empty()
-            : NamespaceHints.of(
-                ended.lastLine(),
-                !options.unsandboxed() && sandbox.report().level() == SandboxLevel.RESTRICTED);
+    Optional<String> hint = hasNamespaces() ? Optional.empty() : hintWithoutNamespaces(ended);
     if (hint.isPresent()) {
       return hint.get();
     }
@@ -381,6 +383,15 @@ final class Shell {
               ? "correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found"
               : "correct the command or its input";
     };
+  }
+
+  private Optional<String> hintWithoutNamespaces(ProgramRun.Ended ended) {
+    boolean restricted =
+        !options.unsandboxed() && sandbox.report().level() == SandboxLevel.RESTRICTED;
+    return settings
+        .environmentArchive()
+        .flatMap(_ -> NamespaceHints.ofEnvironment(ended.errorTail(), prefixes))
+        .or(() -> NamespaceHints.of(ended.lastLine(), ended.errorTail(), restricted));
   }
 
   private Optional<String> hidden(ProgramRun.Ended ended) {

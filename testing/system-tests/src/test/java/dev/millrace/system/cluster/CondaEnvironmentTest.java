@@ -22,16 +22,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An ordinary user builds an environment with pandas, and runs scripts in it on three nodes.
+/// An ordinary user builds an environment with pandas, and runs scripts in it on three nodes. The
+/// same archive then runs at the restricted level.
 @Tag("release")
 @Tag("needs:micromamba")
 @Tag("needs:sandbox")
+@Tag("needs:landlock")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("cluster")
 final class CondaEnvironmentTest {
   private static final int FILES = 20;
 
-  /// Time zones and the script `f2py` work only where the environment has its own path.
+  /// Time zones and the script `f2py` work only at the original path, or after relocation.
   private static final String FIT =
       """
       import sys
@@ -103,7 +105,29 @@ final class CondaEnvironmentTest {
               "--exec",
               "f2py -v >&2; python -c 'import sys; print(2 * int(sys.argv[1]))' \"$dose\"");
       assertThat(sweep.out()).as(sweep.err()).isEqualTo("6\n2\n4\n");
+      Cluster.ends(anna, 0, "get", "anna/environments/lab", "lab.tar.gz");
       local.stop();
     }
+    runWithoutBubblewrap(work);
+  }
+
+  private static void runWithoutBubblewrap(Path work) throws Exception {
+    String hide = "mount --bind /dev/null /usr/bin/bwrap && exec \"$@\"";
+    Cli bare =
+        Cli.of(work.resolve("bare"), work).wrappedBy("unshare", "--mount", "sh", "-c", hide, "sh");
+    Cluster.ends(bare, 0, "environments", "add", "lab", "lab.tar.gz");
+    String command = "test ! -e /env; f2py -v >&2; python /program/fit.py {}";
+    Cli.Result fit =
+        bare.run(
+            "run",
+            "--environment",
+            "lab",
+            "--as-file",
+            "--ship",
+            "fit.py",
+            "--exec",
+            command,
+            "raw/1.csv");
+    assertThat(fit.out()).as(fit.err()).isEqualTo("101 2:00:00\n");
   }
 }
