@@ -19,6 +19,7 @@ import dev.millrace.wire.peer.Service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
 /// Connects `alerts test` to the channels of every master, because any of them may come to lead.
@@ -31,7 +32,7 @@ final class AlertProbe {
 
   static AlertOutcomes here(NodeId node, List<AlertChannel> channels) {
     return channels.isEmpty()
-        ? untried(node, "neither alerts.webhook nor alerts.email was set when it started")
+        ? untried(node, "neither alerts.webhook nor alerts.email is set")
         : new AlertOutcomes(
             channels.stream()
                 .map(channel -> {
@@ -41,8 +42,10 @@ final class AlertProbe {
                 .toList());
   }
 
-  static Registration serve(Procedures procedures, NodeId node, List<AlertChannel> channels) {
-    return procedures.serve(TEST, (_, _) -> Bytes.copyOf(RecordJson.bytes(here(node, channels))));
+  static Registration serve(
+      Procedures procedures, NodeId node, Supplier<List<AlertChannel>> channels) {
+    return procedures.serve(
+        TEST, (_, _) -> Bytes.copyOf(RecordJson.bytes(here(node, channels.get()))));
   }
 
   static AlertOutcomes atMasters(ClusterView view, Peers peers) {

@@ -36,7 +36,9 @@ import dev.millrace.net.member.NodeFacts;
 import dev.millrace.node.cluster.BalancerClient;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
+import dev.millrace.records.Records;
 import dev.millrace.rights.guard.ClientFiles;
+import dev.millrace.service.alerts.StoredAlertSettings;
 import dev.millrace.wire.access.TransferCalls;
 import dev.millrace.wire.peer.Service;
 import dev.millrace.zeromq.ClientEndpoint;
@@ -212,6 +214,8 @@ final class ClusterNode implements AutoCloseable {
         .add(
             EventOperations.TEST_ALERTS,
             (_, _) -> AlertProbe.atMasters(membership(), network.peers()));
+    AlertChannels.addTo(
+        service, new StoredAlertSettings(new Records(keys.catalog()), keys.masterKeys()), () -> {});
     var members = new ClusterDuties(membership(), network.peers());
     service
         .handlers()

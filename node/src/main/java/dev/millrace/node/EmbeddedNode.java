@@ -20,6 +20,7 @@ import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.DutyOperations;
 import dev.millrace.client.operation.EventOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.cluster.alert.AlertChannel;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.cluster.resources.ResourceSampler;
 import dev.millrace.content.SealedContentStore;
@@ -36,10 +37,12 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.duty.Duties;
+import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.rights.guard.HomeCommand;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.service.Service;
+import dev.millrace.service.alerts.StoredAlertSettings;
 import dev.millrace.service.events.EventSender;
 import dev.millrace.service.files.FileUses;
 import dev.millrace.storage.LocalStorageNodes;
@@ -56,6 +59,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A node with all roles in this process. It has the same parts as the nodes of a cluster,
@@ -75,6 +79,9 @@ public final class EmbeddedNode implements Millrace {
   private final NodeAdmin admin;
   private final MachineHealth health;
   private final Catalog records;
+  private final MasterKeys keys;
+  private final IdSource ids;
+  private @Nullable AlertChannels alerts;
   private final MachineBackups backups;
   private final Supplier<VolunteerEndpoint> newEndpoint;
   private final Supplier<Millrace> forCommand;
@@ -107,9 +114,9 @@ public final class EmbeddedNode implements Millrace {
     this.closer = closer;
     LogSetup.toFile(home.folder());
     SecureRandom random = new SecureRandom();
-    IdSource ids = new IdSource(clock, random);
+    this.ids = new IdSource(clock, random);
     this.config = ConfigReader.read(home.folder().resolve("millrace.toml"), settings);
-    MasterKeys keys = HomeKeys.open(home, random);
+    this.keys = HomeKeys.open(home, random);
     DiskSet diskSet = new DiskSet(home, config, ids, clock);
     Disks disks = closer.add(diskSet.openAlone());
     refuseLostCatalog(home, disks);
@@ -255,7 +262,8 @@ public final class EmbeddedNode implements Millrace {
           .handlers()
           .add(
               EventOperations.TEST_ALERTS,
-              (_, _) -> AlertProbe.here(home().node(), config.alerts()));
+              (_, _) -> AlertProbe.here(home().node(), alertChannels()));
+      AlertChannels.addTo(service, alertSettings(), this::alertChannels);
       service
           .handlers()
           .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(health.duties(), running));
@@ -326,6 +334,26 @@ public final class EmbeddedNode implements Millrace {
     return records;
   }
 
+  UnaryOperator<Map<String, String>> alertRules() {
+    return health.alerts(admin::nodes);
+  }
+
+  private StoredAlertSettings alertSettings() {
+    return new StoredAlertSettings(new Records(records), keys);
+  }
+
+  private List<AlertChannel> alertChannels() {
+    return alerts().currentAlone(duties.clock(), ids);
+  }
+
+  /// Created at its first use, which file commands avoid.
+  private synchronized AlertChannels alerts() {
+    if (alerts == null) {
+      alerts = new AlertChannels(alertSettings(), home.node(), config.alerts());
+    }
+    return alerts;
+  }
+
   EventSender eventSender() {
     return assembly.newEventSender();
   }
@@ -342,9 +370,9 @@ public final class EmbeddedNode implements Millrace {
         eventSender().start(),
         AlertDuty.start(
             records,
-            config.alerts(),
-            health.alerts(admin::nodes),
-            FindingAlerts.of(records, config.alerts()),
+            this::alertChannels,
+            alertRules(),
+            channels -> FindingAlerts.of(records, channels),
             duties));
   }
 }

@@ -81,6 +81,11 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
+  public boolean hasServer(Path home) {
+    return leadsToCluster(home) || RunningNode.find(home).filter(RunningNode::alive).isPresent();
+  }
+
+  @Override
   public <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
     return Files.exists(home.resolve(GatewayList.NAME)) && Enrollment.isMember(Home.cluster(home))
         ? Optional.of(OwnDataPort.call(home, clock, call))

@@ -27,6 +27,7 @@ import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.ClusterConfig;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Slowness;
 import dev.millrace.net.Term;
@@ -36,10 +37,13 @@ import dev.millrace.net.member.Membership;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.storage.LeaseDuty;
 import dev.millrace.node.cluster.LeaderAdmin;
+import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
+import dev.millrace.service.alerts.StoredAlertSettings;
 import dev.millrace.service.erase.PendingErasures;
 import dev.millrace.service.events.EventSender;
 import dev.millrace.service.volunteers.DoubtedResults;
+import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +68,7 @@ final class MasterRole implements AutoCloseable {
   private final PeerApi api;
   private final ReplicatedCatalog raft;
 
+  private final AlertChannels alerts;
   private final Registration served;
   private final Registration maintenance;
 
@@ -127,13 +132,18 @@ final class MasterRole implements AutoCloseable {
         ReplicatedCatalog.open(
             context.catalog(), replication, membership, network.peers(), network.procedures());
     this.served = holder.catalog().serve(raft, network.procedures());
+    this.alerts =
+        new AlertChannels(
+            new StoredAlertSettings(new Records(holder.catalog()), holder.masterKeys()),
+            context.home().node(),
+            context.config().alerts());
 
     this.maintenance =
         Registration.of(
             context.duties().catalogWakeups().enable(),
             serveBackups(),
-            AlertProbe.serve(
-                network.procedures(), context.home().node(), context.config().alerts()),
+            AlertProbe.serve(network.procedures(), context.home().node(), alerts::current),
+            context.duties().startOnCatalogChange(Duty.ALERT_SETTINGS, this::copyAlertSettings),
             context.duties().startOnCatalogChange(Duty.HOME_FORMAT, this::noteFormat),
             context.duties().start(Duty.HOME_TIME, context.clock().homeTime()::save),
             context.duties().start(Duty.LOST_FILES, () -> raft.recoverLost(holder::storeAgain)));
@@ -168,6 +178,18 @@ final class MasterRole implements AutoCloseable {
                 () -> Optional.ofNullable(controller).map(VolumeController::filling),
                 context.duties()));
     return Registration.of(master::close, ClusterBackupMasters.serve(master, network.procedures()));
+  }
+
+  /// Until an upgrade is finished, each master has only its own settings.
+  private void copyAlertSettings() {
+    if (raft.storedFormat() >= FeatureFormat.RELEASE_07) {
+      alerts.copyFile(
+          node ->
+              network.membership().map().with(Role.MASTER).stream()
+                  .anyMatch(master -> master.id().toString().equals(node)),
+          context.clock(),
+          context.ids());
+    }
   }
 
   private void noteFormat() {
@@ -224,9 +246,9 @@ final class MasterRole implements AutoCloseable {
       parts.add(
           AlertDuty.start(
               begun.catalog(),
-              context.config().alerts(),
+              alerts::current,
               store.alerts(told -> AlertRules.ofCluster(admin.status().orElseThrow(), told)),
-              FindingAlerts.of(begun.catalog(), context.config().alerts()),
+              channels -> FindingAlerts.of(begun.catalog(), channels),
               duties));
       var masters = new ClusterBackupMasters(network.membership(), network.peers());
       parts.add(

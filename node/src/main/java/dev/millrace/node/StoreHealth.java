@@ -17,6 +17,7 @@ import dev.millrace.service.backup.BackupHealth;
 import dev.millrace.service.events.EventHealth;
 import dev.millrace.service.rules.RuleRecords;
 import dev.millrace.service.volunteers.DoubtedResults;
+import dev.millrace.service.watchers.WatcherHealth;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.seal.MasterKeys;
 import java.util.List;
@@ -68,6 +69,7 @@ record StoreHealth(
             read("backups", new BackupHealth(catalog, clock)::problems),
             read("the root key", defaultKey::problems),
             read("events", new EventHealth(catalog)::problems),
+            read("watchers", new WatcherHealth(new Records(catalog), clock)::problems),
             read("rules", new RuleRecords(new Records(catalog))::problems))
         .flatMap(List::stream);
   }
@@ -98,6 +100,7 @@ record StoreHealth(
         told -> {
           Map<String, String> alerts = new TreeMap<>(machines.apply(told));
           alerts.putAll(new DutyHealth(duties.get()).alerts(told));
+          alerts.putAll(new WatcherHealth(new Records(catalog), clock).alerts(told));
           return new BackupHealth(catalog, clock).addTo(doubts.addTo(alerts, told));
         });
   }

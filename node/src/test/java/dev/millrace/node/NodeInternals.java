@@ -18,6 +18,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /// Gives the tests in subpackages access to package-private parts of the node.
 public final class NodeInternals {
@@ -47,6 +49,11 @@ public final class NodeInternals {
 
   public static AlertDuty.Outbox findingAlerts(Catalog catalog, List<AlertChannel> channels) {
     return FindingAlerts.of(catalog, channels);
+  }
+
+  /// Gives the alerts that hold from those that were sent.
+  public static UnaryOperator<Map<String, String>> alerts(EmbeddedNode node) {
+    return node.alertRules();
   }
 
   public static BearerToken token(EmbeddedNode node) {

@@ -54,6 +54,7 @@ import dev.millrace.cli.files.RestoreCommand;
 import dev.millrace.cli.files.StatCommand;
 import dev.millrace.cli.files.SyncCommand;
 import dev.millrace.cli.files.VersionsCommand;
+import dev.millrace.cli.files.WatchersCommand;
 import dev.millrace.cli.jobs.CancelCommand;
 import dev.millrace.cli.jobs.ExplainCommand;
 import dev.millrace.cli.jobs.InputsCommand;
@@ -200,7 +201,8 @@ final class Commands {
               List.of(
                   new Summary("health", "", "Report problems with the store and how to fix them"),
                   new Summary("duties", "", "Show the status of background tasks"),
-                  new Summary("alerts", "test", "Send a test alert"),
+                  new Summary("alerts", "test|show|set|reset", "Set up and test alerts"),
+                  new Summary("watchers", "[rm ID]", "Show the PCs that run sync --watch"),
                   new Summary("nodes", "", "Show the status of nodes and their disks"),
                   new Summary("disks", "[add|remove PATH]", "List, add or remove disks"),
                   new Summary("scrub", "", "Verify the integrity of all stored data"),
@@ -316,6 +318,7 @@ final class Commands {
       case "nodes" -> new NodesCommand();
       case "duties" -> new DutiesCommand();
       case "alerts" -> new AlertsCommand();
+      case "watchers" -> new WatchersCommand();
       case "events" -> new EventsCommand();
       case "health" -> new HealthCommand();
       case "volunteers" -> new VolunteersCommand();

@@ -5,6 +5,7 @@ import dev.millrace.client.Access;
 import dev.millrace.console.access.AccessPages;
 import dev.millrace.console.account.AccountPages;
 import dev.millrace.console.account.SignInPages;
+import dev.millrace.console.admin.AlertPages;
 import dev.millrace.console.admin.AuditPages;
 import dev.millrace.console.admin.GroupPages;
 import dev.millrace.console.admin.MachinePages;
@@ -16,6 +17,7 @@ import dev.millrace.console.analyses.ListPages;
 import dev.millrace.console.backup.BackupPages;
 import dev.millrace.console.connect.ConnectPages;
 import dev.millrace.console.connect.GatewayEndpoints;
+import dev.millrace.console.connect.WatcherPages;
 import dev.millrace.console.files.Downloads;
 import dev.millrace.console.files.FileChanges;
 import dev.millrace.console.files.FilePages;
@@ -57,6 +59,7 @@ public final class Console {
     SignInPages.addTo(routes);
     AccountPages.addTo(routes);
     ConnectPages.addTo(routes, endpoints);
+    WatcherPages.addTo(routes);
     FolderPages.addTo(routes);
     FilePages.addTo(routes);
     FileChanges.addTo(routes);
@@ -86,6 +89,7 @@ public final class Console {
     AuditPages.addTo(admin);
     BackupPages.addTo(admin);
     SettingsPages.addTo(admin);
+    AlertPages.addTo(admin);
     return routes.all();
   }
 }

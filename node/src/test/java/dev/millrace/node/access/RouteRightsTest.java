@@ -109,6 +109,7 @@ final class RouteRightsTest {
           "GET /analyses",
           "GET /templates",
           "GET /rules",
+          "GET /watchers",
           "GET /uploads");
 
   private static final String REF = "{'bucket':'{bucket}','key':'{key}'}";
@@ -255,6 +256,8 @@ final class RouteRightsTest {
           "POST /rules/{name}/resume {}",
           "POST /rules/{name}/retry {}",
           "POST /rules/{name}/advance {}",
+          "POST /watchers {'host':'pc','folder':'/data','bucket':'{bucket}','prefix':'{key}/'}",
+          "DELETE /watchers/{id}",
           "POST /uploads",
           "GET /uploads/{upload}",
           "PATCH /uploads/{upload} text",

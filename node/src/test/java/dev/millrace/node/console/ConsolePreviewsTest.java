@@ -89,7 +89,7 @@ final class ConsolePreviewsTest {
       /rules/{name}/owner /rules/{name}/pause /rules/{name}/remove /s/{token} /s/{token}/{name}
       /settings/buckets/{bucket}/copies /settings/buckets/{bucket}/keep
       /settings/buckets/{bucket}/remove /settings/quotas/{bucket} /sign-in /sign-in/again
-      /sign-out
+      /sign-out /settings/alerts /settings/alerts/reset /settings/alerts/test /watchers/{id}/remove
       """;
 
   private static final AtomicInteger BUCKETS = new AtomicInteger();

@@ -61,6 +61,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       requests:                             follow expire stay   expire -
       changed-key due-key keep-survey:      expire expire expire expire -
       lifecycle event-subscription:         stay   stay   stay   stay   -
+      watcher:                              stay   stay   stay   stay   stay
 
       # Rules and analyses
       rule:                                 follow stay   stay   stay   stop
@@ -81,7 +82,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       backup-target backup-schedule backup-disk garbage-hold:             - - - - -
       restored-store volunteer volunteer-presence volunteer-gateway:      - - - - -
       volunteer-history job-volunteer job-volunteer-bucket:               - - - - -
-      job-sandbox-policy:                                                 - - - - -
+      job-sandbox-policy alert-settings:                                  - - - - -
       job-unchecked job-unchecked-index sign-in-callback:                 - - - - -
       """;
 

@@ -15,6 +15,7 @@ import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.client.operation.UploadOperations;
 import dev.millrace.client.operation.UseOperations;
+import dev.millrace.client.operation.WatcherOperations;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -45,6 +46,7 @@ public final class Handlers {
           RetentionOperations.DESTROY_OLD_VERSION,
           UploadOperations.LIST_UPLOADS,
           UseOperations.USES,
+          WatcherOperations.CHECK_IN,
           EraseOperations.NOTE_ROWS,
           MoveOperations.NOTE_COPY,
           MoveOperations.NOTE_RENAME,

@@ -90,6 +90,7 @@ import dev.millrace.service.rules.RuleRecords;
 import dev.millrace.service.rules.RuleRunner;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerAdmin;
+import dev.millrace.service.watchers.WatcherRegistry;
 import dev.millrace.wire.seal.MasterKeys;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -353,6 +354,8 @@ public final class Service implements Access, AutoCloseable {
     new VersionAuthors(parts.catalog(), guard, audit).addTo(handlers);
     new BackupHealth(parts.catalog(), parts.clock()).addTo(handlers);
     new NotedCopies(parts.catalog(), parts.content(), guard).addTo(handlers);
+    new WatcherRegistry(new Records(parts.catalog()), guard, accounts, audit, parts.clock())
+        .addTo(handlers);
   }
 
   @Override

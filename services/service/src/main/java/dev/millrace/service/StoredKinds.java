@@ -6,6 +6,7 @@ import dev.millrace.records.feed.Feed;
 import dev.millrace.rights.accounts.Accounts;
 import dev.millrace.rights.s3.AccessRules;
 import dev.millrace.rights.s3.ImportedSettings;
+import dev.millrace.service.alerts.StoredAlertSettings;
 import dev.millrace.service.analyses.AnalysisRecords;
 import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.attention.AttentionList;
@@ -21,6 +22,7 @@ import dev.millrace.service.retention.StoredBucketRules;
 import dev.millrace.service.rules.RuleRecords;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerRecords;
+import dev.millrace.service.watchers.WatcherRegistry;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -51,6 +53,8 @@ public final class StoredKinds {
             AccessRules.kinds(),
             ImportedSettings.kinds(),
             ResumableUploads.kinds(),
+            StoredAlertSettings.kinds(),
+            WatcherRegistry.kinds(),
             VolunteerRecords.kinds())
         .flatMap(List::stream)
         .toList();

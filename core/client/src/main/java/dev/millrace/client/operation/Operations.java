@@ -12,6 +12,7 @@ public final class Operations {
     all.addAll(AccountOperations.ALL);
     all.addAll(AccessKeyOperations.ALL);
     all.addAll(AccessOperations.ALL);
+    all.addAll(AlertOperations.ALL);
     all.addAll(AnalysisOperations.ALL);
     all.addAll(AttentionOperations.ALL);
     all.addAll(AuditOperations.ALL);
@@ -45,6 +46,7 @@ public final class Operations {
     all.addAll(UploadOperations.ALL);
     all.addAll(UseOperations.ALL);
     all.addAll(VolunteerOperations.ALL);
+    all.addAll(WatcherOperations.ALL);
     return all;
   }
 }

@@ -94,6 +94,7 @@ public enum Duty {
       "stores the files of a diverged catalog again",
       LONG_STEPS,
       CALLS_DISKS),
+  ALERT_SETTINGS(MASTER, ofSeconds(2), "copies the master's alert settings into the catalog"),
   HOME_TIME(MASTER, ofSeconds(10), "notes the settled time in the home", CALLS_DISKS),
   MASTER_KEYS(KEY_HOLDER, ofSeconds(10), "fetches the master keys"),
   MISSED_KEY(KEY_HOLDER, ofMillis(250), "fetches them at once after a missed rotation"),

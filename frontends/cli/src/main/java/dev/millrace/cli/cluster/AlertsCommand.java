@@ -3,25 +3,90 @@ package dev.millrace.cli.cluster;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.AlertOperations;
+import dev.millrace.client.operation.AlertOperations.AlertSettings;
+import dev.millrace.client.operation.AlertOperations.ChangeAlertSettings;
 import dev.millrace.client.operation.EventOperations;
+import dev.millrace.client.operation.RecordJson;
 import java.util.List;
+import java.util.Optional;
 
-/// Sends a test notice through each channel for alerts. It fails unless all accept it.
+/// Shows, changes or tests the destinations of alerts. A test fails unless all of them accept it.
 public final class AlertsCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .actions("test")
-        .words("test", 1, 1, "Send a test alert to the configured webhook and e-mail recipients")
+        .actions(
+            "test", "show", "set --webhook-stdin --no-webhook --format --email --no-email", "reset")
+        .flag("set: read the webhook's URL from standard input", "--webhook-stdin")
+        .flag("set: remove the webhook", "--no-webhook")
+        .value(
+            "FORMAT",
+            "set: the webhook's format: slack, teams, discord, google-chat or ntfy",
+            "--format")
+        .value("ADDRESS", "set: the email address", "--email")
+        .flag("set: remove the email address", "--no-email")
+        .words(
+            "ACTION",
+            1,
+            1,
+            "'test' sends a test alert, 'show' prints the destinations, 'set' changes them, and 'reset' goes back to those in millrace.toml")
+        .example("millrace alerts set --email admin@example.org")
         .example("millrace alerts test");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
-    var _ = arguments.action();
+    switch (arguments.action()) {
+      case "show" -> print(session.call(AlertOperations.GET_SETTINGS), session);
+      case "set" ->
+          print(session.call(AlertOperations.CHANGE_SETTINGS, change(arguments, session)), session);
+      case "reset" -> print(session.call(AlertOperations.RESET_SETTINGS), session);
+      default -> test(session);
+    }
+  }
+
+  private static ChangeAlertSettings change(Arguments arguments, Session session) {
+    Optional<String> webhook = Optional.empty();
+    Optional<String> email = arguments.value("--email");
+    if (arguments.flag("--no-email")) {
+      arguments.refuse(List.of("--email"), "%s can't be used with --no-email: choose one");
+      email = Optional.of("");
+    }
+    if (arguments.flag("--no-webhook")) {
+      arguments.refuse(
+          List.of("--webhook-stdin"), "%s can't be used with --no-webhook: choose one");
+      webhook = Optional.of("");
+    } else if (arguments.flag("--webhook-stdin")) {
+      webhook = Optional.of(Passwords.firstLine(session.terminal().in()).strip());
+      if (webhook.get().isEmpty()) {
+        throw new UsageException("standard input is empty: pass the webhook's URL");
+      }
+    }
+    Optional<String> format = arguments.value("--format");
+    if (webhook.isEmpty() && format.isEmpty() && email.isEmpty()) {
+      throw new UsageException("nothing to set: add --webhook-stdin, --format or --email");
+    }
+    return new ChangeAlertSettings(webhook, format, email);
+  }
+
+  private static void print(AlertSettings settings, Session session) {
+    if (session.json()) {
+      session.printJson(RecordJson.fields(settings));
+      return;
+    }
+    session.field("webhook", settings.webhookServer().orElse("none"));
+    session.field("format", settings.format());
+    session.field("email", settings.email().orElse("none"));
+    session.field("source", settings.saved() ? "saved by an administrator" : "millrace.toml");
+  }
+
+  private static void test(Session session) {
     var outcomes = session.call(EventOperations.TEST_ALERTS).channels();
 
     session.list(
@@ -34,7 +99,7 @@ public final class AlertsCommand implements Command {
           .ifPresent(why ->
               session.report(
                   ErrorCode.IO_ERROR,
-                  "alerts of node %s: %s: check the receiver, and [alerts] in millrace.toml"
+                  "alerts of node %s: %s: check the receiver, and 'millrace alerts show'"
                       .formatted(outcome.node(), why)));
     }
     if (!session.millrace().remote()) {

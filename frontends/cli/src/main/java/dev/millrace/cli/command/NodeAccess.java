@@ -70,6 +70,11 @@ public interface NodeAccess {
   /// Whether the commands of a home go to a cluster, whose other nodes may have further programs.
   boolean leadsToCluster(Path home);
 
+  /// Whether [#open] would connect to a server, instead of opening the home in this process.
+  default boolean hasServer(Path home) {
+    return leadsToCluster(home);
+  }
+
   /// Runs the home's node until the terminal's interrupts ask it to stop. Throws HOME_IN_USE at
   /// once when a node runs already.
   ///

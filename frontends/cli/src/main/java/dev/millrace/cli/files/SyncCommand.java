@@ -39,6 +39,7 @@ public final class SyncCommand implements Command {
             "With --watch, how long a file must stay unchanged before it is uploaded (default: 10s)",
             "--settle");
     LinkOptions.define(syntax);
+    WatchReporter.define(syntax);
     SelectionOptions.defineFilter(syntax)
         .words(
             "SOURCE TARGET",
@@ -67,7 +68,9 @@ public final class SyncCommand implements Command {
           List.of("--dry-run"),
           "%s can't be used with --watch: leave out --watch to preview the changes");
     } else {
-      arguments.refuse(List.of("--settle"), "%s applies only when watching a folder: add --watch");
+      arguments.refuse(
+          List.of("--settle", "--alert-after"),
+          "%s applies only when watching a folder: add --watch");
     }
     if (goesUp(source, target, session)) {
       Path local = session.path(source);
@@ -76,7 +79,7 @@ public final class SyncCommand implements Command {
       if (watch) {
         var options =
             new FolderWatch.Options(local, links, stored, settings, delete, settle(arguments));
-        new FolderWatch(session, options, Clock.system()).run();
+        WatchReporter.run(new FolderWatch(session, options, Clock.system()), arguments, session);
       } else {
         new Sync(session, settings, delete).up(local, links, stored);
       }

@@ -23,6 +23,7 @@ public record Section(String label, String icon, String path, boolean forAdminis
     return Stream.of(
             new Section("Shared links", "link", "/links", false),
             new Section("Connect", "download", "/connect", false),
+            new Section("Watchers", "upload", "/watchers", false),
             new Section("Machines", "machine", "/machines", true),
             new Section("Backup", "space", "/backup", true),
             new Section("People", "people", "/people", true),

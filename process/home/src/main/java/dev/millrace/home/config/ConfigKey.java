@@ -275,7 +275,7 @@ enum ConfigKey {
       "none",
       0,
       0,
-      "The webhook URL for [alerts](../alerts.md). The cluster uses the leader's value."),
+      "The webhook URL for [alerts](../alerts.md). Masters without one use another master's value."),
   ALERTS_FORMAT(
       "alerts.format",
       Unit.TEXT,
@@ -289,7 +289,7 @@ enum ConfigKey {
       "none",
       0,
       0,
-      "The e-mail address for alerts, which are sent with `sendmail`. The cluster uses the leader's value."),
+      "The e-mail address for alerts, which are sent with `sendmail`. Masters without one use another master's value."),
   CACHE_PERCENT(
       "popular.cache-percent",
       Unit.COUNT,

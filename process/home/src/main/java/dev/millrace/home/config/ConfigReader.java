@@ -44,7 +44,6 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Reads `millrace.toml`. An unknown key, a wrong type or a value out of range is a failure, so the
 /// node does not start. The message names the key and its expected value.
@@ -240,7 +239,7 @@ public final class ConfigReader {
     }
     String address = text(ConfigKey.ALERTS_EMAIL);
     if (!address.equals("none")) {
-      if (!address.matches("\\w[\\w.+-]*(@[\\w.-]+)?")) {
+      if (!Mail.isAddress(address)) {
         throw wrong(
             "alerts.email must be a single address", "use a value such as \"admin@example.org\"");
       }
@@ -258,16 +257,9 @@ public final class ConfigReader {
   }
 
   private WebhookFormat webhookFormat() {
-    return Stream.of(WebhookFormat.values())
-        .filter(format -> format.word().equals(text(ConfigKey.ALERTS_FORMAT)))
-        .findFirst()
-        .orElseThrow(() ->
-            wrong(
-                "alerts.format is not known",
-                "use one of "
-                    + Stream.of(WebhookFormat.values())
-                        .map(WebhookFormat::word)
-                        .collect(Collectors.joining(", "))));
+    return WebhookFormat.parse(text(ConfigKey.ALERTS_FORMAT))
+        .orElseThrow(
+            () -> wrong("alerts.format is not known", "use one of " + WebhookFormat.words()));
   }
 
   private SiteConfig site() {

@@ -337,6 +337,11 @@ public final class Accounts {
     return directory.view(directory.named(caller, name, "details").value());
   }
 
+  /// The lifetime of the caller's session or personal token. Empty for the home's token.
+  public Optional<CredentialStatus.Lifetime> credentialLifetime(Caller caller) {
+    return credentials.lifetime(caller);
+  }
+
   /// The id of the account with this name, also when it is disabled.
   public Optional<String> idOf(String name) {
     return directory.find(name).map(Row::key);

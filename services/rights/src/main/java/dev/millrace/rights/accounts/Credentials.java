@@ -136,6 +136,28 @@ final class Credentials {
         .map(Row::value);
   }
 
+  /// The lifetime of the session or token that a caller has shown, if any.
+  Optional<CredentialStatus.Lifetime> lifetime(Caller caller) {
+    return of(caller.id()).stream()
+        .filter(row -> idOf(row.key()).equals(caller.credential()))
+        .findFirst()
+        .map(Row::value)
+        .map(it ->
+            new CredentialStatus.Lifetime(
+                caller.credential(), it.session(), it.createdMillis(), latestEnd(caller.id(), it)));
+  }
+
+  /// The stored end of a session may be only its idle limit, which moves with every use.
+  private long latestEnd(String account, Stored stored) {
+    if (!stored.session()) {
+      return stored.endMillis();
+    }
+    return records
+        .get(Account.KIND, account)
+        .map(row -> rules.latestEndMillis(row.value(), stored.createdMillis()))
+        .orElse(stored.endMillis());
+  }
+
   private boolean goesOn(Row<Stored> session, boolean used) {
     Optional<Account> account =
         records
@@ -329,7 +351,7 @@ final class Credentials {
     return secret.substring(0, ID_CHARS) + "/" + Sha256.of(secret.getBytes(UTF_8));
   }
 
-  private static String idOf(String key) {
+  static String idOf(String key) {
     return key.substring(key.length() - ID_CHARS);
   }
 }

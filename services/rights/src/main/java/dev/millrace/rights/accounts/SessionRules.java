@@ -16,6 +16,11 @@ record SessionRules(Supplier<SignInSettings> settings) {
 
   /// The end of a session that is used now.
   long endMillis(Account account, long createdMillis, long nowMillis) {
+    return Math.min(latestEndMillis(account, createdMillis), idleEndMillis(nowMillis));
+  }
+
+  /// When a session ends even if it is never idle.
+  long latestEndMillis(Account account, long createdMillis) {
     long lifetimeMillis = LIFETIME.toMillis();
     if (account.atProvider()) {
       // So a person who works every day signs in again before the account is suspended.
@@ -24,7 +29,7 @@ record SessionRules(Supplier<SignInSettings> settings) {
               lifetimeMillis,
               Duration.ofDays(settings.get().number(SignInKey.OIDC_SUSPEND_DAYS)).toMillis() / 2);
     }
-    return Math.min(createdMillis + lifetimeMillis, idleEndMillis(nowMillis));
+    return createdMillis + lifetimeMillis;
   }
 
   /// The latest end that any session may have.

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +46,7 @@ public final class AlertDuty {
   }
 
   private final Catalog catalog;
-  private final AlertChannel channel;
+  private AlertChannel channel;
   private final UnaryOperator<Map<String, String>> rules;
   private final Map<String, Integer> changing = new HashMap<>();
   private @Nullable Map<String, String> told;
@@ -58,24 +60,35 @@ public final class AlertDuty {
     this.rules = rules;
   }
 
-  /// Starts a thread for each channel.
+  /// Starts a thread for each channel. The channels are looked up before every step, so a change of
+  /// the settings needs no restart.
+  ///
+  /// @param outbox gives the outbox for the current channels
   public static Registration start(
       Catalog catalog,
-      List<AlertChannel> channels,
+      Supplier<List<AlertChannel>> channels,
       UnaryOperator<Map<String, String>> rules,
-      Outbox outbox,
+      Function<List<AlertChannel>, Outbox> outbox,
       Duties duties) {
-    Map<String, Runnable> steps = new HashMap<>();
-    for (AlertChannel channel : channels) {
-      var duty = new AlertDuty(catalog, channel, rules);
-      steps.put(
-          channel.name(),
-          () -> {
-            duty.step();
-            outbox.send(channel.name(), duty::send);
-          });
-    }
-    return duties.startEach(Duty.ALERTS, () -> steps);
+    Map<String, AlertDuty> byName = new HashMap<>();
+    return duties.startEach(
+        Duty.ALERTS,
+        () -> {
+          List<AlertChannel> current = channels.get();
+          Map<String, Runnable> steps = new HashMap<>();
+          for (AlertChannel channel : current) {
+            AlertDuty duty =
+                byName.computeIfAbsent(channel.name(), _ -> new AlertDuty(catalog, channel, rules));
+            steps.put(
+                channel.name(),
+                () -> {
+                  duty.channel = channel;
+                  duty.step();
+                  outbox.apply(current).send(channel.name(), duty::send);
+                });
+          }
+          return steps;
+        });
   }
 
   /// Looks at the alerts once.

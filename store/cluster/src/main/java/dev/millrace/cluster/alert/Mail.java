@@ -22,6 +22,12 @@ public record Mail(String address, Path sendmail) implements AlertChannel {
 
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private static final int REASON_BYTES = 500;
+  private static final int MAX_ADDRESS_CHARACTERS = 320;
+
+  /// Whether a text is one plain address, which can't add a header or name a file or a program.
+  public static boolean isAddress(String text) {
+    return text.length() <= MAX_ADDRESS_CHARACTERS && text.matches("\\w[\\w.+-]*(@[\\w.-]+)?");
+  }
 
   @Override
   public String name() {

@@ -3,6 +3,9 @@ package dev.millrace.cluster.alert;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The request that a chat service expects for a notice. The name of a file in a notice never
 /// becomes a mention or a disguised link. Pure.
@@ -27,6 +30,16 @@ public enum WebhookFormat {
   /// This format's value of `alerts.format`.
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// Returns the format that has this [#word].
+  public static Optional<WebhookFormat> parse(String word) {
+    return Stream.of(values()).filter(format -> format.word().equals(word)).findFirst();
+  }
+
+  /// Lists the words of all formats, for messages.
+  public static String words() {
+    return Stream.of(values()).map(WebhookFormat::word).collect(Collectors.joining(", "));
   }
 
   Map<String, String> headers(AlertChannel.Notice notice) {

@@ -1,0 +1,113 @@
+package dev.millrace.client.operation;
+
+import dev.millrace.client.access.Permission;
+import dev.millrace.model.BucketName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Monitoring for watchers, the `sync --watch` commands that upload folders from other PCs.
+public final class WatcherOperations {
+  /// The shortest silence limit. An idle watcher checks in three times within it.
+  public static final Duration MIN_SILENCE = Duration.ofMinutes(15);
+
+  public static final Duration MAX_SILENCE = Duration.ofDays(365);
+
+  /// A watcher's report. The caller's account and the first four fields identify the watcher. The
+  /// report contains ages instead of times, because the PC's clock may be wrong. The server
+  /// shortens long texts and lists.
+  ///
+  /// @param prefix the destination folder in the bucket; empty for the whole bucket
+  /// @param scanAgeMillis if absent, the server keeps the time that it has
+  /// @param uploadAgeMillis if absent, the server keeps the time that it has
+  /// @param waitingFile the file that has been waiting longest to be stored
+  /// @param maxSilenceMillis raises an alert after this long without a check-in; absent for never
+  /// @param exiting whether the command is about to exit. Such a report never adds a watcher
+  public record WatcherReport(
+      String host,
+      String folder,
+      BucketName bucket,
+      String prefix,
+      Optional<Long> scanAgeMillis,
+      Optional<Long> uploadAgeMillis,
+      Optional<String> waitingFile,
+      long waitingAgeMillis,
+      List<String> problems,
+      Optional<Long> maxSilenceMillis,
+      boolean exiting) {}
+
+  /// The most serious condition that applies to a watcher.
+  public enum WatcherState {
+    /// It has checked in recently, and has no lasting problem.
+    ACTIVE,
+    /// It has exited or stopped checking in, which its owner allows.
+    OFFLINE,
+    /// Its token or login expires soon.
+    TOKEN_EXPIRING,
+    /// It has reported problems for several minutes.
+    STUCK,
+    /// It hasn't checked in for longer than its owner allows.
+    SILENT,
+    /// Its token or login has expired or was revoked, or its account is disabled.
+    TOKEN_EXPIRED;
+
+    /// Whether this state raises an alert.
+    public boolean needsAttention() {
+      return this != ACTIVE && this != OFFLINE;
+    }
+  }
+
+  /// A watcher as of its last check-in. All times are on the server's clock.
+  ///
+  /// @param owner the name of the account that it uploads as
+  /// @param problems the server's findings and then the watcher's own, each with a remedy
+  public record Watcher(
+      String id,
+      String owner,
+      String host,
+      String folder,
+      BucketName bucket,
+      String prefix,
+      WatcherState state,
+      long lastSeenMillis,
+      Optional<Long> lastScanMillis,
+      Optional<Long> lastUploadMillis,
+      Optional<String> waitingFile,
+      Optional<Long> waitingSinceMillis,
+      Optional<Long> tokenExpiresMillis,
+      Optional<Long> maxSilenceMillis,
+      List<String> problems) {}
+
+  public record Watchers(List<Watcher> watchers) {}
+
+  public record WatcherId(String id) {}
+
+  public static final Operation<WatcherReport, Operation.None> CHECK_IN =
+      Operation.of(
+          "check-in-watcher",
+          "POST /watchers",
+          Permission.SIGNED_IN,
+          WatcherReport.class,
+          Operation.None.class,
+          "Reports the status of a folder watcher");
+  public static final Operation<Operation.None, Watchers> LIST_WATCHERS =
+      Operation.of(
+          "list-watchers",
+          "GET /watchers",
+          Permission.SIGNED_IN,
+          Operation.None.class,
+          Watchers.class,
+          "Lists your folder watchers, or all of them for an administrator");
+  public static final Operation<WatcherId, Operation.None> REMOVE_WATCHER =
+      Operation.of(
+          "remove-watcher",
+          "DELETE /watchers/{id}",
+          Permission.SIGNED_IN,
+          WatcherId.class,
+          Operation.None.class,
+          "Removes a retired watcher from the list, and clears its alerts");
+
+  static final List<Operation<?, ?>> ALL = List.of(CHECK_IN, LIST_WATCHERS, REMOVE_WATCHER);
+
+  private WatcherOperations() {}
+}

@@ -1,0 +1,68 @@
+package dev.millrace.console.connect;
+
+import dev.millrace.client.operation.WatcherOperations;
+import dev.millrace.client.operation.WatcherOperations.WatcherId;
+import dev.millrace.client.operation.WatcherOperations.WatcherState;
+import dev.millrace.console.admin.SettingsPages;
+import dev.millrace.console.frame.Confirmation;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import java.time.Duration;
+
+/// The list of PCs that upload a folder automatically.
+public final class WatcherPages {
+  private static final String PATH = "/watchers";
+
+  private WatcherPages() {}
+
+  public static void addTo(Routes routes) {
+    routes.get(
+        PATH,
+        request -> request.page("watchers/list", request.call(WatcherOperations.LIST_WATCHERS)));
+    routes.get(
+        PATH + "/{id}/remove",
+        request ->
+            new Confirmation(
+                    "Remove this watcher?",
+                    "Millrace stops monitoring it and clears its alerts. No files are deleted. If the watcher is still running, it reappears when it next checks in.",
+                    PATH + "/" + Url.encode(request.path("id")) + "/remove",
+                    "Remove watcher")
+                .ask(request));
+    routes.post(
+        PATH + "/{id}/remove",
+        request -> {
+          var _ = request.call(WatcherOperations.REMOVE_WATCHER, new WatcherId(request.path("id")));
+          request.done("Removed the watcher.", PATH);
+        });
+  }
+
+  public static String label(WatcherState state) {
+    return switch (state) {
+      case ACTIVE -> "Active";
+      case OFFLINE -> "Offline";
+      case TOKEN_EXPIRING -> "Token expires soon";
+      case STUCK -> "Stuck";
+      case SILENT -> "Not responding";
+      case TOKEN_EXPIRED -> "Token expired";
+    };
+  }
+
+  /// Formats a silence limit in the largest unit that divides it.
+  public static String period(long millis) {
+    long minutes = Duration.ofMillis(millis).toMinutes();
+    if (minutes % Duration.ofDays(1).toMinutes() == 0) {
+      return SettingsPages.period(millis);
+    }
+    return minutes % 60 == 0 ? minutes / 60 + " h" : minutes + " min";
+  }
+
+  /// Returns the CSS class of a state's badge.
+  public static String tone(WatcherState state) {
+    return switch (state) {
+      case ACTIVE -> "badge--ok";
+      case OFFLINE -> "";
+      case TOKEN_EXPIRING -> "badge--warn";
+      case STUCK, SILENT, TOKEN_EXPIRED -> "badge--bad";
+    };
+  }
+}

@@ -1,0 +1,135 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.AlertOperations;
+import dev.millrace.cluster.alert.AlertChannel;
+import dev.millrace.cluster.alert.Mail;
+import dev.millrace.cluster.alert.Webhook;
+import dev.millrace.cluster.alert.WebhookFormat;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.audit.Audit;
+import dev.millrace.service.Service;
+import dev.millrace.service.alerts.AlertDestinations;
+import dev.millrace.service.alerts.StoredAlertSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Connects a master's alert channels to the destinations in the catalog. Thread-safe.
+final class AlertChannels {
+  private final StoredAlertSettings stored;
+  private final NodeId node;
+  private final AlertDestinations file;
+  private volatile List<AlertChannel> lastKnown;
+  private volatile boolean copied;
+
+  /// @param configured the channels in this node's settings
+  AlertChannels(StoredAlertSettings stored, NodeId node, List<AlertChannel> configured) {
+    this.stored = stored;
+    this.node = node;
+    this.file = destinations(configured);
+    this.lastKnown = configured;
+  }
+
+  /// Adds the operations that show and change the destinations.
+  ///
+  /// @param prepare runs before each of them
+  static void addTo(Service service, StoredAlertSettings stored, Runnable prepare) {
+    service
+        .handlers()
+        .add(
+            AlertOperations.GET_SETTINGS,
+            (_, _) -> {
+              prepare.run();
+              return stored.describe();
+            });
+    service
+        .handlers()
+        .add(
+            AlertOperations.CHANGE_SETTINGS,
+            (caller, change) -> {
+              prepare.run();
+              stored.change(caller, change, AlertChannels::channels, service.audit());
+              return stored.describe();
+            });
+    service
+        .handlers()
+        .add(
+            AlertOperations.RESET_SETTINGS,
+            (caller, _) -> {
+              prepare.run();
+              stored.reset(caller, service.audit());
+              return stored.describe();
+            });
+  }
+
+  /// Returns the channels to use now. If the catalog can't be read, which may be the very problem
+  /// to report, it returns the previous ones.
+  List<AlertChannel> current() {
+    try {
+      lastKnown = channels(stored.effective(file));
+    } catch (MillraceException e) {
+      DutyRun.failed(e);
+    }
+    return lastKnown;
+  }
+
+  /// Copies this node's settings into the catalog, unless this process has already done so.
+  ///
+  /// @param isMaster tests the id of a node
+  void copyFile(Predicate<String> isMaster, Clock clock, IdSource ids) {
+    if (!copied) {
+      try (Audit audit = Audit.shortLived(stored.records(), clock, ids)) {
+        stored.copyFile(node.toString(), file, isMaster, audit);
+      }
+      copied = true;
+    }
+  }
+
+  /// Like [#current], for a machine without a cluster, where no other duty copies the settings. A
+  /// failure to copy them, for example to a full disk, doesn't stop the alerts.
+  List<AlertChannel> currentAlone(Clock clock, IdSource ids) {
+    try {
+      copyFile(_ -> false, clock, ids);
+    } catch (MillraceException e) {
+      DutyRun.failed(e);
+    }
+    return current();
+  }
+
+  private static AlertDestinations destinations(List<AlertChannel> channels) {
+    Optional<Webhook> webhook = first(channels, Webhook.class);
+    return new AlertDestinations(
+        webhook.map(Webhook::address),
+        webhook.map(it -> it.format().word()).orElse(AlertDestinations.NONE.format()),
+        first(channels, Mail.class).map(Mail::address));
+  }
+
+  private static <T> Optional<T> first(List<AlertChannel> channels, Class<T> type) {
+    return channels.stream().filter(type::isInstance).map(type::cast).findFirst();
+  }
+
+  /// @throws MillraceException INVALID_ARGUMENT if the format or the email address is invalid
+  private static List<AlertChannel> channels(AlertDestinations destinations) {
+    WebhookFormat format =
+        WebhookFormat.parse(destinations.format())
+            .orElseThrow(() ->
+                MillraceException.invalid(
+                    "alert format: it is not known: use one of " + WebhookFormat.words()));
+    if (!destinations.email().stream().allMatch(Mail::isAddress)) {
+      throw MillraceException.invalid(
+          "alert email: it must be a single address: use a value such as admin@example.org");
+    }
+    List<AlertChannel> channels = new ArrayList<>();
+    destinations
+        .webhook()
+        .ifPresent(url ->
+            channels.add(new Webhook(url, format, it -> Optional.ofNullable(System.getenv(it)))));
+    destinations.email().ifPresent(address -> channels.add(new Mail(address, Mail.SENDMAIL)));
+    return channels;
+  }
+}
