@@ -107,6 +107,13 @@ def test_each_output_gets_the_chosen_extension(mr: millrace.Client, place: str) 
         mr.run("sort", inputs, output_extension="bam")
 
 
+def test_no_clobber_keeps_an_existing_output(mr: millrace.Client, place: str) -> None:
+    inputs = mr.put(b"b\na\n", f"{place}in")
+    mr.run("sort", inputs, output=f"{place}out", no_clobber=True).wait()
+    with fails("PRECONDITION_FAILED", "a file with this name exists"):
+        mr.run("count", inputs, output=f"{place}out", no_clobber=True)
+
+
 def test_an_idempotency_key_applies_to_one_request_of_one_account(mr: millrace.Client, place: str) -> None:
     bucket, _, key = mr.put(b"a\n", f"{place}a")[0].removeprefix("mr://").partition("/")
 

@@ -255,6 +255,7 @@ class Client:
         include: str | Iterable[str] = (),
         exclude: str | Iterable[str] = (),
         prune: bool = False,
+        no_clobber: bool = False,
         cores: float | None = None,
         processes: int | None = None,
         scratch: int | str | None = None,
@@ -270,6 +271,7 @@ class Client:
         A command sees pieces of a large input unless `whole` is set, and `reduce` combines what its runs print.
         With `each`, every input gets an output of its own in the folder `output`, named with any `output_extension`.
         `rows` are dicts or a DataFrame in place of inputs, and the command runs once with the variables of each.
+        With `no_clobber`, the job fails instead of replacing an existing file, even one that is saved while it runs.
         The other arguments are the options of `millrace run`. `with_files` is `--with`.
         """
         records = _set(recordStart=record_start, recordEnd=record_end, recordLines=record_lines)
@@ -314,11 +316,17 @@ class Client:
             rows=None if rows is None else _rows(rows),
             outputBucket=place and place.bucket,
             outputKey=place and place.key,
-            options=_set(limits=limits, priority=priority, volunteers=volunteers and verify, unsandboxed=unsandboxed),
+            options=_set(
+                limits=limits,
+                priority=priority,
+                volunteers=volunteers and verify,
+                unsandboxed=unsandboxed,
+                overwrite=no_clobber and "never",
+            ),
             reuse="FRESH" if fresh else "ALLOWED",
             prune=prune,
             # An older server refuses this field, whereas it would ignore the new options.
-            **_set(**{"needsRelease0.6": bool(key_separator or output_extension)}),
+            **_set(**{"needsRelease0.6": bool(key_separator or output_extension), "needsRelease0.7": no_clobber}),
             **_jobs.inputs_of(self._http, _several(inputs), each, _several(include), _several(exclude)),
         )
         accepted = self._http.call("POST", "/jobs", json=request)

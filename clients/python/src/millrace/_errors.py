@@ -9,7 +9,7 @@ import warnings
 from collections.abc import Iterator
 
 _ARGUMENTS = {"time": "seconds=", "with": "with_files=", "exec": "shell=True", "companion": "companions="}
-_SWITCHES = "each|fresh|prune|unpack|files|by-key|as-file|keep-header|keep-braces|unsandboxed|volunteers"
+_SWITCHES = "each|fresh|prune|unpack|files|by-key|as-file|keep-header|keep-braces|unsandboxed|volunteers|no-clobber"
 _VALUES = (
     "time|with|exec|companion|memory|scratch|max-output|processes|cores|reduce|ship|environment|env|rows|ok-status"
     "|split|header-prefix|header|record-start|record-end|record-lines|include|exclude|priority|verify|key-separator"

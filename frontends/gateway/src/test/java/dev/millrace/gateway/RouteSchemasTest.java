@@ -65,7 +65,8 @@ final class RouteSchemasTest {
        "prefixes": [{"before": 0, "bucket": "data", "prefix": "logs/", "labelHead": "",
          "only": {"name": "logs/*", "wildcards": true, "include": ["*.log"], "exclude": []}}],
        "outputBucket": "data", "outputKey": "out", "reuse": "FRESH",
-       "options": {"volunteers": "all",
+       "options": {"volunteers": "all", "overwrite": "unchanged", "cutoff": 7,
+         "rerunOf": "00000000000000080000000000000009",
          "localFolders": [{"name": "/in/", "wildcards": false, "include": ["*"], "exclude": ["a"]}]},
        "prune": true, "owner": {"id": "1", "name": "ward"}}\
       """;

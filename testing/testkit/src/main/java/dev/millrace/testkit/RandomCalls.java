@@ -221,10 +221,14 @@ public final class RandomCalls {
         new CatalogCommand.RedactJob(values.jobId()),
         new CatalogCommand.RequireFormat(FeatureFormat.MOVES),
         new CatalogCommand.RestoreJob(jobs.job()),
-        new IfReplaceable<>(
-            new Overwrite(
-                Overwrite.Mode.GENERATED, Optional.of(7L), Optional.of(new JobId(new Id128(8, 9)))),
-            new CatalogCommand.Touch(Optional.empty())));
+        ifReplaceable());
+  }
+
+  private static CatalogCommand<?> ifReplaceable() {
+    return new IfReplaceable<>(
+        new Overwrite(
+            Overwrite.Mode.GENERATED, Optional.of(7L), Optional.of(new JobId(new Id128(8, 9)))),
+        new CatalogCommand.Touch(Optional.empty()));
   }
 
   private CatalogCommand.Rewrap rewrap() {

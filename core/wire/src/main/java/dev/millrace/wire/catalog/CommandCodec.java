@@ -96,11 +96,7 @@ public final class CommandCodec {
           message.setChangeRecords(GeneralRecordCodec.write(change.changes()));
       case CatalogCommand.WithRecords<?> with -> message.setWithRecords(message(with));
       case CatalogCommand.IfCurrent<?> condition -> message.setIfCurrent(message(condition));
-      case IfReplaceable<?> guarded ->
-          message.setIfReplaceable(
-              Command.IfReplaceable.newBuilder()
-                  .setPolicy(OutputsCodec.write(guarded.policy()))
-                  .setCommand(builder(guarded.command())));
+      case IfReplaceable<?> guarded -> message.setIfReplaceable(message(guarded));
       case CatalogCommand.SetLease set -> message.setSetLease(LeaseCodec.field(set.lease()));
       case CatalogCommand.AcceptJob accept -> {
         Command.AcceptJob.Builder job =
@@ -170,6 +166,12 @@ public final class CommandCodec {
     Command.Touch.Builder message = Command.Touch.newBuilder();
     touch.reason().ifPresent(message::setReason);
     return message.build();
+  }
+
+  private static Command.IfReplaceable.Builder message(IfReplaceable<?> guarded) {
+    return Command.IfReplaceable.newBuilder()
+        .setPolicy(OutputsCodec.write(guarded.policy()))
+        .setCommand(builder(guarded.command()));
   }
 
   private static Command.WithRecords message(CatalogCommand.WithRecords<?> with) {
