@@ -100,6 +100,12 @@ public interface FileTree {
     /// Fills `target`, unless the file ends before.
     void read(ByteBuffer target, long offset);
 
+    /// Whether reads bypass the kernel's page cache (`direct_io`). That saves a copy of bytes that
+    /// are read once, but every read becomes a request, and a shared `mmap` fails.
+    default boolean bypassesPageCache() {
+      return false;
+    }
+
     default void write(ByteBuffer source, long offset) {
       throw EBADF.refusal();
     }

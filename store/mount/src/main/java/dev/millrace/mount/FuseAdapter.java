@@ -211,6 +211,9 @@ final class FuseAdapter implements FuseOperations {
     long number = lastHandle.incrementAndGet();
     handles.put(number, handle);
     file.setFh(number);
+    if (handle.bypassesPageCache()) {
+      NativeFields.setDirectIo(file);
+    }
   }
 
   private Handle handle(FileInfo file) {

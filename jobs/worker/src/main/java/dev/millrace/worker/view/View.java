@@ -45,6 +45,7 @@ final class View implements FileTree, AutoCloseable {
   private final Deadline deadline = new Deadline(IDLE_TIMEOUT, Clock.system());
   private final Map<String, StoredFile> given = new ConcurrentHashMap<>();
   private final LruMap<String, StoredFile> found = new LruMap<>(MAX_FOUND);
+  private final DirectReads directReads = new DirectReads();
   private volatile NavigableSet<String> paths;
   private volatile boolean forRanges;
   private volatile Function<String, StoredFile> finder;
@@ -140,10 +141,19 @@ final class View implements FileTree, AutoCloseable {
         forRanges
             ? cache.openForRanges(file.sizeBytes(), source)
             : cache.open(file.sizeBytes(), source);
+    boolean direct = forRanges && directReads.suits(path, file.sizeBytes());
     return new Handle() {
+      @Override
+      public boolean bypassesPageCache() {
+        return direct;
+      }
+
       @Override
       public void read(ByteBuffer target, long offset) {
         try {
+          if (direct) {
+            directReads.count(path, target.remaining());
+          }
           blocks.read(target, offset);
         } catch (MillraceException e) {
           failure = e;
