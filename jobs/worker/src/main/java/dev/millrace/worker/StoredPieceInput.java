@@ -1,6 +1,5 @@
 package dev.millrace.worker;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
@@ -25,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// A piece of stored inputs. An input is opened when it is first read, and only the last one is
 /// kept open.
 final class StoredPieceInput implements PieceInput {
-  /// Reads end at multiples of this, so that they hold whole frames.
-  private static final long READ_BYTES = ByteUnits.MIB;
-
   /// A read that takes longer than this waited for a disk or a network.
   private static final long SLOW_NANOS = 5_000_000;
 
@@ -153,14 +149,17 @@ final class StoredPieceInput implements PieceInput {
 
   private int readAt(Segment segment, long at, byte[] target, int offset, int length) {
     attempt.check();
-    int n = (int) Math.min(length, READ_BYTES - at % READ_BYTES);
-    if (n > 0) {
-      ContentReader current = reader(index(segment));
-      if (slow) {
-        attempt.outside(() -> readTimed(current, at, target, offset, n));
-      } else {
-        readTimed(current, at, target, offset, n);
-      }
+    if (length <= 0) {
+      return length;
+    }
+    ContentReader current = reader(index(segment));
+    // Reads end at multiples of the step, so that they hold whole frames.
+    int step = current.stepBytes(at);
+    int n = (int) Math.min(length, step - at % step);
+    if (slow) {
+      attempt.outside(() -> readTimed(current, at, target, offset, n));
+    } else {
+      readTimed(current, at, target, offset, n);
     }
     return n;
   }

@@ -123,6 +123,11 @@ public final class ActiveReads implements ChunkReaders {
     }
 
     @Override
+    public int stepBytes(long position) {
+      return reader.stepBytes(position);
+    }
+
+    @Override
     public ReadStats stats() {
       return reader.stats();
     }

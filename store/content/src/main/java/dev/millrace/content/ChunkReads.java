@@ -49,6 +49,11 @@ final class ChunkReads {
                     || reach == StorageNodes.Reachability.OWN_DISKS);
   }
 
+  /// Whether the chunk is read from a disk on the caller's own thread.
+  boolean isDirect(ChunkId chunk) {
+    return !nodes.isCluster() && nodes.allHere(rows.volume(chunk.volume()));
+  }
+
   /// Takes the frames that a member gave.
   @FunctionalInterface
   interface FrameConsumer {

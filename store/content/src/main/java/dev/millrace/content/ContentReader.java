@@ -1,6 +1,7 @@
 package dev.millrace.content;
 
 import dev.millrace.base.BlockInput;
+import dev.millrace.base.ByteUnits;
 import dev.millrace.model.ReadStats;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +15,11 @@ public interface ContentReader {
   /// Reads `length` bytes from `position`, which must be inside the content. Opens only the frames
   /// that it needs.
   void read(long position, byte[] target, int offset, int length);
+
+  /// The most efficient length for a [#read] at `position`. It is a multiple of the frame size.
+  default int stepBytes(long position) {
+    return (int) ByteUnits.MIB;
+  }
 
   /// Writes `length` bytes from `position` to `sink`, reading ahead.
   ///

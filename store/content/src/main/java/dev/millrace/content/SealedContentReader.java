@@ -34,6 +34,10 @@ final class SealedContentReader implements ContentReader {
 
   private static final long LONG_TRANSFER_BYTES = Limits.CHUNK_BYTES;
 
+  /// Two frames stay in the CPU cache from the disk read to the caller. A read that goes through
+  /// another thread or a network costs more than that saves, so it takes eight.
+  private static final int DIRECT_STEP_BYTES = 2 * Limits.FRAME_BYTES;
+
   /// The runs that are held at once: from a disk of this node, and from other nodes. The latter
   /// gives each of three members four requests while one run is written.
   private static final int DISK_WINDOW = 2;
@@ -95,6 +99,15 @@ final class SealedContentReader implements ContentReader {
   @Override
   public ReadStats stats() {
     return tally.stats();
+  }
+
+  @Override
+  public int stepBytes(long position) {
+    boolean direct =
+        !extents.isEmpty()
+            && position < sizeBytes
+            && reads.isDirect(extents.get(indexAt(position)).chunk());
+    return direct ? DIRECT_STEP_BYTES : ContentReader.super.stepBytes(position);
   }
 
   private void checkRange(long position, long length) {
@@ -345,9 +358,13 @@ final class SealedContentReader implements ContentReader {
   }
 
   private @Nullable Piece first(long position, long length, byte[] sealed) {
+    return piece(indexAt(position), position, position + length, sealed);
+  }
+
+  /// The index of the extent that contains `position`.
+  private int indexAt(long position) {
     int found = Arrays.binarySearch(starts, position);
-    int index = found >= 0 ? found : -found - 2;
-    return piece(index, position, position + length, sealed);
+    return found >= 0 ? found : -found - 2;
   }
 
   private @Nullable Piece next(Piece piece, long end, byte[] sealed) {

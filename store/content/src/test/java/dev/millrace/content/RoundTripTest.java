@@ -81,6 +81,13 @@ final class RoundTripTest {
   }
 
   @Test
+  void aReaderOfItsOwnDiskAsksForStepsOfTwoFrames() {
+    Site site = Site.single();
+    ContentReader reader = site.open(site.store(Site.bytes(1, CHUNK + 1)));
+    assertThat(List.of(reader.stepBytes(0), reader.stepBytes(CHUNK))).containsOnly(2 * FRAME);
+  }
+
+  @Test
   void nothingLiesInTheClear() {
     Site site = Site.single();
     byte[] zeros = new byte[FRAME];

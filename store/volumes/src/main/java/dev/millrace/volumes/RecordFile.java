@@ -111,12 +111,16 @@ final class RecordFile {
     try {
       boolean oneRead = to <= BufferPool.BUFFER_BYTES && !shape.large();
       byte[] meta = readMeta(segment, id, at, buffer, oneRead ? to : 0);
-      if (oneRead) {
-        buffer.get(from, target, 0, to - from);
-      } else {
-        readInto(segment, at.offset() + from, target, to - from, buffer);
+      // One frame at a time, so that its bytes are still in the CPU cache when they are checked.
+      for (int frame = firstFrame; frame < firstFrame + frameCount; frame++) {
+        int start = shape.frameOffset(frame);
+        int length = shape.frameOffset(frame + 1) - start;
+        if (!oneRead) {
+          readFully(segment, at.offset() + start, buffer.clear().limit(length));
+        }
+        buffer.get(oneRead ? start : 0, target, start - from, length);
+        verifyFrame(at, frame, meta, Crc.of(target, start - from, length));
       }
-      verifyFrames(at, firstFrame, frameCount, meta, target);
       return to - from;
     } finally {
       buffers.give(buffer);
@@ -171,34 +175,22 @@ final class RecordFile {
     return meta;
   }
 
-  private static void readInto(
-      Segment segment, long offset, byte[] target, int length, ByteBuffer buffer)
+  private static void readFully(Segment segment, long offset, ByteBuffer buffer)
       throws IOException, DamagedRecord {
-    for (int done = 0; done < length; ) {
-      int wanted = Math.min(BufferPool.BUFFER_BYTES, length - done);
-      int got = segment.file.read(buffer.clear().limit(wanted), offset + done);
-      if (got < wanted) {
-        throw new DamagedRecord("end: the file ends within the record", offset + done + got);
-      }
-      buffer.get(0, target, done, wanted);
-      done += wanted;
+    int wanted = buffer.remaining();
+    int got = segment.file.read(buffer, offset);
+    if (got < wanted) {
+      throw new DamagedRecord("end: the file ends within the record", offset + got);
     }
   }
 
-  private static void verifyFrames(
-      Location at, int firstFrame, int frameCount, byte[] meta, byte[] target)
+  private static void verifyFrame(Location at, int frame, byte[] meta, int crc)
       throws DamagedRecord {
-    RecordShape shape = at.shape();
-    int base = shape.frameOffset(firstFrame);
-    for (int frame = firstFrame; frame < firstFrame + frameCount; frame++) {
-      int start = shape.frameOffset(frame);
-      int crc = Crc.of(target, start - base, shape.frameOffset(frame + 1) - start);
-      int expected = RecordCodec.frameCrc(shape, frame, meta, 0);
-      if (crc != expected) {
-        throw new DamagedRecord(
-            "frame %d: CRC32C is %08x, was %08x".formatted(frame, crc, expected),
-            at.offset() + start);
-      }
+    int expected = RecordCodec.frameCrc(at.shape(), frame, meta, 0);
+    if (crc != expected) {
+      throw new DamagedRecord(
+          "frame %d: CRC32C is %08x, was %08x".formatted(frame, crc, expected),
+          at.offset() + at.shape().frameOffset(frame));
     }
   }
 }
