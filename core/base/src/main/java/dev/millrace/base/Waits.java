@@ -42,6 +42,7 @@ public final class Waits {
     } catch (InterruptedException e) {
       throw interrupted(what + ": interrupted while waiting: try again", e);
     }
+    ReadScope.expire(); // The caller expects to see what has happened meanwhile.
   }
 
   /// Sets the interrupt flag of the thread again, and returns INTERRUPTED for the caller to throw.

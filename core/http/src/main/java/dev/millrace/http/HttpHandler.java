@@ -17,6 +17,12 @@ public interface HttpHandler {
     return false;
   }
 
+  /// Whether each GET and HEAD request runs in a [dev.millrace.base.ReadScope], so that its catalog
+  /// queries share one read barrier. A response of unknown length ends the scope.
+  default boolean sharesReadBarrier() {
+    return false;
+  }
+
   /// The path under which a proxy offers this server, such as `/millrace`, or an empty text. The
   /// server removes it from requests that still have it, and adds it to a `Location` that is a
   /// path.

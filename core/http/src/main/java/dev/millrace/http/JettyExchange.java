@@ -2,6 +2,7 @@ package dev.millrace.http;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadScope;
 import dev.millrace.base.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -320,6 +321,9 @@ final class JettyExchange implements Exchange {
   public void respond(
       int status, Map<String, String> headers, OptionalLong length, BodyWriter writer) {
     begin(status, headers);
+    if (length.isEmpty()) {
+      ReadScope.end(); // A stream may go on for hours, and must show current data.
+    }
     length.ifPresent(bytes -> response.getHeaders().put(HttpHeader.CONTENT_LENGTH, bytes));
     if (isHead()) {
       try (Blocker.Callback sent = Blocker.callback()) {

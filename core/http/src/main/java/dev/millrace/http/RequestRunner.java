@@ -3,6 +3,7 @@ package dev.millrace.http;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadScope;
 import dev.millrace.base.Text;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -69,16 +71,20 @@ final class RequestRunner extends Handler.Abstract {
     long start = Clock.system().nanoTime();
     JettyExchange exchange =
         new JettyExchange(request, response, limits, buffers, proxies, this, handler);
-    Throwable broken = runIfAllowed(exchange);
+    AtomicLong barriers = new AtomicLong();
+    Throwable broken =
+        ReadScope.counting(barriers, () -> Optional.ofNullable(runIfAllowed(exchange)))
+            .orElse(null);
     long nanos = Clock.system().nanoTime() - start;
     ACCESS.info(
-        "event=request method={} path={} status={} bytes={} ms={} remote={}{}",
+        "event=request method={} path={} status={} bytes={} ms={} remote={}{}{}",
         Text.printable(exchange.method()),
         logged(exchange),
         exchange.status(),
         exchange.sentBytes(),
         TimeUnit.NANOSECONDS.toMillis(nanos),
         exchange.clientAddress(),
+        barriers.get() == 0 ? "" : " barriers=" + barriers,
         broken == null ? "" : " aborted=true");
     observer.answered(exchange.method(), exchange.status(), exchange.sentBytes(), nanos);
     exchange.end();
@@ -146,8 +152,12 @@ final class RequestRunner extends Handler.Abstract {
     try {
       refuseWhileStopping();
       exchange.refuseUnknownCodings(handler.takesContentEncoding());
-      handler.handle(exchange);
-      return exchange.answered() ? null : answer(exchange, unanswered(exchange));
+      boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
+      boolean answered =
+          (reads && handler.sharesReadBarrier())
+              ? ReadScope.call(() -> callHandler(exchange))
+              : callHandler(exchange);
+      return answered ? null : answer(exchange, unanswered(exchange));
     } catch (MillraceException e) {
       return answer(exchange, exchange.bodyFailure().orElse(e));
     } catch (RuntimeException | Error e) {
@@ -156,6 +166,12 @@ final class RequestRunner extends Handler.Abstract {
       }
       return answer(exchange, bug(exchange.method(), logged(exchange), e));
     }
+  }
+
+  /// Returns whether the handler has answered.
+  private boolean callHandler(JettyExchange exchange) {
+    handler.handle(exchange);
+    return exchange.answered();
   }
 
   /// Logs a bug, and returns what the caller is told.

@@ -16,6 +16,8 @@ public interface Catalog extends AutoCloseable {
   <R> R execute(CatalogCommand<R> command);
 
   /// Answers a query linearizably: it sees every command that was acknowledged before the call.
+  /// Within a [dev.millrace.base.ReadScope], it sees those from before the scope began, and those
+  /// that the caller has heard of since.
   <R> R query(CatalogQuery<R> query);
 
   @Override

@@ -2,6 +2,7 @@ package dev.millrace.net;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -28,10 +29,17 @@ public interface CatalogMaster extends AutoCloseable {
   /// Answers a query as [Catalog#query] does.
   <R> R query(CatalogQuery<R> query);
 
-  /// Answers a query from this master's own copy, with the same guarantee as [#query].
+  /// Answers a query without a new barrier if `barrier` was passed by this master's replica.
+  /// Otherwise it passes a new one, and notes that in `barrier`.
+  default <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
+    barrier.set(Optional.empty());
+    return query(query);
+  }
+
+  /// Answers a query from this master's own copy, as [#query(CatalogQuery, ReadBarrier)] does.
   ///
   /// @return empty unless it follows a leader, reaches it at once, and does not lag
-  default <R> Optional<R> queryAsFollower(CatalogQuery<R> query) {
+  default <R> Optional<R> queryAsFollower(CatalogQuery<R> query, ReadBarrier barrier) {
     return Optional.empty();
   }
 

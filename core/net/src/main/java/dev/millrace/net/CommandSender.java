@@ -5,10 +5,12 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadScope;
 import dev.millrace.base.Waits;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.ObjectCommand;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,6 +48,25 @@ public final class CommandSender {
 
   /// Executes a command; fails as [Catalog#execute].
   public <R> R execute(CatalogCommand<R> command) {
+    try {
+      return executeInSession(command);
+    } finally {
+      // Other threads may hear of a change through a cache, a lock or a result. An upload only
+      // answers its own client, and a busy gateway commits too many to expire all barriers.
+      if (isUpload(command)) {
+        ReadScope.expire();
+      } else {
+        ReadScope.expireAll();
+      }
+    }
+  }
+
+  /// Whether a command commits an uploaded file.
+  public static boolean isUpload(CatalogCommand<?> command) {
+    return command instanceof CatalogCommand.CommitVersion || command instanceof ObjectCommand.Put;
+  }
+
+  private <R> R executeInSession(CatalogCommand<R> command) {
     long endNanos = clock.nanoTime() + BUDGET.toNanos();
     CommandNumbers numbers = session(null);
     try {

@@ -1,6 +1,7 @@
 package dev.millrace.net;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ReadScope;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,18 +51,20 @@ public final class ExpiringCache<K, V> {
 
   /// Reads the value, and keeps it.
   public V reload(K key, Function<K, V> read) {
-    long now = clock.nanoTime();
+    // A barrier that began earlier makes the value older than this call.
+    long sinceNanos = clock.nanoTime() - ReadScope.lagNanos();
     long present = generation.get();
-    V value = read.apply(key);
+    V value = ReadScope.call(() -> read.apply(key));
     if (entries.size() >= MAX_ENTRIES) {
       entries.clear();
     }
-    entries.put(key, new Entry<>(value, now, present, new AtomicBoolean()));
+    entries.put(key, new Entry<>(value, sinceNanos, present, new AtomicBoolean()));
     return value;
   }
 
   /// Forgets all values, also those that are being read.
   public void clear() {
+    ReadScope.expireAll(); // Otherwise an older barrier could bring a forgotten value back.
     generation.incrementAndGet();
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.gateway;
 
 import dev.millrace.base.Digests;
+import dev.millrace.base.ReadScope;
 import dev.millrace.base.Text;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
@@ -146,7 +147,9 @@ final class JobRoutes {
             (exchange, path) -> {
               JobProgress job =
                   usual.large.run(
-                      exchange, json -> primary.submit(job(path), JobJson.request(json)));
+                      exchange,
+                      json ->
+                          ReadScope.call(() -> primary.submit(job(path), JobJson.request(json))));
               Json.respond(exchange, JobJson.of(job));
             }));
     routes.add(
@@ -172,7 +175,9 @@ final class JobRoutes {
 
   private void submit(Exchange exchange, Map<String, String> path) {
     JobProgress job =
-        large.run(exchange, json -> jobsFor(exchange, json).submit(requests.apply(json)));
+        large.run(
+            exchange,
+            json -> ReadScope.call(() -> jobsFor(exchange, json).submit(requests.apply(json))));
     Json.respond(exchange, JobJson.of(job));
   }
 

@@ -52,6 +52,11 @@ final class SiteGuard implements HttpHandler {
   }
 
   @Override
+  public boolean sharesReadBarrier() {
+    return true;
+  }
+
+  @Override
   public String basePath() {
     return basePath;
   }

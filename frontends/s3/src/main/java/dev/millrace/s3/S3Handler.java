@@ -75,6 +75,11 @@ final class S3Handler implements HttpHandler {
   }
 
   @Override
+  public boolean sharesReadBarrier() {
+    return true;
+  }
+
+  @Override
   public void handle(Exchange exchange) {
     Map<String, String> headers = new HashMap<>();
     String id = Text.hex(requestIds.incrementAndGet());

@@ -2,6 +2,7 @@ package dev.millrace.content;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadScope;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ReadStats;
 import dev.millrace.model.StoredVersion;
@@ -31,6 +32,11 @@ final class FollowingReader implements ContentReader {
   @Override
   public long sizeBytes() {
     return reader.sizeBytes();
+  }
+
+  @Override
+  public int stepBytes(long position) {
+    return reader.stepBytes(position);
   }
 
   @Override
@@ -65,6 +71,7 @@ final class FollowingReader implements ContentReader {
 
   /// @return false when the version names the same chunks, or can't be found
   private boolean reopen(MillraceException failure) {
+    ReadScope.expire(); // The chunks may have been replaced since this request began.
     try {
       if (catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)))
               instanceof StoredVersion now

@@ -4,6 +4,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadScope;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.net.StorageNodes;
@@ -70,6 +71,7 @@ final class VolumeMap implements VolumeRows {
   /// @throws MillraceException CORRUPT_CATALOG when there is none
   @Override
   public Volume refresh(VolumeId id) {
+    ReadScope.expire(); // The volume may have moved since this request began.
     Optional<Volume> before = rows.get(id).map(Row::volume);
     Volume row =
         catalog

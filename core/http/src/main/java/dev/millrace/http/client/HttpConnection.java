@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ReadScope;
 import dev.millrace.http.CallHandler;
 import dev.millrace.http.client.HttpReply.ReplyBody;
 import java.io.EOFException;
@@ -117,6 +118,7 @@ public final class HttpConnection implements AutoCloseable {
 
   /// Reads the head of the next answer, which may be an interim one (1xx).
   public HttpReply receive(String method) throws IOException {
+    ReadScope.expire(); // The other process may know of newer writes.
     String status = readLine();
     if (!status.startsWith("HTTP/1.1 ") || status.length() < 12) {
       throw new IOException("it does not speak HTTP/1.1");

@@ -3,6 +3,7 @@ package dev.millrace.net.peer;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadScope;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
@@ -40,9 +41,13 @@ public final class NetworkPeers implements Peers {
 
   @Override
   public <Q, A> A call(NodeId node, Procedure<Q, A> procedure, Q request, Duration within) {
-    return procedure
-        .answer()
-        .read(carry(node, procedure, procedure.request().write(request), within));
+    try {
+      return procedure
+          .answer()
+          .read(carry(node, procedure, procedure.request().write(request), within));
+    } finally {
+      ReadScope.expire(); // The other node may know of newer writes.
+    }
   }
 
   private byte[] carry(NodeId node, Procedure<?, ?> procedure, byte[] request, Duration within) {

@@ -1,14 +1,16 @@
 package dev.millrace.net.peer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
+import dev.millrace.base.ReadScope;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
-import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.CachedBuckets;
 import dev.millrace.net.Catalog;
@@ -52,6 +54,11 @@ public final class RemoteCatalog implements Catalog {
   private final Masters masters;
   private final CommandSender sender;
   private final AtomicLong commandsServed = new AtomicLong();
+
+  /// The replica that answered the latest query, or 0 if it is unknown.
+  @GuardedBy("this")
+  private long lastReplica;
+
   private volatile @Nullable CatalogMaster own;
 
   public RemoteCatalog(ClusterView view, Peers peers, IdSource ids) {
@@ -85,19 +92,20 @@ public final class RemoteCatalog implements Catalog {
 
   /// Only a refusal by the catalog's rules is an answer. Any other failure is that of the call.
   private byte[] answer(CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> rights) {
-    CallCodec.Call call = CallCodec.readCall(bytes);
+    ReadBarrier barrier = new ReadBarrier();
+    CallCodec.Call call = CallCodec.readCall(bytes, barrier);
     try {
       rights.accept(call);
       return switch (call) {
         case CallCodec.Call.Execution(CommandId id, CatalogCommand<?> command) ->
             execution(master, id, command);
-        case CallCodec.Call.Question(CatalogQuery<?> query) -> question(master, query);
+        case CallCodec.Call.Question(CatalogQuery<?> query) -> question(master, query, barrier);
       };
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      return CallCodec.answer(e);
+      return CallCodec.answer(e, barrier);
     }
   }
 
@@ -119,8 +127,9 @@ public final class RemoteCatalog implements Catalog {
     return commandsServed.get();
   }
 
-  private static <R> byte[] question(CatalogMaster master, CatalogQuery<R> query) {
-    return CallCodec.answer(query, master.query(query));
+  private static <R> byte[] question(
+      CatalogMaster master, CatalogQuery<R> query, ReadBarrier barrier) {
+    return CallCodec.answer(query, master.query(query, barrier), barrier);
   }
 
   @Override
@@ -139,9 +148,7 @@ public final class RemoteCatalog implements Catalog {
   public <R> R query(CatalogQuery<R> query) {
     DutyRun.progressed();
     try {
-      return Optional.ofNullable(own)
-          .flatMap(master -> master.queryAsFollower(query))
-          .orElseGet(() -> masters.query(query));
+      return ReadScope.query(barrier -> query(query, barrier));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
@@ -153,6 +160,24 @@ public final class RemoteCatalog implements Catalog {
             case CatalogQuery.ListRecords _ -> new Page<>(List.of(), true);
             default -> throw e;
           };
+    }
+  }
+
+  private <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
+    try {
+      return Optional.ofNullable(own)
+          .flatMap(master -> master.queryAsFollower(query, barrier))
+          .orElseGet(() -> masters.query(query, barrier));
+    } finally {
+      noteAnswerFrom(barrier.point().map(ReadBarrier.Point::replica).orElse(0L));
+    }
+  }
+
+  /// An answer may be passed on to a thread whose barrier is at another replica, which may lag.
+  private synchronized void noteAnswerFrom(long replica) {
+    if (replica != lastReplica) {
+      lastReplica = replica;
+      ReadScope.expireAll();
     }
   }
 
@@ -177,20 +202,31 @@ public final class RemoteCatalog implements Catalog {
             return here != null
                 ? executeHere(here, id, command, within)
                 : CallCodec.readAnswer(
-                    command, send(master, CallCodec.call(id, command), within, isPut(command)));
+                    command,
+                    send(
+                        master,
+                        CallCodec.call(id, command),
+                        within,
+                        CommandSender.isUpload(command)));
           });
     }
 
     @Override
     public <R> R query(CatalogQuery<R> query) {
+      return query(query, new ReadBarrier());
+    }
+
+    @Override
+    public <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
       try {
         return forQueries.call(
             TIMEOUT,
             (master, within) -> {
               CatalogMaster here = here(master);
               return here != null
-                  ? here.query(query)
-                  : CallCodec.readAnswer(query, send(master, CallCodec.call(query), within, false));
+                  ? here.query(query, barrier)
+                  : CallCodec.readAnswer(
+                      query, send(master, CallCodec.call(query, barrier), within, false), barrier);
             });
       } catch (MillraceException e) {
         // A query changes nothing, so nothing is in doubt.
@@ -200,11 +236,6 @@ public final class RemoteCatalog implements Catalog {
 
     private @Nullable CatalogMaster here(NodeId master) {
       return master.equals(view.self()) ? own : null;
-    }
-
-    private static boolean isPut(CatalogCommand<?> command) {
-      return command instanceof CatalogCommand.CommitVersion
-          || command instanceof ObjectCommand.Put;
     }
 
     private byte[] send(NodeId master, byte[] call, Duration within, boolean batched) {

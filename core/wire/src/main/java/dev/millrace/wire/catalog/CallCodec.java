@@ -6,6 +6,7 @@ import com.google.protobuf.MessageLite;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -14,10 +15,12 @@ import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.CatalogCall;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.Execute;
+import dev.millrace.wire.proto.ReadPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Converts calls of the catalog and their answers to bytes, and back.
@@ -72,8 +75,14 @@ public final class CallCodec {
   ///
   /// @throws MillraceException TOO_LARGE
   public static byte[] call(CatalogQuery<?> query) {
-    return bytes(
-        "a query", CatalogCall.newBuilder().setQuery(QueryCodec.write(query)).build(), CALL_BYTES);
+    return call(query, new ReadBarrier());
+  }
+
+  /// The bytes of a call with a query that may reuse a barrier.
+  public static byte[] call(CatalogQuery<?> query, ReadBarrier barrier) {
+    CatalogCall.Builder call = CatalogCall.newBuilder().setQuery(QueryCodec.write(query));
+    write(barrier).ifPresent(call::setBarrier);
+    return bytes("a query", call.build(), CALL_BYTES);
   }
 
   /// Reads a call.
@@ -81,11 +90,17 @@ public final class CallCodec {
   /// @throws MillraceException INVALID_ARGUMENT when the bytes are not a call, HOME_VERSION when
   ///   only a newer version knows the call
   public static Call readCall(byte[] bytes) {
+    return readCall(bytes, new ReadBarrier());
+  }
+
+  /// Reads a call, and sets `barrier` to the one that the call may reuse.
+  public static Call readCall(byte[] bytes, ReadBarrier barrier) {
     return reading(
         "a call",
         ErrorCode.INVALID_ARGUMENT,
         () -> {
           CatalogCall message = parse(bytes, CALL_BYTES, CatalogCall.parser());
+          barrier.set(message.hasBarrier() ? read(message.getBarrier()) : Optional.empty());
           return switch (message.getKindCase()) {
             case EXECUTE -> {
               Command command = message.getExecute().getCommand();
@@ -111,12 +126,40 @@ public final class CallCodec {
   ///
   /// @throws MillraceException TOO_LARGE
   public static <R> byte[] answer(CatalogQuery<R> query, R result) {
-    return bytes("an answer", AnswerCodec.write(query, result), ANSWER_BYTES);
+    return answer(query, result, new ReadBarrier());
+  }
+
+  /// The bytes of the answer to a query, with the barrier that the query has passed.
+  public static <R> byte[] answer(CatalogQuery<R> query, R result, ReadBarrier barrier) {
+    return bytes("an answer", with(AnswerCodec.write(query, result), barrier), ANSWER_BYTES);
   }
 
   /// The bytes of the answer to a call that failed.
   public static byte[] answer(MillraceException failure) {
-    return bytes("a failure", AnswerCodec.write(failure), ANSWER_BYTES);
+    return answer(failure, new ReadBarrier());
+  }
+
+  /// The bytes of the answer to a call that failed, with the barrier that it has passed.
+  public static byte[] answer(MillraceException failure, ReadBarrier barrier) {
+    return bytes("a failure", with(AnswerCodec.write(failure), barrier), ANSWER_BYTES);
+  }
+
+  /// Leaves the barrier out if the answer has no room for it.
+  private static Answer with(Answer answer, ReadBarrier barrier) {
+    return write(barrier)
+        .map(point -> answer.toBuilder().setBarrier(point).build())
+        .filter(larger -> larger.getSerializedSize() <= ANSWER_BYTES - CRC_BYTES)
+        .orElse(answer);
+  }
+
+  private static Optional<ReadPoint> write(ReadBarrier barrier) {
+    return barrier
+        .point()
+        .map(it -> ReadPoint.newBuilder().setReplica(it.replica()).setIndex(it.index()).build());
+  }
+
+  private static Optional<ReadBarrier.Point> read(ReadPoint point) {
+    return Optional.of(new ReadBarrier.Point(point.getReplica(), point.getIndex()));
   }
 
   /// Reads the result of a command.
@@ -124,7 +167,7 @@ public final class CallCodec {
   /// @throws MillraceException the command's own failure; TIMEOUT when this version can't read an
   ///   answer from the bytes, since the command may have been executed
   public static <R> R readAnswer(CatalogCommand<R> command, byte[] bytes) {
-    Answer answer = readAnswer(ErrorCode.TIMEOUT, bytes);
+    Answer answer = readAnswer(ErrorCode.TIMEOUT, bytes, new ReadBarrier());
     return reading("an answer", ErrorCode.TIMEOUT, () -> AnswerCodec.read(command, answer));
   }
 
@@ -133,16 +176,23 @@ public final class CallCodec {
   /// @throws MillraceException the query's own failure; IO_ERROR when the bytes are not an answer
   ///   to it, HOME_VERSION when only a newer version knows the answer
   public static <R> R readAnswer(CatalogQuery<R> query, byte[] bytes) {
-    Answer answer = readAnswer(ErrorCode.IO_ERROR, bytes);
+    return readAnswer(query, bytes, new ReadBarrier());
+  }
+
+  /// Reads the result of a query. Sets `barrier` to the one in the answer, also if the query
+  /// failed.
+  public static <R> R readAnswer(CatalogQuery<R> query, byte[] bytes, ReadBarrier barrier) {
+    Answer answer = readAnswer(ErrorCode.IO_ERROR, bytes, barrier);
     return reading("an answer", ErrorCode.IO_ERROR, () -> AnswerCodec.read(query, answer));
   }
 
   /// Reads an answer, and throws if it is a failure.
   ///
   /// @param unreadable the code when the bytes can't be read
-  private static Answer readAnswer(ErrorCode unreadable, byte[] bytes) {
+  private static Answer readAnswer(ErrorCode unreadable, byte[] bytes, ReadBarrier barrier) {
     Answer answer =
         reading("an answer", unreadable, () -> parse(bytes, ANSWER_BYTES, Answer.parser()));
+    barrier.set(answer.hasBarrier() ? read(answer.getBarrier()) : Optional.empty());
     if (answer.hasFailure()) {
       throw AnswerCodec.failure(answer.getFailure());
     }

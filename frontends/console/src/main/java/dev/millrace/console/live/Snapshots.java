@@ -5,6 +5,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadScope;
 import dev.millrace.base.Waits;
 import dev.millrace.client.access.Caller;
 import java.time.Duration;
@@ -94,6 +95,7 @@ final class Snapshots<V> {
 
     /// The last value that was read, without waiting.
     synchronized Optional<V> latest() {
+      ReadScope.expire(); // The value may be newer than the caller's read barrier.
       return reading != null && reading.state() == Future.State.SUCCESS
           ? Optional.of(reading.resultNow())
           : before;
@@ -120,6 +122,8 @@ final class Snapshots<V> {
             ErrorCode.UNAVAILABLE, "status: the request timed out: try again", e);
       } catch (InterruptedException e) {
         throw Waits.interrupted("status: the node is shutting down: try again", e);
+      } finally {
+        ReadScope.expire(); // The value may be newer than the caller's read barrier.
       }
     }
 

@@ -24,7 +24,11 @@ public final class Lifecycles {
 
   /// Says when a current version will expire.
   static void announce(S3Call call, ObjectInfo version) {
-    call.millrace().bucketRules().recentLifecycle(version.bucket()).stream()
+    announce(call, version, call.millrace().bucketRules().recentLifecycle(version.bucket()));
+  }
+
+  static void announce(S3Call call, ObjectInfo version, List<LifecycleRule> rules) {
+    rules.stream()
         .filter(rule ->
             rule.covers(version.key().value(), version.sizeBytes())
                 && rule.filter().hasTags(version.details().tags()))

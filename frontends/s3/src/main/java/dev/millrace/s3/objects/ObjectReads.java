@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.serve.HttpDate;
@@ -44,6 +45,11 @@ public final class ObjectReads {
     var info = (ObjectInfo) found.info();
     Optional<Bytes> key =
         Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+    // Read before any storage node is asked, so that it shares the request's read barrier.
+    List<LifecycleRule> lifecycle =
+        call.parameter("versionId").isEmpty()
+            ? call.millrace().bucketRules().recentLifecycle(info.bucket())
+            : List.of();
     // A download that breaks off may already have overwritten the client's good copy. One frame is
     // verified before any of it is sent, and a range may still be whole.
     boolean longDownload = info.sizeBytes() > Limits.FRAME_BYTES && call.header("range").isEmpty();
@@ -83,9 +89,7 @@ public final class ObjectReads {
                 + info.sizeBytes());
       }
       Encryptions.announce(call, info.details().encryption());
-      if (call.parameter("versionId").isEmpty()) {
-        Lifecycles.announce(call, info);
-      }
+      Lifecycles.announce(call, info, lifecycle);
       call.answer(
           selection.range().isPresent() ? 206 : 200, headers, part.length(), object::writeTo);
     }

@@ -337,7 +337,7 @@ public final class KeepRules {
                 rule.oldVersionsMillis().map(Reasons::time).orElse("always"));
     changes.add(audit.entry(caller, "set-keep-rule", subject));
     records.change(changes);
-    requests.ruleChanged(bucket);
+    requests.ruleChanged();
   }
 
   private void destroyOld(Caller caller, OldVersion old) {

@@ -10,16 +10,14 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.ExpiringCache;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.Updates;
 import dev.millrace.service.retention.RetentionRecords.Count;
 import dev.millrace.service.retention.RetentionRecords.Mark;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,23 +26,18 @@ import org.slf4j.LoggerFactory;
 public final class Requests {
   private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
 
-  /// A rule that was set at another gateway counts here after this time.
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  private static final int CACHED_BUCKETS = 10_000;
-
-  private record Cached(boolean counted, long sinceNanos) {}
-
   private final Records records;
-  private final Clock clock;
   private final Duration period;
-  private final Map<BucketName, Cached> cache = new ConcurrentHashMap<>();
+
+  /// A rule that was set at another gateway counts here within a second.
+  private final ExpiringCache<BucketName, Boolean> cache;
+
   private final Updates updates = new Updates();
 
   /// @param period for how long one request keeps a version
   public Requests(Catalog catalog, Clock clock, Duration period) {
     this.records = new Records(catalog);
-    this.clock = clock;
+    this.cache = new ExpiringCache<>(clock);
     this.period = period;
   }
 
@@ -88,21 +81,13 @@ public final class Requests {
     if (bucket.system()) {
       return bucket.equals(BucketName.RESULTS);
     }
-    long now = clock.nanoTime();
-    Cached cached = cache.get(bucket);
-    if (cached == null || now - cached.sinceNanos >= FRESH_NANOS) {
-      boolean counted =
-          records.get(RULES, bucket.value()).filter(row -> row.value().byRequests()).isPresent();
-      if (cache.size() >= CACHED_BUCKETS) {
-        cache.clear();
-      }
-      cached = new Cached(counted, now);
-      cache.put(bucket, cached);
-    }
-    return cached.counted;
+    return cache.get(
+        bucket,
+        _ ->
+            records.get(RULES, bucket.value()).filter(row -> row.value().byRequests()).isPresent());
   }
 
-  void ruleChanged(BucketName bucket) {
-    cache.remove(bucket);
+  void ruleChanged() {
+    cache.clear();
   }
 }

@@ -3,12 +3,14 @@ package dev.millrace.catalog.raft;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.wire.peer.MasterCalls;
 import dev.millrace.wire.peer.MasterCalls.State;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /// Answers queries from the copy of a master that does not lead. It asks the leader which entry the
 /// copy must hold, once for all queries that wait. Thread-safe.
@@ -35,21 +37,22 @@ final class FollowerReads {
   }
 
   /// @param timeout for one call between masters
-  <R> R query(CatalogQuery<R> query, Duration timeout) {
-    ReadPoint point =
-        MasterPeers.await("asking the leader", points.next(), timeout.multipliedBy(2));
-    return point.replica().queryAt(point.index(), query, timeout);
+  <R> R query(CatalogQuery<R> query, ReadBarrier barrier, Duration timeout) {
+    Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
+    return replica.query(
+        query, barrier, () -> readIndex(replica, points, timeout.multipliedBy(2)), timeout);
   }
 
   /// Answers a query from this master's copy, if that can be done quickly. It implements
   /// [dev.millrace.net.CatalogMaster#queryAsFollower].
-  <R> Optional<R> queryQuickly(CatalogQuery<R> query) {
+  <R> Optional<R> queryQuickly(CatalogQuery<R> query, ReadBarrier barrier) {
     if (Clock.system().nanoTime() - restUntilNanos < 0) {
       return Optional.empty();
     }
     try {
-      ReadPoint point = MasterPeers.await("asking the leader", quickPoints.next(), QUICK_TIMEOUT);
-      return Optional.of(point.replica().queryAt(point.index(), query, QUICK_TIMEOUT));
+      Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
+      LongSupplier readIndex = () -> readIndex(replica, quickPoints, QUICK_TIMEOUT);
+      return Optional.of(replica.query(query, barrier, readIndex, QUICK_TIMEOUT));
     } catch (MillraceException e) {
       if (e.code().kind() == ErrorCode.Kind.USER || e.code() == ErrorCode.INTERRUPTED) {
         throw e;
@@ -60,6 +63,15 @@ final class FollowerReads {
       restUntilNanos = Clock.system().nanoTime() + BACK_OFF.toNanos();
       return Optional.empty();
     }
+  }
+
+  private static long readIndex(
+      Replica replica, CoalescedRequest<ReadPoint> rounds, Duration timeout) {
+    ReadPoint point = MasterPeers.await("asking the leader", rounds.next(), timeout);
+    if (!point.replica().equals(replica)) {
+      throw MasterPeers.unavailable("the copy of this one is being replaced");
+    }
+    return point.index();
   }
 
   private ReadPoint askPoint() {

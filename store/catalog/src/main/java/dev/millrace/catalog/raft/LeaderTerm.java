@@ -2,6 +2,7 @@ package dev.millrace.catalog.raft;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.model.MasterId;
@@ -130,7 +131,12 @@ final class LeaderTerm implements Term, CatalogMaster {
 
   @Override
   public <R> R query(CatalogQuery<R> query) {
-    return replica.queryAt(readIndex(), query, replica.timeout());
+    return query(query, new ReadBarrier());
+  }
+
+  @Override
+  public <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
+    return replica.query(query, barrier, this::readIndex, replica.timeout());
   }
 
   /// An entry that includes all that was acknowledged before this call. One poll serves all callers

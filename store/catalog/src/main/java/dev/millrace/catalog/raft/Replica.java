@@ -2,6 +2,7 @@ package dev.millrace.catalog.raft;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.state.Queries;
 import dev.millrace.model.Master;
@@ -13,6 +14,7 @@ import dev.millrace.wire.peer.MasterCalls.Run;
 import dev.millrace.wire.peer.MasterCalls.Seat;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -52,6 +55,9 @@ final class Replica implements AutoCloseable {
   }
 
   private record Parsed(RaftConfiguration configuration, VoterSet voterSet) {}
+
+  /// Identifies this object in read barriers. A replica that is reopened gets a new number.
+  private final long instance = new SecureRandom().nextLong();
 
   private final Seat seat;
   private final Master self;
@@ -160,6 +166,18 @@ final class Replica implements AutoCloseable {
 
   long appliedIndex() {
     return division.tables().applied().index();
+  }
+
+  /// Answers a query after a read barrier. It reuses `barrier` if this replica has passed it.
+  /// Otherwise it gets the entry to wait for from `readIndex`, and notes that in `barrier`.
+  <R> R query(CatalogQuery<R> query, ReadBarrier barrier, LongSupplier readIndex, Duration atMost) {
+    ReadBarrier.Point point =
+        barrier
+            .point()
+            .filter(passed -> passed.replica() == instance)
+            .orElseGet(() -> new ReadBarrier.Point(instance, readIndex.getAsLong()));
+    barrier.set(Optional.of(point));
+    return queryAt(point.index(), query, atMost);
   }
 
   /// Answers a query as soon as the tables hold an entry.

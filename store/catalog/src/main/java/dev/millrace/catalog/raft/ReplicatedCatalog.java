@@ -3,6 +3,7 @@ package dev.millrace.catalog.raft;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
@@ -209,16 +210,21 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   @Override
   public <R> R query(CatalogQuery<R> query) {
+    return query(query, new ReadBarrier());
+  }
+
+  @Override
+  public <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
     try {
       Leading now = leading;
       if (now != null) {
-        return now.term().query(query);
+        return now.term().query(query, barrier);
       }
       Duration timeout = replica().timeout();
       if (leader().isEmpty()) {
         throw MasterPeers.notLeader();
       }
-      return followerReads.query(query, timeout);
+      return followerReads.query(query, barrier, timeout);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.CORRUPT_CATALOG || masterPeers.others().isEmpty()) {
         throw e;
@@ -230,8 +236,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   @Override
-  public <R> Optional<R> queryAsFollower(CatalogQuery<R> query) {
-    return leading == null ? followerReads.queryQuickly(query) : Optional.empty();
+  public <R> Optional<R> queryAsFollower(CatalogQuery<R> query, ReadBarrier barrier) {
+    return leading == null ? followerReads.queryQuickly(query, barrier) : Optional.empty();
   }
 
   private List<MasterCalls.Run> committed(MasterCalls.Seat asked) {

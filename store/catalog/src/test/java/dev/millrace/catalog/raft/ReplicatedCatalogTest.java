@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.base.ReadBarrier;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.raft.TestMasters.Node;
 import dev.millrace.catalog.rocks.RocksTables;
@@ -137,16 +138,17 @@ final class ReplicatedCatalogTest {
     Node follower = masters.followers().getFirst();
     var newer = new CatalogQuery.GetBucket(new BucketName("newer"));
     var all = new CatalogQuery.ListBuckets(Optional.empty());
-    assertThat(leader.catalog().queryAsFollower(all)).isEmpty();
-    await(() -> assertThat(follower.catalog().queryAsFollower(all)).isPresent());
+    assertThat(leader.catalog().queryAsFollower(all, new ReadBarrier())).isEmpty();
+    await(() -> assertThat(follower.catalog().queryAsFollower(all, new ReadBarrier())).isPresent());
 
     follower.cut();
     masters.cluster.heal(follower.id); // It reaches the leader, but gets no entries.
     masters.client.execute(bucket("newer"));
-    assertThat(follower.catalog().queryAsFollower(newer)).isEmpty();
+    assertThat(follower.catalog().queryAsFollower(newer, new ReadBarrier())).isEmpty();
 
     follower.heal();
-    await(() -> assertThat(follower.catalog().queryAsFollower(newer)).isPresent());
+    await(
+        () -> assertThat(follower.catalog().queryAsFollower(newer, new ReadBarrier())).isPresent());
   }
 
   /// A query waits for less time than lies between two of these heartbeats.
@@ -159,7 +161,10 @@ final class ReplicatedCatalogTest {
     await(() -> {
       for (int i = 0; i < 5; i++) {
         var made = masters.client.execute(bucket("lab" + names.incrementAndGet()));
-        assertThat(follower.catalog().queryAsFollower(new CatalogQuery.GetBucket(made.name())))
+        assertThat(
+                follower
+                    .catalog()
+                    .queryAsFollower(new CatalogQuery.GetBucket(made.name()), new ReadBarrier()))
             .contains(made);
       }
     });

@@ -97,6 +97,7 @@ final class TestMasters implements AutoCloseable {
 
     private final Member member;
     private @Nullable ReplicatedCatalog catalog;
+    private @Nullable RemoteCatalog gateway;
     private Registration running = Registration.of();
 
     private Node(int number) {
@@ -150,9 +151,8 @@ final class TestMasters implements AutoCloseable {
               view,
               view.procedures());
       catalog = opened;
-      running =
-          Registration.of(
-              opened::close, new RemoteCatalog(view, view, ids).serve(opened, view.procedures()));
+      gateway = new RemoteCatalog(view, view, ids);
+      running = Registration.of(opened::close, gateway.serve(opened, view.procedures()));
       opened.start(term -> {
         terms.add(term);
         cluster.lead(id);
@@ -184,6 +184,11 @@ final class TestMasters implements AutoCloseable {
 
     ReplicatedCatalog catalog() {
       return Objects.requireNonNull(catalog);
+    }
+
+    /// The catalog as a gateway on this node uses it.
+    Catalog gateway() {
+      return Objects.requireNonNull(gateway);
     }
 
     Replica replica() {

@@ -18,6 +18,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.system.process.Digests;
 import dev.millrace.testkit.Await;
+import dev.millrace.testkit.KeyHistory;
 import dev.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.io.InputStream;

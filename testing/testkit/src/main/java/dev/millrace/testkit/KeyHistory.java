@@ -1,4 +1,4 @@
-package dev.millrace.system.cluster;
+package dev.millrace.testkit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
@@ -9,9 +9,9 @@ import java.util.Optional;
 /// from 0, and none follows one that failed. Then the history is linearizable exactly when each
 /// read returns a write that had begun, and none older than what was acknowledged or read before
 /// the read began. Thread-safe.
-final class KeyHistory {
+public final class KeyHistory {
   /// The number of the state before the first write.
-  static final int ABSENT = -1;
+  public static final int ABSENT = -1;
 
   @GuardedBy("this")
   private final List<String> digests = new ArrayList<>();
@@ -20,23 +20,23 @@ final class KeyHistory {
   private int newestKnown = ABSENT;
 
   /// Notes a write before it is sent.
-  synchronized void writing(String digest) {
+  public synchronized void writing(String digest) {
     digests.add(digest);
   }
 
-  synchronized void acknowledged() {
+  public synchronized void acknowledged() {
     newestKnown = digests.size() - 1;
   }
 
   /// The oldest write that a read may return when it begins now.
-  synchronized int oldestAllowed() {
+  public synchronized int oldestAllowed() {
     return newestKnown;
   }
 
   /// Notes a read, and returns what is wrong with it.
   ///
   /// @param digest absent when the key was not found
-  synchronized Optional<String> read(int oldestAllowed, Optional<String> digest) {
+  public synchronized Optional<String> read(int oldestAllowed, Optional<String> digest) {
     int number = digest.isPresent() ? digests.indexOf(digest.get()) : ABSENT;
     if (digest.isPresent() && number == ABSENT) {
       return Optional.of("torn: bytes that were never written");
@@ -50,7 +50,7 @@ final class KeyHistory {
   /// What is wrong with the versions that the key has at the end.
   ///
   /// @param stored their digests, oldest first
-  synchronized Optional<String> versions(List<String> stored) {
+  public synchronized Optional<String> versions(List<String> stored) {
     return stored.equals(digests) || stored.equals(digests.subList(0, newestKnown + 1))
         ? Optional.empty()
         : Optional.of("lost, torn or stored twice: written " + digests + ", stored " + stored);

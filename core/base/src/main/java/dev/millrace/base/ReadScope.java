@@ -1,0 +1,118 @@
+package dev.millrace.base;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the catalog queries of one request share a [ReadBarrier]. See decision 246.
+///
+/// The first query in a scope passes a barrier, and later ones read the latest state of the same
+/// replica. The barrier begins after the request has arrived, so every query sees all writes that
+/// were acknowledged before the request.
+///
+/// A query must also see any newer write that its request has heard of. So the barrier expires:
+///
+/// - when this thread may have heard of one ([#expire]): it has executed a command, called another
+///   process, paused, or taken a value from a background task;
+/// - when another thread may pass on such news ([#expireAll]): it has executed a command, cleared a
+///   cache, or got an answer from another replica;
+/// - after [#MAX_AGE].
+///
+/// A scope belongs to one thread, and other threads don't inherit it. Outside a scope, every query
+/// passes its own barrier.
+public final class ReadScope {
+  /// A revoked permission must take effect within this time, even in a slow request.
+  private static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+  private static final ScopedValue<ReadScope> CURRENT = ScopedValue.newInstance();
+  private static final ScopedValue<AtomicLong> BARRIER_COUNT = ScopedValue.newInstance();
+  private static final AtomicLong GENERATION = new AtomicLong();
+
+  /// A barrier, with the time and the generation from just before it began.
+  private record Shared(ReadBarrier barrier, long startNanos, long generation) {}
+
+  private final Clock clock;
+  private @Nullable Shared shared;
+  private boolean ended;
+
+  private ReadScope(Clock clock) {
+    this.clock = clock;
+  }
+
+  /// Runs `work` in the current scope, or in a new one if there is none. Everything that `work`
+  /// depends on, such as a request's body, must have arrived before the scope begins.
+  public static <R> R call(Supplier<R> work) {
+    return call(Clock.system(), work);
+  }
+
+  /// Like [#call(Supplier)], with the clock by which the barriers of a new scope age.
+  public static <R> R call(Clock clock, Supplier<R> work) {
+    return current().isPresent()
+        ? work.get()
+        : ScopedValue.where(CURRENT, new ReadScope(clock)).call(work::get);
+  }
+
+  /// Runs one catalog query with the barrier that it may use, or else with an empty one.
+  public static <R> R query(Function<ReadBarrier, R> query) {
+    ReadScope scope = current().orElseGet(() -> new ReadScope(Clock.system()));
+    Shared used =
+        scope
+            .usable()
+            .orElseGet(
+                () -> new Shared(new ReadBarrier(), scope.clock.nanoTime(), GENERATION.get()));
+    Optional<ReadBarrier.Point> before = used.barrier().point();
+    try {
+      return query.apply(used.barrier());
+    } finally {
+      scope.shared = used; // The query's own call to a master doesn't expire the barrier.
+      boolean reused = before.isPresent() && before.equals(used.barrier().point());
+      if (!reused && BARRIER_COUNT.isBound()) {
+        BARRIER_COUNT.get().incrementAndGet();
+      }
+    }
+  }
+
+  /// How far the next query of this thread may lag behind the present. A cache must add this to the
+  /// age of what it reads.
+  public static long lagNanos() {
+    return current()
+        .flatMap(scope -> scope.usable().map(it -> scope.clock.nanoTime() - it.startNanos()))
+        .orElse(0L);
+  }
+
+  /// Makes the next query of this thread pass a new barrier.
+  public static void expire() {
+    current().ifPresent(scope -> scope.shared = null);
+  }
+
+  /// Makes the next query of every thread in this process pass a new barrier.
+  public static void expireAll() {
+    GENERATION.incrementAndGet();
+  }
+
+  /// Ends the current scope early, so that each further query passes its own barrier.
+  public static void end() {
+    current().ifPresent(scope -> scope.ended = true);
+  }
+
+  /// Runs `work`, and adds the barriers that this thread passes meanwhile to `count`, whether they
+  /// are in a scope or not.
+  public static <R> R counting(AtomicLong count, Supplier<R> work) {
+    return ScopedValue.where(BARRIER_COUNT, count).call(work::get);
+  }
+
+  private static Optional<ReadScope> current() {
+    return CURRENT.isBound() && !CURRENT.get().ended
+        ? Optional.of(CURRENT.get())
+        : Optional.empty();
+  }
+
+  private Optional<Shared> usable() {
+    return Optional.ofNullable(shared)
+        .filter(it -> it.generation() == GENERATION.get())
+        .filter(it -> clock.nanoTime() - it.startNanos() < MAX_AGE.toNanos());
+  }
+}
