@@ -48,6 +48,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends gcc-mingw-w64-x86-64-win32
       - run: ./package --client target/client
       - uses: actions/upload-artifact@v7
         with:
@@ -63,6 +64,7 @@ jobs:
       matrix:
         include:
           - {runner: windows-2025, launcher: millrace.cmd}
+          - {runner: windows-2025, launcher: millrace.exe}
           - {runner: macos-15, launcher: millrace}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 10

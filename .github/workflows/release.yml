@@ -23,6 +23,7 @@ jobs:
           distribution: temurin
           java-version: 25
           check-latest: true
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends gcc-mingw-w64-x86-64-win32
       - run: ./package target/dist
       - name: Check that the archive has the tag's version and runs a job
         run: |

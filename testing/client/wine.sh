@@ -18,7 +18,8 @@ for provider in SunMSCAPI SUN SunRsaSign SunEC SunJSSE SunJCE; do
   echo "security.provider.$((++number))=$provider"
 done > security
 options=(-XX:-PrintWarnings --enable-preview -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Djava.security.properties=C:/security)
-client=(env 'JAVA_HOME=C:\jdk' 'WINEPATH=C:\the client' "MILLRACE_JAVA_OPTS=${options[*]}" wine cmd /c millrace.cmd)
+windows=(env 'JAVA_HOME=C:\jdk' 'WINEPATH=C:\the client' "MILLRACE_JAVA_OPTS=${options[*]}" wine)
+client=("${windows[@]}" 'C:\the client\millrace.exe')
 java=(wine 'C:\jdk\bin\java.exe' "${options[@]}")
 
 # The Windows JDK is version 24, so the classes must be relabelled before it loads them.
@@ -32,3 +33,7 @@ for path in sys.argv[1:]:
         for name, data in entries.items():
             jar.writestr(name, data[:7] + bytes([68]) + data[8:] if name.endswith(".class") else data)
 END
+
+"${windows[@]}" cmd /c millrace.cmd version | grep -q '^millrace '
+# Like PowerShell, Wine quotes only the arguments that contain a space.
+fails 'R&D^%PATH%.csv' help 'R&D^%PATH%.csv'

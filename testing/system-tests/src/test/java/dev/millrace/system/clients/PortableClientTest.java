@@ -31,6 +31,7 @@ final class PortableClientTest {
 
   @Test
   @Tag("needs:wine")
+  @Tag("needs:mingw")
   @Tag("needs:micromamba")
   @Tag("fetch:windows-jdk")
   void worksUnderWine() throws Exception {

@@ -20,6 +20,7 @@ final class PackageWarningTest {
       cp "${MILLRACE%/*}/deploy/find-jdk.sh" deploy/
       touch pom.xml LICENSE NOTICE.md docs/client.md lib/millrace-node.jar deploy/jvm.sh
       touch deploy/client/{libraries,millrace,millrace.cmd,jvm.options}
+      echo 'int main(void) { return 0; }' > deploy/client/launcher.c
       cat > deploy/build.sh << 'END'
       built=$root
       lock_build() { :; }
