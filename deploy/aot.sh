@@ -3,14 +3,15 @@
 # of find-jdk.sh and jvm.sh it needs:
 #
 #   program      the folder with lib/ and native/
-#   built        the folder that gets aot/. That has four caches for each JDK: one for a home by itself,
-#                one for commands that only talk to a node, one for clusters and one for monitors. A file is
-#                empty when its training failed
+#   built        the folder that gets aot/. That has five caches for each JDK: for a home by itself, for
+#                commands that only talk to a local node, for those on another PC, for clusters and for
+#                monitors. A file is empty when its training failed
 #
 # They also define `caches_match_jars`, and `reset_caches`, which deletes caches that don't match.
 
 aot=$built/aot/$jdk_version.aot
 client_aot=$built/aot/$jdk_version-client.aot
+remote_aot=$built/aot/$jdk_version-remote.aot
 cluster_aot=$built/aot/$jdk_version-cluster.aot
 monitor_aot=$built/aot/$jdk_version-monitor.aot
 
@@ -19,14 +20,16 @@ is_due() {
   [ ! -s "$1" ] && { [ ! -e "$1" ] || [ -n "$(find "$1" -mmin +1440 2> /dev/null)" ]; }
 }
 
-# needs_training single|cluster: true if a cache for this kind of use should be built.
+# needs_training single|remote|cluster: true if a cache for this kind of use should be built.
 needs_training() {
   [ "${MILLRACE_TRAINING:-}" != off ] && [ -w "$built" ] || return 1
-  ! caches_match_jars || is_due "$aot" || is_due "$client_aot" ||
+  ! caches_match_jars ||
+    { [ "$1" != remote ] && { is_due "$aot" || is_due "$client_aot"; }; } ||
+    { [ "$1" != single ] && is_due "$remote_aot"; } ||
     { [ "$1" = cluster ] && { is_due "$cluster_aot" || is_due "$monitor_aot"; }; }
 }
 
-# request_training single|cluster: has deploy/prepare build the missing caches, normally in the background.
+# request_training single|remote|cluster: has deploy/prepare build the missing caches, normally in the background.
 # shellcheck disable=SC2016,SC3067
 request_training() {
   needs_training "$1" || return 0
@@ -41,7 +44,7 @@ request_training() {
   fi
 }
 
-# train single|cluster [PID]: builds the missing caches. With PID it runs in the background: it gives way to
+# train single|remote|cluster [PID]: builds the missing caches. With PID it runs in the background: it gives way to
 # any other training, and first waits up to a minute for that process to exit.
 train() {
   needs_training "$1" || return 0
@@ -64,11 +67,16 @@ train() {
   trap 'exit 1' HUP INT TERM
   mkdir -p "$training" "$built/aot"
   : > "$training/started"
-  build_cache "$aot" 2000 run_training Training "$training/home" "$jvm_options" "$training/cache" || return 0
-  build_cache "$client_aot" 2000 train_beside_node Training "$training/up" || return 0
-  [ "$1" = cluster ] || return 0
-  build_cache "$cluster_aot" 400 train_cluster || return 0
-  build_cache "$monitor_aot" 0 train_monitor || :
+  if [ "$1" != remote ]; then
+    build_cache "$aot" 2000 run_training Training "$training/home" "$jvm_options" "$training/cache" || return 0
+    build_cache "$client_aot" 2000 train_beside_node Training "$training/up" "$quick_options" || return 0
+  fi
+  if [ "$1" = cluster ]; then
+    build_cache "$cluster_aot" 400 train_cluster || return 0
+    build_cache "$monitor_aot" 0 train_monitor || return 0
+  fi
+  [ "$1" = single ] ||
+    build_cache "$remote_aot" 10 train_beside_node RemoteTraining "$training/served" "$remote_options" --set=s3.port=0 || :
 }
 
 # build_cache CACHE SAMPLE-SIZE COMMAND…: runs a training and publishes its cache. Millrace only starts more
@@ -85,11 +93,12 @@ build_cache() {
   mv -f "$training/cache" "$cache"
 }
 
-# train_beside_node CLASS HOME [OPTION…]: runs a training while a node runs on HOME with the options.
+# train_beside_node CLASS HOME JVM-OPTIONS [OPTION…]: runs a training while a node runs on HOME with the options.
 train_beside_node() {
   training_class=$1
   training_home=$2
-  shift 2
+  training_options=$3
+  shift 3
   (
     export MILLRACE_HOME="$training_home"
     unset MILLRACE_JAVA_OPTS
@@ -102,7 +111,7 @@ train_beside_node() {
     sleep 1
   done
   training_status=0
-  run_training "$training_class" "$training_home" "$quick_options" "$training/cache" || training_status=1
+  run_training "$training_class" "$training_home" "$training_options" "$training/cache" || training_status=1
   kill "$training_node" && wait "$training_node"
   return "$training_status"
 }
@@ -114,8 +123,8 @@ train_cluster() (
 
 train_monitor() (
   export MILLRACE_LAUNCHER="$root/millrace"
-  train_beside_node MonitorTraining "$training/monitored" --cluster --listen=127.0.0.1 --set=s3.port=0 \
-    --set=cluster.control-port=0 --set=cluster.data-port=0 --set=cluster.raft-port=0
+  train_beside_node MonitorTraining "$training/monitored" "$quick_options" --cluster --listen=127.0.0.1 \
+    --set=s3.port=0 --set=cluster.control-port=0 --set=cluster.data-port=0 --set=cluster.raft-port=0
 )
 
 # training_sample N: a text of N times about 80 KB. 2,000 times is enough for the JVM to treat the inner

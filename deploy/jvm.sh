@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2034
 # The options of the JVM, separated by spaces. A run and the training of its AOT cache must use the same
-# options. Sets `jvm_options` and `quick_options`. A node of a cluster adds `cluster_options`, and any other
-# running node `server_options`. Needs `jdk`, the folder of the JDK.
+# options. Sets `jvm_options`, `quick_options` and `remote_options`. A node of a cluster adds
+# `cluster_options`, and any other running node `server_options`. Needs `jdk`, the folder of the JDK.
 
 # Programs that use OpenMP set these variables, and nproc would obey them.
 processors=$(
@@ -110,7 +110,13 @@ fi
 # compiler is enough for that, and the optimizing one would take more time than it saves. (The price:
 # MD5 runs at half its speed when a folder is put again.) A command that opens the home itself to read
 # its catalog also takes a fifth less time with these options.
-quick_options="$jvm_options -XX:TieredStopAtLevel=1"
+# Most commands end before compiled code pays off, so methods are compiled later than usual, and not
+# just because the training compiled them.
+lazy_compilation='-XX:-AOTReplayTraining -XX:CompileThresholdScaling=5'
+quick_options="$jvm_options $lazy_compilation -XX:TieredStopAtLevel=1"
+
+# A command on another PC keeps the optimizing compiler, because TLS is many times slower without it.
+remote_options="$jvm_options $lazy_compilation"
 
 # Java takes the encoding of file names and arguments only from the locale. Every system has C.UTF-8. The
 # caller's locale may be C, or one that is not installed on this machine.

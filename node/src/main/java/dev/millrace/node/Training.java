@@ -3,6 +3,7 @@ package dev.millrace.node;
 import dev.millrace.cli.command.ExitStatus;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Runs typical commands in one process, to train the JVM's cache of loaded classes and profiles.
 /// The call is `Training SAMPLE`. It uses the home from the environment, or the node that runs on
@@ -17,7 +18,8 @@ public final class Training {
     System.exit(run(args[0]));
   }
 
-  static int run(String sample) {
+  /// @param options are added to every command
+  static int run(String sample, String... options) {
     String fetched = Path.of(sample).resolveSibling("fetched").toString();
     String packed = Path.of(sample).resolveSibling("packed").toString();
     List<List<String>> commands =
@@ -42,7 +44,8 @@ public final class Training {
     int status = ExitStatus.DONE;
     for (List<String> command : commands) {
       if (status == ExitStatus.DONE) {
-        status = Main.run(command.toArray(String[]::new));
+        status =
+            Main.run(Stream.concat(Stream.of(options), command.stream()).toArray(String[]::new));
       }
     }
     return status;

@@ -50,6 +50,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   /// @param judge refuses with a [MillraceException], which becomes a cause of the handshake's
   ///   failure
   public static SSLContext context(Consumer<PresentedChain> judge) {
+    CurveWarmUp.start();
     return context(new ServerTrust(judge));
   }
 

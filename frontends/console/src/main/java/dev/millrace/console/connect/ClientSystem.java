@@ -33,8 +33,9 @@ public enum ClientSystem {
         + "'";
   }
 
-  /// Whether a quoted argument reaches `millrace` unchanged. On Windows, clients before 0.7.0
-  /// have only a batch file, whose arguments are parsed again, and PowerShell quotes only those that contain a space.
+  /// Whether a quoted argument reaches `millrace` unchanged. On Windows, clients before 0.7.0 have
+  /// only a batch file, whose arguments are parsed again, and PowerShell quotes only those that
+  /// contain a space.
   boolean passesToLauncher(String text) {
     String special = text.contains(" ") ? "%!\"\r\n" : "%!\"\r\n&|<>^()";
     return this != WINDOWS || text.chars().noneMatch(c -> special.indexOf(c) >= 0);

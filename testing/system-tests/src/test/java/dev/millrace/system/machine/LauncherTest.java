@@ -118,6 +118,18 @@ final class LauncherTest {
     assertThat(flags("", "get", source)).containsPattern(" TieredStopAtLevel += " + level + " ");
   }
 
+  @ParameterizedTest
+  @CsvSource({"login", "gateways"})
+  void aCommandOnAnotherPcCompilesLittleButKeepsTheOptimizingCompilerForTls(String file)
+      throws Exception {
+    Files.createFile(Files.createDirectories(temp.resolve("home")).resolve(file));
+
+    assertThat(flags("", "put"))
+        .containsPattern(" TieredStopAtLevel += 4 ")
+        .containsPattern(" AOTReplayTraining += false ");
+    assertThat(flags("", "up")).containsPattern(" AOTReplayTraining += true ");
+  }
+
   @Test
   void theHomeOnTheCommandLineDecidesWhetherACommandIsAClient() throws Exception {
     Path served = Files.createDirectories(temp.resolve("served"));

@@ -1,0 +1,47 @@
+package dev.millrace.node;
+
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.login.KnownServers;
+import dev.millrace.client.login.Login;
+import dev.millrace.home.GatewayList;
+import dev.millrace.home.HomeFiles;
+import dev.millrace.home.RunningNode;
+import dev.millrace.http.tls.Fingerprint;
+import dev.millrace.http.tls.Pem;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// Runs typical commands over HTTPS, as another PC would, to train the JVM's cache for such PCs.
+/// The call is `RemoteTraining SAMPLE`, while a node runs on the home from the environment. This is
+/// a part of the launcher's build.
+public final class RemoteTraining {
+  private RemoteTraining() {}
+
+  /// Ends the process with the status of the first command that fails, or 0.
+  public static void main(String[] args) throws IOException {
+    Path node = Path.of(Objects.requireNonNull(System.getenv("MILLRACE_HOME")));
+    URI address = RunningNode.find(node).orElseThrow().address();
+    Path certificate = node.resolve("tls/certificate.pem");
+
+    Path loggedIn = node.resolveSibling("logged-in");
+    HomeFiles.makePrivateFolder(loggedIn);
+    URI server = Login.server("https://" + address.getAuthority());
+    new KnownServers(loggedIn)
+        .put(server, Optional.of(Fingerprint.of(Pem.certificates(certificate).getFirst())));
+    new Login(server, "", BearerToken.read(RunningNode.tokenFile(node))).save(loggedIn);
+
+    Path listing = node.resolveSibling("with-gateways");
+    HomeFiles.makePrivateFolder(listing);
+    GatewayList.write(listing, List.of(address));
+    Files.copy(certificate, listing.resolve(GatewayList.AUTHORITY));
+    Files.copy(RunningNode.tokenFile(node), RunningNode.tokenFile(listing));
+
+    int status = Training.run(args[0], "--home=" + loggedIn);
+    System.exit(status == 0 ? Main.run("stat", "training/sample", "--home=" + listing) : status);
+  }
+}
