@@ -1,0 +1,183 @@
+package dev.millrace.system.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.SandboxLevel;
+import dev.millrace.system.process.Cli;
+import dev.millrace.system.process.UpNode;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Checks every promise about runs for every [RunKind], on one node with a given sandbox level.
+@Tag("needs:root")
+@Tag("needs:pytest")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // JUnit calls startNode first
+abstract class AbstractRunContractTest {
+  /// Runs a command on a machine that seems to have no bubblewrap.
+  static final List<String> WITHOUT_BUBBLEWRAP =
+      List.of(
+          "unshare",
+          "--mount",
+          "sh",
+          "-c",
+          "mount --bind /dev/null /usr/bin/bwrap && exec \"$@\"",
+          "sh");
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @ParameterizedTest
+  @MethodSource("kinds")
+  @interface ForEveryKind {}
+
+  private final SandboxLevel level;
+  private final List<String> wrapper;
+  private Cli cli;
+  private UpNode node;
+
+  /// @param wrapper the command that hides the better levels from the node
+  AbstractRunContractTest(SandboxLevel level, List<String> wrapper) {
+    this.level = level;
+    this.wrapper = wrapper;
+  }
+
+  @BeforeAll
+  void startNode(@TempDir Path work) throws Exception {
+    cli = Cli.of(work.resolve("home"), work);
+    node = UpNode.start(new Cli(cli.home(), work, wrapper));
+    assertThat(cli.run("mb", "lab").status()).isZero();
+    assertThat(cli.run("sandbox", "--restricted-commands", "on").status()).isZero();
+    assertThat(cli.run("doctor", "--json").out())
+        .containsPattern("\"level\": *\"" + level.label() + "\"");
+  }
+
+  @AfterAll
+  void stopNode() throws Exception {
+    node.close();
+  }
+
+  /// Rules never run without a sandbox.
+  Stream<RunKind> kinds() {
+    return Stream.of(RunKind.values())
+        .filter(kind -> kind != RunKind.RULE || level != SandboxLevel.NONE);
+  }
+
+  @ForEveryKind
+  void aJobKeepsWhatSomeoneSavedMeanwhile(RunKind kind) throws Exception {
+    String code = "pause(); result.write(b'from the job'); result.close()";
+    try (var run = new ProbeRun(cli, node.process().toHandle(), kind, code, true)) {
+      run.awaitPause();
+      run.saveOutput("from a colleague");
+      run.resume();
+
+      Cli.Result end = run.await();
+      assertThat(end.status()).as(end.err()).isEqualTo(1);
+      assertThat(end.err()).contains("out/result");
+      assertThat(run.output()).contains("from a colleague");
+    }
+  }
+
+  @ForEveryKind
+  void outputsAreCompleteAndOtherFilesAreReported(RunKind kind) throws Exception {
+    String code =
+        """
+        import atexit, concurrent.futures, time
+        def late(word): time.sleep(0.1); result.write(word)
+        concurrent.futures.ThreadPoolExecutor().submit(late, b"thread ")
+        atexit.register(late, b"atexit ")
+        subprocess.run("(sleep 0.4; printf 'background ') &", shell=True, stdout=result)
+        unclosed = open(os.dup(result.fileno()), "a")
+        unclosed.write("unclosed ")
+        stray = "../results" if stores_files else "results"
+        os.mkdir(stray)
+        open(stray + "/table", "w").close()
+        """;
+    try (var run = start(kind, code)) {
+      assertThat(run.awaitSuccess()).containsPattern("discarded \\('(\\.\\./)?results/'\\)");
+      assertThat(run.output().orElseThrow().split(" "))
+          .containsExactlyInAnyOrder("thread", "atexit", "background", "unclosed");
+    }
+  }
+
+  @ForEveryKind
+  void aRunLeavesNothingInSharedFoldersWithoutAWarning(RunKind kind) throws Exception {
+    String name = "millrace-test-" + UUID.randomUUID();
+    String code =
+        """
+        import contextlib
+        for folder in "/dev/shm", "/tmp":
+            with contextlib.suppress(PermissionError), open(folder + "/%s", "w"): pass
+        """
+            .formatted(name);
+    List<Path> files = List.of(Path.of("/dev/shm", name), Path.of("/tmp", name));
+    try (var run = start(kind, code)) {
+      String notes = run.awaitSuccess();
+      for (Path file : files.stream().filter(Files::exists).toList()) {
+        assertThat(level.hasNamespaces()).as("%s is private", file).isFalse();
+        assertThat(notes).containsPattern("'" + file.getParent() + "'.*all runs on a machine");
+        assertThat(Files.getPosixFilePermissions(file)).allMatch(it -> it.name().contains("OWNER"));
+      }
+    } finally {
+      for (Path file : files) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  /// Each job gets a new sandbox, so without a remedy both runs would have the same process id.
+  @ForEveryKind
+  void runsHaveDifferentProcessIdsAndNoFilesOfEachOther(RunKind kind) throws Exception {
+    String code =
+        """
+        open(os.environ["TMPDIR"] + "/tmp-work", "x").close()
+        result.write(b"%d" % os.getpid())
+        """;
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      try (var run = start(kind, code)) {
+        assertThat(run.awaitSuccess()).doesNotContain("discarded ('../");
+        ids.add(run.output().orElseThrow());
+      }
+    }
+    assertThat(ids).doesNotHaveDuplicates();
+  }
+
+  @ForEveryKind
+  void theLogIsLiveAndCancellingIsGraceful(RunKind kind) throws Exception {
+    String code =
+        """
+        import signal, time
+        def save(*_): time.sleep(0.1); print("state saved", file=log); sys.exit()
+        signal.signal(signal.SIGTERM, save)
+        result.write(b"half")
+        print("step 1", file=log)
+        pause()
+        signal.pause()
+        """;
+    try (var run = start(kind, code)) {
+      run.awaitPause();
+      run.awaitLog("step 1");
+
+      run.cancel();
+      run.awaitLog("state saved");
+      assertThat(run.await().status()).isNotZero();
+      assertThat(run.output()).isEmpty();
+    }
+  }
+
+  private ProbeRun start(RunKind kind, String code) throws Exception {
+    return new ProbeRun(cli, node.process().toHandle(), kind, code, false);
+  }
+}

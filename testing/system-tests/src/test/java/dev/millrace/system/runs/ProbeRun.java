@@ -1,0 +1,188 @@
+package dev.millrace.system.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.Await;
+import dev.millrace.testkit.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/// Runs a piece of Python code once, as one [RunKind] and in the way that a user would.
+///
+/// The code can use three names that hide the differences between the kinds: `result` is an
+/// unbuffered file that becomes the stored output, `log` is a buffered stream that goes to the job
+/// log, and `pause()` blocks until the test calls [#resume].
+final class ProbeRun implements AutoCloseable {
+  private static final AtomicInteger NUMBERS = new AtomicInteger();
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String COMMAND = "python3 \"$MILLRACE_PROGRAM\"/probe.py";
+
+  private static final String CALLER =
+      """
+      import millrace, sys
+      options = {"no_clobber": True} if sys.argv[3] == "true" else {}
+      with millrace.connect().executor(output=sys.argv[2], **options) as executor:
+          executor.submit(exec, open(sys.argv[1]).read(), {}).result()
+      """;
+
+  private final Cli cli;
+  private final ProcessHandle node;
+  private final RunKind kind;
+  private final String name = "probe" + NUMBERS.incrementAndGet();
+  private final String pauseSeconds = "9999." + name.substring("probe".length());
+  private final String inputs = "mr://lab/" + name + "/in/";
+  private final String outputs = "mr://lab/" + name + "/out/";
+  private final List<String> earlierJobs;
+  private final FutureTask<Cli.Result> client;
+
+  /// Starts the run. No other job may start on the node until it is closed.
+  ///
+  /// @param protects whether to ask that no file be replaced, where that is not the default
+  ProbeRun(Cli cli, ProcessHandle node, RunKind kind, String code, boolean protects)
+      throws Exception {
+    this.cli = cli;
+    this.node = node;
+    this.kind = kind;
+    Path script = Files.createDirectory(cli.work().resolve(name)).resolve("probe.py");
+    Files.writeString(
+        script, preamble() + code);
+    put(inputs + "result", name);
+    earlierJobs = jobs();
+    client = new FutureTask<>(submission(script, protects));
+    Thread.ofVirtual().start(client);
+  }
+
+  private String preamble() {
+    return """
+      import os, subprocess, sys
+      stores_files = %s
+      result = open("result" if stores_files else os.dup(1), "ab", buffering=0)
+      log = sys.stdout if stores_files else sys.stderr
+      def pause(): subprocess.run(["sleep", "%s"])
+      """.formatted(kind.storesFiles() ? "True" : "False", pauseSeconds);
+  }
+
+  private Callable<Cli.Result> submission(Path script, boolean protects) {
+    List<String> program = List.of("--exec", COMMAND, "--ship", script.toString());
+    List<String> run = words(protects ? List.of("run", "--no-clobber") : List.of("run"), program);
+    return switch (kind) {
+      case COMMAND -> () -> run(run, inputs + "result", "-o", outputs + "result");
+      case FILES -> () -> run(run, "--files", inputs + "result", "-o", outputs);
+      case EACH -> () -> run(run, "--each", inputs, "-o", outputs);
+      case RULE ->
+          () -> {
+            succeed(run(words(List.of("rules", "add", name, inputs, "-o", outputs), program)));
+            Cli.Result waited = cli.run("rules", "wait", name);
+            return new Cli.Result(waited.status(), "", waited.err() + cli.run("job", job()).out());
+          };
+      case CALL ->
+          () ->
+              cli.shell(
+                  Map.of(
+                      "CALLER", CALLER,
+                      "PYTHONPATH", Checkout.resolve("clients/python/src").toString(),
+                      "XDG_CACHE_HOME", cli.work().toString()),
+                  "/usr/bin/python3 -B -c \"$CALLER\" '%s' %s %s"
+                      .formatted(script, outputs, protects));
+    };
+  }
+
+  /// Waits for the end. Standard error has the notes and warnings that the user gets.
+  Cli.Result await() throws Exception {
+    return client.get();
+  }
+
+  /// Waits until the run has succeeded, and returns its notes and warnings.
+  String awaitSuccess() throws Exception {
+    return succeed(await()).err();
+  }
+
+  /// Waits until the code has called `pause()`.
+  void awaitPause() throws Exception {
+    Await.until("a pause", () -> client.isDone() || sleeper().isPresent(), Boolean::booleanValue);
+    assertThat(client.isDone() ? Optional.of(await()) : Optional.empty()).isEmpty();
+  }
+
+  void resume() {
+    sleeper().orElseThrow().destroyForcibly();
+  }
+
+  void awaitLog(String text) throws Exception {
+    String job = job();
+    Await.until("the log", () -> cli.run("logs", job).out(), log -> log.contains(text));
+  }
+
+  void cancel() throws Exception {
+    succeed(kind == RunKind.RULE ? cli.run("rules", "rm", name) : cli.run("cancel", job()));
+  }
+
+  /// The stored output, if there is one.
+  Optional<String> output() throws Exception {
+    Cli.Result read = cli.run("cat", outputs + "result");
+    return read.status() == 0 ? Optional.of(read.out()) : Optional.empty();
+  }
+
+  /// Stores a file under the output's name, as someone else would.
+  void saveOutput(String content) throws Exception {
+    put(outputs + "result", content);
+  }
+
+  /// Stops whatever is left after a failed test. The commands fail if nothing is.
+  @Override
+  public void close() throws IOException {
+    try {
+      if (kind == RunKind.RULE) {
+        cli.run("rules", "rm", name);
+      } else if (!client.isDone()) {
+        cli.run("cancel", job());
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Optional<ProcessHandle> sleeper() {
+    return node.descendants()
+        .filter(process -> process.info().commandLine().orElse("").endsWith(" " + pauseSeconds))
+        .findFirst();
+  }
+
+  /// The first job that this run has submitted.
+  private String job() throws IOException, InterruptedException {
+    return jobs().stream().filter(id -> !earlierJobs.contains(id)).toList().getLast();
+  }
+
+  private List<String> jobs() throws IOException, InterruptedException {
+    JsonNode jobs = JSON.readTree(succeed(cli.run("jobs", "--json")).out());
+    return jobs.valueStream().map(job -> job.get("id").asText()).toList();
+  }
+
+  private void put(String target, String content) throws IOException, InterruptedException {
+    Path file = Files.writeString(cli.work().resolve(name + ".txt"), content);
+    succeed(cli.run("put", file.toString(), target));
+  }
+
+  private Cli.Result run(List<String> first, String... more) throws Exception {
+    return cli.run(words(first, List.of(more)).toArray(String[]::new));
+  }
+
+  private static List<String> words(List<String> first, List<String> more) {
+    return Stream.concat(first.stream(), more.stream()).toList();
+  }
+
+  private static Cli.Result succeed(Cli.Result result) {
+    assertThat(result.status()).as(result.err()).isZero();
+    return result;
+  }
+}
