@@ -350,23 +350,29 @@ class Client:
         processes: int | None = None,
         max_output: int | str | None = None,
         logs: bool = False,
+        no_clobber: bool = False,
     ) -> Executor:
         """A `concurrent.futures.Executor` whose calls run on the workers.
 
         `environment` is a name of `millrace environments`, or BUCKET/KEY. It must have this version of Python.
         Files that a successful call writes to its working directory are stored in the folder `output`.
+        With `no_clobber`, a call fails instead of replacing a file there, even one that is saved while it runs.
         With `logs`, what the calls print is copied to standard error while they run.
         The other arguments are the limits of a call.
         """
         program = _given(environmentArchive=environment and _programs.environment(self._http, environment))
         limits = _limits(memory, seconds, cores, scratch, processes, max_output)
-        settings: dict[str, object] = {"program": program, "options": {"limits": limits}}
+        options = {"limits": limits, **_set(overwrite=no_clobber and "never")}
+        settings: dict[str, Any] = {"program": program, "options": options}
         if output is not None:
             place = Name.parse(output).child("")
             if not place.key:
                 raise MillraceError("INVALID_ARGUMENT", f"output {place}: a folder is required: use {place}results/")
             program |= {"files": True, "callGroup": uuid.uuid4().hex}
             settings["output"] = {"outputBucket": place.bucket, "outputKey": place.key, "needsRelease0.6": True}
+            settings["output"] |= _set(**{"needsRelease0.7": no_clobber})
+        elif no_clobber:
+            raise ValueError("no_clobber protects the files in an output folder: add output=")
         return Executor(lambda: Scheduler(self._stores.get(), settings, logs))
 
     def maps(self) -> list[_executor.Map]:
