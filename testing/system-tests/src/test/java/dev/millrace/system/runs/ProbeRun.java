@@ -55,8 +55,7 @@ final class ProbeRun implements AutoCloseable {
     this.node = node;
     this.kind = kind;
     Path script = Files.createDirectory(cli.work().resolve(name)).resolve("probe.py");
-    Files.writeString(
-        script, preamble() + code);
+    Files.writeString(script, preamble() + code);
     put(inputs + "result", name);
     earlierJobs = jobs();
     client = new FutureTask<>(submission(script, protects));
@@ -65,12 +64,13 @@ final class ProbeRun implements AutoCloseable {
 
   private String preamble() {
     return """
-      import os, subprocess, sys
-      stores_files = %s
-      result = open("result" if stores_files else os.dup(1), "ab", buffering=0)
-      log = sys.stdout if stores_files else sys.stderr
-      def pause(): subprocess.run(["sleep", "%s"])
-      """.formatted(kind.storesFiles() ? "True" : "False", pauseSeconds);
+    import os, subprocess, sys
+    stores_files = %s
+    result = open("result" if stores_files else os.dup(1), "ab", buffering=0)
+    log = sys.stdout if stores_files else sys.stderr
+    def pause(): subprocess.run(["sleep", "%s"])
+    """
+        .formatted(kind.storesFiles() ? "True" : "False", pauseSeconds);
   }
 
   private Callable<Cli.Result> submission(Path script, boolean protects) {
