@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,7 +112,7 @@ abstract class AbstractRunContractTest {
 
   @ForEveryKind
   void aRunLeavesNothingInSharedFoldersWithoutAWarning(RunKind kind) throws Exception {
-    String name = "millrace-test-" + UUID.randomUUID();
+    String name = "millrace-test-" + node.process().pid();
     String code =
         """
         import contextlib
