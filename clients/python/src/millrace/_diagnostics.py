@@ -30,6 +30,19 @@ def is_about_a_stored_name(text: str) -> bool:
     return bool(re.search(r"\bmr:/|(?i:protocol|scheme|url type)\b.*\bmr\b|No module named 'millrace'", text))
 
 
+def sandbox_advice(failure: str) -> "list[str]":
+    """What to tell the caller about the traceback of a call that failed on a worker without namespaces."""
+    causes = {
+        r'socket\.py".*PermissionError|gaierror|multiprocessing/managers\.py".*EOFError': "blocks all sockets",
+        r"Invalid cross-device link": "can't rename files across folders before Linux 5.19 (use shutil.move)",
+    }
+    return [
+        f"a call may have failed because the restricted sandbox {cause}: see 'millrace doctor' on the worker"
+        for pattern, cause in causes.items()
+        if re.search(pattern, failure, re.DOTALL)
+    ]
+
+
 class Diagnostics(logging.Handler):
     """`notes` are Millrace's own warnings. `warnings` are those of the call, as the fields of `RemoteWarning`."""
 

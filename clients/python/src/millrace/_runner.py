@@ -24,7 +24,7 @@ import warnings
 from collections.abc import Iterator
 from typing import Any, BinaryIO, NoReturn
 
-from ._diagnostics import STRING_ADVICE, Diagnostics, is_about_a_stored_name
+from ._diagnostics import STRING_ADVICE, Diagnostics, is_about_a_stored_name, sandbox_advice
 from ._exit import CallExit
 from ._outputs import Outputs
 from ._variables import Changes
@@ -157,6 +157,8 @@ def _attempt(
             outcome = "raised", cloudpickle.dumps(error), outcome[2]
         if is_about_a_stored_name(outcome[2]):  # the exception gets the advice
             diagnostics.notes.pop(STRING_ADVICE, None)
+        if not _HAS_NAMESPACES:
+            diagnostics.notes |= dict.fromkeys(sandbox_advice(outcome[2]))
     return (*outcome, *diagnostics.notes, *diagnostics.warnings)
 
 
