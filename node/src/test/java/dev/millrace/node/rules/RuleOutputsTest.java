@@ -31,6 +31,26 @@ final class RuleOutputsTest extends AbstractRulesTest {
   private static final Program SORT = new Program.Instruction("sort", List.of());
 
   @Test
+  @Tag("needs:sandbox")
+  void aFileThatIsSavedWhileTheJobRunsIsKept() {
+    var whole = new Program.Cut(Program.Cut.Unit.WHOLE, 0, "");
+    add(
+        "slow",
+        "in/",
+        "out/",
+        new Program.Executable("sleep 2; cat", whole, Optional.empty(), false, List.of()));
+    put("in/x", "result");
+    while (call(RuleOperations.GET_RULE, "slow").jobs().isEmpty() && files("out/").isEmpty()) {
+      call(RuleOperations.ADVANCE_RULE, "slow");
+    }
+
+    put("out/x", "mine");
+    settle("slow");
+
+    assertThat(get("out/x")).isEqualTo("mine");
+  }
+
+  @Test
   void aNewPartDoesNotReplaceAPersonsFileInTheOutputFolder() {
     put("in/x", "1\n");
     add("parts", "in/", "out/", new Program.Instruction("split", List.of("-l", "1")));
