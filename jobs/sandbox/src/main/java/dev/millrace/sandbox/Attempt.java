@@ -399,6 +399,11 @@ final class Attempt implements RunningProgram {
             .toList();
   }
 
+  @Override
+  public boolean isOutOfTime() {
+    return cause() == Cause.OUT_OF_TIME;
+  }
+
   /// Whether the program is being killed, or has been sent SIGTERM.
   synchronized boolean isEnding() {
     return cause != Cause.NONE;

@@ -296,6 +296,11 @@ final class ReusableSandbox implements AutoCloseable {
     }
 
     @Override
+    public boolean isOutOfTime() {
+      return attempt.isOutOfTime();
+    }
+
+    @Override
     public void terminate() {
       whileCurrent(this, attempt::terminate);
     }

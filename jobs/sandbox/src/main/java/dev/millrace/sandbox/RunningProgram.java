@@ -54,6 +54,11 @@ public interface RunningProgram extends AutoCloseable {
     kill();
   }
 
+  /// Whether it has reached its time limit. It may still be handling SIGTERM.
+  default boolean isOutOfTime() {
+    return false;
+  }
+
   /// Stops all its processes until [#resume]. Usually returns within milliseconds, when they have
   /// stopped. Returns after a second if one of them waits for a disk. The pause does not count
   /// towards the time limit.

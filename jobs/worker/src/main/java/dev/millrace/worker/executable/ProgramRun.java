@@ -326,7 +326,10 @@ final class ProgramRun {
   private void log(byte[] said) {
     if (said.length > 0) {
       context.log(said, 0, said.length);
-      lastLine.add(said, said.length);
+      // A reaction to SIGTERM, such as "Interrupted system call", doesn't explain a time-out.
+      if (!running.isOutOfTime()) {
+        lastLine.add(said, said.length);
+      }
     }
   }
 }
