@@ -20,6 +20,7 @@ import dev.millrace.cli.command.Values;
 import dev.millrace.cli.environments.EnvironmentNames;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.model.ListRequest;
 import dev.millrace.tables.Doubt;
 import dev.millrace.tables.Source;
@@ -88,7 +89,7 @@ final class AnalysisArguments {
   private static boolean isFile(String word, Session session) {
     return session.terminal().paths().slashed(word).contains("/")
         || word.endsWith(".json")
-        || Files.isRegularFile(session.path(word));
+        || SpecialFiles.isFile(session.path(word));
   }
 
   private static Template answered(Template given, Arguments arguments) {
@@ -173,7 +174,7 @@ final class AnalysisArguments {
       Path folder = path.toRealPath();
       try (Stream<Path> all = Files.walk(folder)) {
         List<String> paths =
-            all.filter(Files::isRegularFile)
+            all.filter(SpecialFiles::isFile)
                 .map(file -> PathNames.slashed(folder.relativize(file)))
                 .toList();
         recordings.addFolder(

@@ -17,6 +17,7 @@ import dev.millrace.cli.local.AtomicFile;
 import dev.millrace.cli.local.DataFolderGuard;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalNames;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations.Input;
 import dev.millrace.model.BucketName;
@@ -167,7 +168,7 @@ sealed interface AnalysisFolder {
 
     @Override
     public Optional<Source> find(String name) {
-      return Optional.of(folder.resolve(name)).filter(Files::isRegularFile).map(LocalSource::of);
+      return Optional.of(folder.resolve(name)).filter(SpecialFiles::isFile).map(LocalSource::of);
     }
 
     private void requireOwnName(String name) {

@@ -5,6 +5,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.DataFolderGuard;
 import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.tables.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +20,7 @@ record LocalSource(Path path, long sizeBytes) implements Source {
     DataFolderGuard.require(path);
     try {
       long size = Files.size(path);
-      if (!Files.isRegularFile(path)) {
+      if (!SpecialFiles.isFile(path)) {
         throw new UsageException(
             Text.printable(path.toString())
                 + ": not a regular file: save the data to a file first");
@@ -39,7 +40,7 @@ record LocalSource(Path path, long sizeBytes) implements Source {
   Optional<Source> sibling(String name) {
     return name.matches("[^/\\x00]+")
             && Platform.of(path).nameProblem(name).isEmpty()
-            && Files.isRegularFile(path.resolveSibling(name))
+            && SpecialFiles.isFile(path.resolveSibling(name))
         ? Optional.of(of(path.resolveSibling(name)))
         : Optional.empty();
   }

@@ -1,11 +1,6 @@
 package dev.millrace.cli.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
@@ -16,12 +11,11 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 
 /// Stores a folder. It compares the folder with the bucket's listing, both in the order of keys,
 /// and sends every file that is not stored with the same size and MD5, or is lost. Only files of
@@ -89,52 +83,6 @@ final class FolderUpload {
     return any;
   }
 
-  /// Stores some of a folder's files. A file that the store rejects, for example because it exceeds
-  /// a quota, is reported and doesn't hold up the others. An outage is thrown.
-  ///
-  /// @param selected in key order, and not empty
-  /// @param results is told each file's path and whether it is now stored, from several threads
-  void runSelected(
-      List<LocalTree.Found.File> selected, ObjectName target, BiConsumer<String, Boolean> results) {
-    String first = selected.getFirst().key();
-    String folder = first.substring(0, first.lastIndexOf('/') + 1);
-    while (!selected.getLast().key().startsWith(folder)) {
-      folder = folder.substring(0, folder.lastIndexOf('/', folder.length() - 2) + 1);
-    }
-    String prefix = target.path() + folder;
-    StoredListing listing =
-        StoredListing.readable(
-            session.files(),
-            target.bucket(),
-            prefix.getBytes(UTF_8).length < Limits.KEY_BYTES ? prefix : target.path());
-    FolderDiff sides =
-        new FolderDiff(selected.iterator(), listing, target.path(), settings.filter());
-    try (Parallel parallel = new Parallel(session.stop())) {
-      while (sides.hasNext()) {
-        if (sides.next() instanceof FolderDiff.Step.Pair pair && pair.local().isPresent()) {
-          parallel.start(
-              pair.local().get().sizeBytes(),
-              () -> results.accept(pair.path(), tryTransfer(pair, target)));
-        }
-      }
-      parallel.finish();
-    }
-  }
-
-  private boolean tryTransfer(FolderDiff.Step.Pair pair, ObjectName target) {
-    LocalFile file = pair.local().orElseThrow();
-    try {
-      return transfer(
-          file, target.bucket(), new ObjectKey(target.path() + pair.path()), pair.stored());
-    } catch (MillraceException e) {
-      if (e.code().kind() != ErrorCode.Kind.USER || session.stop().requested()) {
-        throw e;
-      }
-      reportFailure(file, e);
-      return false;
-    }
-  }
-
   private void reportFailure(LocalFile file, MillraceException cause) {
     report.failed(
         new MillraceException(
@@ -150,32 +98,49 @@ final class FolderUpload {
     }
   }
 
-  /// Returns false if the file could not be read.
-  private boolean transfer(
-      LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> stored) {
-    if (stored.isPresent()
-        && LocalCopy.sameBytes(file, stored.get(), settings.byTime(), session.stop())) {
-      FileAttributes before = stored.get().file();
-      FileAttributes now = file.attributesLike(before).withSparse(before.sparse());
-      if (now.equals(before)) {
-        report.unchanged(file, bucket, key);
-      } else if (settings.dryRun()) {
-        report.wouldStore(file, bucket, key);
-      } else {
-        ObjectRef ref = new ObjectRef(bucket, key, Optional.of(stored.get().version()));
-        report.updated(file, session.files().copy(ref, bucket, key, Optional.of(now)));
-      }
-      return true;
-    }
-    if (settings.dryRun()) {
+  private void transfer(LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> stored) {
+    Optional<Listed> same =
+        stored.filter(
+            listed -> LocalCopy.sameBytes(file, listed, settings.byTime(), session.stop()));
+    if (same.isPresent() && hasAttributes(same.get(), file)) {
+      report.unchanged(file, bucket, key);
+    } else if (settings.dryRun()) {
       report.wouldStore(file, bucket, key);
-      return true;
+    } else if (store(file, bucket, key, same, _ -> {}) instanceof Uploads.Sent.Refused refused) {
+      report.failed(refused.why());
     }
-    Uploads.Sent result = uploads.file(file, bucket, key, _ -> {});
-    switch (result) {
-      case Uploads.Sent.Stored sent -> report.stored(PathNames.shown(file.path()), sent.version());
-      case Uploads.Sent.Refused refused -> report.failed(refused.why());
+  }
+
+  /// Whether a stored file has the time and mode of a local one.
+  static boolean hasAttributes(Listed stored, LocalFile file) {
+    return attributes(file, stored).equals(stored.file());
+  }
+
+  private static FileAttributes attributes(LocalFile file, Listed stored) {
+    return file.attributesLike(stored.file()).withSparse(stored.file().sparse());
+  }
+
+  /// Creates a new version, and reports it. The caller reports a refusal.
+  ///
+  /// @param same a stored version with the file's bytes, which are then not sent again
+  Uploads.Sent store(
+      LocalFile file,
+      BucketName bucket,
+      ObjectKey key,
+      Optional<Listed> same,
+      LongConsumer progress) {
+    if (same.isPresent()) {
+      ObjectInfo version =
+          session
+              .files()
+              .copy(same.get().in(bucket), bucket, key, Optional.of(attributes(file, same.get())));
+      report.updated(file, version);
+      return new Uploads.Sent.Stored(version);
     }
-    return result instanceof Uploads.Sent.Stored;
+    Uploads.Sent result = uploads.file(file, bucket, key, progress);
+    if (result instanceof Uploads.Sent.Stored sent) {
+      report.stored(PathNames.shown(file.path()), sent.version());
+    }
+    return result;
   }
 }

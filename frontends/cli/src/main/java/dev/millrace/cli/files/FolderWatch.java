@@ -1,35 +1,49 @@
 package dev.millrace.cli.files;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.files.WatchedFiles.Due;
+import dev.millrace.cli.local.Drives;
+import dev.millrace.cli.local.FileDigest;
 import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.local.SymlinkMode;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.model.KeyFilter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// `sync --watch`: uploads each file in a folder once it has stopped changing. Only [#status] is
 /// thread-safe.
 ///
 /// The folder is polled, because change notifications miss what other machines write to a network
 /// share. The store is opened only when there is work, so an idle watcher neither loads the server
-/// nor locks a local home. No state is saved: after a restart, each file is compared with the
-/// store.
+/// nor locks a local home.
+///
+/// Each [#step] scans the folder ([WatchedFiles]), verifies recent uploads, uploads ordinary files
+/// ([WatchUploads]), deletes obsolete journals ([MissingFiles]), and only then uploads markers.
+/// That order is what lets a rule treat a stored marker as proof of a complete run. The
+/// [UploadHistory] carries what was stored across restarts.
 final class FolderWatch {
   private static final Duration MAX_SCAN_PAUSE = Duration.ofSeconds(5);
   private static final Duration MAX_OUTAGE_PAUSE = Duration.ofSeconds(30);
@@ -41,6 +55,9 @@ final class FolderWatch {
   /// Further files wait for the next scan.
   private static final int MAX_BATCH_FILES = 50_000;
 
+  /// Further verification waits for the next step, so that it doesn't delay uploads for long.
+  private static final long MAX_VERIFY_BYTES = ByteUnits.GIB;
+
   /// @param settle how long a file must stay unchanged before it is uploaded
   record Options(
       Path source,
@@ -48,27 +65,47 @@ final class FolderWatch {
       ObjectName target,
       FolderUpload.Settings upload,
       boolean delete,
-      Duration settle) {}
+      Duration settle,
+      Safeguards safeguards) {}
 
-  /// @param due in key order
-  /// @param complete whether everything was readable, and all due files fit in the batch
-  private record Scan(List<LocalTree.Found.File> due, boolean complete, boolean empty) {}
+  /// @param markers includes the names of further markers, or is [KeyFilter#ALL] if there are none
+  /// @param maxDelete how many files may be deleted at once without confirmation
+  record Safeguards(KeyFilter markers, Optional<Integer> maxDelete) {
+    static final Safeguards DEFAULT = new Safeguards(KeyFilter.ALL, Optional.empty());
+  }
+
+  /// What one scan has found.
+  private static final class Scan {
+    final List<LocalTree.Found.File> due = new ArrayList<>();
+    final List<LocalTree.Found.File> toVerify = new ArrayList<>();
+    final Set<String> foldersWithErrors = new HashSet<>();
+    final List<String> gone = new ArrayList<>();
+    long verifyBytes;
+    boolean empty = true;
+  }
 
   private final Session session;
   private final Options options;
   private final Clock clock;
   private final WatchedFiles files;
+  private final UploadHistory history;
+  private final MissingFiles missing;
   private final boolean remote;
 
   /// The problems of the previous and the current step. One that persists is printed only once.
   private Set<String> earlierProblems = Set.of();
 
-  private Set<String> problems = new HashSet<>();
+  private Set<String> problems = new LinkedHashSet<>();
+
+  /// The skipped entries that have been mentioned. They need no attention, so they aren't problems.
+  private final LruMap<Path, String> skipped = new LruMap<>(MAX_BATCH_FILES);
 
   private Duration outagePause = Duration.ZERO;
   private Duration scanTime = Duration.ZERO;
   private OptionalLong firstScanNanos = OptionalLong.empty();
-  private boolean removalPending = true;
+
+  /// Whether the settle time has passed since the first scan.
+  private boolean warmedUp;
 
   private final Instant started;
   private volatile Optional<Instant> lastScan = Optional.empty();
@@ -77,11 +114,27 @@ final class FolderWatch {
   private volatile Optional<WatchStatus.Waiting> oldestWaiting = Optional.empty();
   private volatile List<String> currentProblems = List.of();
 
+  private final WatchUploads.Listener activity =
+      new WatchUploads.Listener() {
+        @Override
+        public void progressed() {
+          lastProgress = now();
+        }
+
+        @Override
+        public void uploaded() {
+          lastUpload = Optional.of(now());
+        }
+      };
+
   FolderWatch(Session session, Options options, Clock clock) {
     this.session = session;
     this.options = options;
     this.clock = clock;
-    this.files = new WatchedFiles(options.settle());
+    this.files = new WatchedFiles(options.settle(), options.safeguards().markers());
+    Path historyFile = UploadHistory.location(session.home(), options.source(), options.target());
+    this.history = new UploadHistory(historyFile);
+    this.missing = new MissingFiles(options, files, history, historyFile);
     this.remote = session.access().leadsToCluster(session.home());
     this.started = now();
     this.lastProgress = started;
@@ -136,22 +189,15 @@ final class FolderWatch {
   /// Scans the folder once and does what is due. Returns the time to wait before the next step.
   Duration step() {
     earlierProblems = problems;
-    problems = new HashSet<>();
+    problems = new LinkedHashSet<>();
     Duration pause = Collections.min(List.of(options.settle().dividedBy(2), MAX_SCAN_PAUSE));
     try {
-      long start = clock.nanoTime();
       Scan scan = scan();
-      if (!scan.empty() && files.hasVanished()) {
-        warn(
-            "the files that disappeared when the folder became empty are kept in the store, because its drive may be disconnected: check the drive, since restarting with --delete will delete them");
-      }
-      if (!scan.due().isEmpty()) {
-        upload(scan.due());
-      }
-      if (options.delete()
-          && removalPending
-          && start - firstScanNanos.orElseThrow() >= options.settle().toNanos()) {
-        remove(scan);
+      missing.update(scan.gone);
+      scan.toVerify.forEach(this::verify);
+      transfer(scan);
+      if (options.delete() && warmedUp && missing.isDeletionPending()) {
+        delete(scan);
       }
       outagePause = Duration.ZERO;
     } catch (MillraceException e) {
@@ -161,86 +207,191 @@ final class FolderWatch {
       }
       warnOfOutage(e);
       outagePause = Collections.min(List.of(outagePause.plus(pause), MAX_OUTAGE_PAUSE));
+    } finally {
+      history.save().ifPresent(this::warn);
+      missing.saveHeld().ifPresent(this::warn);
     }
+    publishStatus();
+    return Collections.max(List.of(pause, outagePause, scanTime.multipliedBy(PAUSE_PER_SCAN_TIME)));
+  }
+
+  private void publishStatus() {
+    missing.cleanupFailures().forEach(this::warn);
+    for (String path : files.unsettled()) {
+      warn(
+          path
+              + ": not uploaded yet, because it keeps changing: it is uploaded when it stops, or you can skip it with --exclude");
+    }
+    // Failures and conflicts were printed when they happened.
+    currentProblems =
+        Stream.of(problems, summary(files.failures()), summary(files.conflicts()))
+            .flatMap(Collection::stream)
+            .toList();
     lastProgress = now();
     lastScan = Optional.of(now());
     oldestWaiting = files.oldestWaiting(clock.nanoTime(), now());
-    currentProblems = problems.stream().sorted().toList();
-    return Collections.max(List.of(pause, outagePause, scanTime.multipliedBy(PAUSE_PER_SCAN_TIME)));
+  }
+
+  private static List<String> summary(List<String> similar) {
+    return similar.size() <= 1
+        ? similar
+        : List.of(Printable.count(similar.size(), "file") + ", including " + similar.getFirst());
   }
 
   private Scan scan() {
     long start = clock.nanoTime();
     if (options.delete() && !Files.isDirectory(options.source())) {
-      files.markAllVanished();
+      missing.holdAll();
     }
     LocalTree tree = tree();
-    List<LocalTree.Found.File> due = new ArrayList<>();
-    boolean complete = true;
-    boolean empty = true;
+    Scan scan = new Scan();
     files.beginScan(start);
     while (tree.hasNext()) {
       session.stop().check();
       switch (tree.next()) {
-        case LocalTree.Found.File found -> {
-          empty = false;
-          if (files.observe(found.key(), found.file(), clock.nanoTime())
-              && due.size() < MAX_BATCH_FILES) {
-            due.add(found);
-          }
-        }
-        case LocalTree.Found.Skipped skipped -> skip(skipped.path(), skipped.why());
+        case LocalTree.Found.File found -> observe(found, scan);
+        case LocalTree.Found.Skipped entry -> skip(entry.path(), entry.why());
         case LocalTree.Found.Reserved reserved -> skip(reserved.path(), reserved.why());
         case LocalTree.Found.Failed failed -> {
-          complete = false;
+          scan.foldersWithErrors.add(tree.currentFolder());
           warn(String.valueOf(failed.error().getMessage()));
         }
       }
     }
-    if (empty && options.delete()) {
-      files.markAllVanished();
-    }
     long end = clock.nanoTime();
-    removalPending |= files.endScan(end);
+    scan.gone.addAll(files.endScan(end));
     // The limit keeps one scan that hung, or spanned a suspend, from causing a very long pause.
     scanTime = Collections.min(List.of(Duration.ofNanos(end - start), MAX_OUTAGE_PAUSE));
+    if (options.delete()
+        && (scan.empty
+            || (firstScanNanos.isEmpty()
+                && missing.expected().stream().noneMatch(files::isPresent)))) {
+      missing.holdAll();
+    }
+    if (scan.empty) {
+      checkDrive();
+    }
     if (firstScanNanos.isEmpty()) {
       firstScanNanos = OptionalLong.of(end);
+    } else if (!warmedUp && start - firstScanNanos.getAsLong() >= options.settle().toNanos()) {
+      warmedUp = true;
+      missing.expected().stream().filter(path -> !files.contains(path)).forEach(scan.gone::add);
     }
-    return new Scan(due, complete && due.size() < MAX_BATCH_FILES, empty);
+    return scan;
   }
 
-  private void upload(List<LocalTree.Found.File> due) {
-    Map<String, Boolean> results = new ConcurrentHashMap<>();
-    try (Session attempt = connect();
-        TransferReport report = TransferReport.ofWatch(attempt)) {
-      new FolderUpload(attempt, new Uploads(attempt, false), report, options.upload())
-          .runSelected(due, options.target(), results::put);
-    } finally {
-      results.forEach((path, stored) -> {
-        if (stored) {
-          files.uploaded(path);
-          lastUpload = Optional.of(now());
-        } else {
-          files.failed(path, clock.nanoTime());
+  private void observe(LocalTree.Found.File found, Scan scan) {
+    scan.empty = false;
+    switch (files.observe(found.key(), found.file(), clock.nanoTime())) {
+      case NONE -> {}
+      case UPLOAD -> {
+        if (scan.due.size() < MAX_BATCH_FILES) {
+          scan.due.add(found);
         }
-      });
+      }
+      case VERIFY -> {
+        if (scan.verifyBytes < MAX_VERIFY_BYTES && scan.toVerify.size() < MAX_BATCH_FILES) {
+          scan.verifyBytes += found.file().sizeBytes();
+          scan.toVerify.add(found);
+        }
+      }
+      case VERIFY_NOW -> scan.toVerify.add(found);
     }
   }
 
-  private void remove(Scan scan) {
-    if (scan.empty()) {
+  private void checkDrive() {
+    history
+        .property("drive")
+        .filter(drive -> !drive.equals(new Drives().of(options.source())))
+        .ifPresent(drive ->
+            warn(
+                "%s is empty and no longer on its drive (%s): reconnect the drive"
+                    .formatted(PathNames.shown(options.source()), drive)));
+  }
+
+  /// Reads an uploaded file again, because a program that writes through a memory mapping can
+  /// change a file without changing any of its times. A file that can't be read is left to the
+  /// upload, which reports the problem.
+  private void verify(LocalTree.Found.File found) {
+    Optional<UploadHistory.Entry> known = history.get(found.key());
+    try {
+      String md5 = FileDigest.md5(found.file(), session.stop(), activity::progressed);
+      if (known.isPresent() && known.get().etag().equals(md5)) {
+        int checks = Math.max(0, known.get().checks() - 1);
+        history.put(found.key(), known.get().with(UploadHistory.Stage.STORED, checks));
+        files.stored(found.key(), checks, clock.nanoTime());
+        return;
+      }
+    } catch (MillraceException _) {
+      session.stop().check();
+    }
+    files.distrust(found.key(), clock.nanoTime());
+  }
+
+  /// A file whose upload ended with a server failure goes last, in case the file caused the
+  /// failure.
+  private void transfer(Scan scan) {
+    List<Due> ordinary = new ArrayList<>();
+    List<Due> last = new ArrayList<>();
+    for (LocalTree.Found.File found : scan.due) {
+      Due due = files.due(found.key(), found.file());
+      (due.outages() > 0 || files.isWaitingMarker(due.path()) ? last : ordinary).add(due);
+    }
+    if (!ordinary.isEmpty()) {
+      upload(uploads -> uploads.inParallel(ordinary));
+    }
+    List<String> obsolete = missing.obsolete(scan.empty, clock.nanoTime());
+    if (!obsolete.isEmpty()) {
+      withStore((attempt, report) -> missing.cleanUp(obsolete, attempt, report, clock.nanoTime()));
+    }
+    if (last.stream().anyMatch(due -> isReady(due, scan))) {
+      upload(uploads -> uploads.inSequence(last, due -> isReady(due, scan)));
+    }
+  }
+
+  private boolean isReady(Due due, Scan scan) {
+    String path = due.path();
+    if (!files.isWaitingMarker(path)) {
+      return true;
+    }
+    String folder = FileRoles.folder(path);
+    Optional<String> blocker =
+        files
+            .blocker(path)
+            .or(() -> missing.databaseWithLeftover(folder))
+            .or(() ->
+                scan.foldersWithErrors.stream()
+                    .filter(failed -> failed.startsWith(folder))
+                    .findAny()
+                    .map(failed -> "an unreadable entry in ./" + failed));
+    if (blocker.isPresent() && files.isOverdue(path)) {
       warn(
-          "nothing is deleted while the folder has no files, because its drive may be disconnected");
-    } else if (!scan.complete() || files.hasFailures()) {
+          "%s: this marker is waiting for %s: fix that file, or skip it with --exclude"
+              .formatted(path, blocker.get()));
+    }
+    // Journals that disappeared before a restart are only noticed after the settle time.
+    return warmedUp && blocker.isEmpty();
+  }
+
+  private void upload(Consumer<WatchUploads> work) {
+    withStore((attempt, report) ->
+        work.accept(new WatchUploads(attempt, options, files, history, report, clock, activity)));
+  }
+
+  private void delete(Scan scan) {
+    if (!scan.foldersWithErrors.isEmpty()
+        || scan.due.size() == MAX_BATCH_FILES
+        || !files.failures().isEmpty()) {
       warn("nothing is deleted until all files have been read and uploaded");
     } else {
-      try (Session attempt = connect();
-          TransferReport report = TransferReport.ofWatch(attempt)) {
-        new Sync(attempt, options.upload(), true)
-            .removeStored(tree(), options.target(), files::contains, report);
-      }
-      removalPending = false;
+      withStore((attempt, report) -> missing.delete(tree(), attempt, report));
+    }
+  }
+
+  private void withStore(BiConsumer<Session, TransferReport> work) {
+    try (Session attempt = connect();
+        TransferReport report = TransferReport.ofWatch(attempt)) {
+      work.accept(attempt, report);
     }
   }
 
@@ -258,8 +409,9 @@ final class FolderWatch {
   }
 
   private void skip(Path path, String why) {
-    if (!why.equals(LocalTree.EMPTY_FOLDER)) {
-      warn(PathNames.shown(path) + ": " + why + ": skipped");
+    if (!why.equals(LocalTree.EMPTY_FOLDER) && skipped.get(path).isEmpty()) {
+      session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+      skipped.put(path, why);
     }
   }
 

@@ -204,7 +204,7 @@ public final class GetCommand implements Command {
 
   // A pipe or device can't be replaced, so it gets the bytes.
   private static boolean replaceable(Path target) {
-    return !java.nio.file.Files.exists(target) || java.nio.file.Files.isRegularFile(target);
+    return !java.nio.file.Files.exists(target) || SpecialFiles.isFile(target);
   }
 
   private static void reportJson(ObjectInfo found, long total, Path target, Session session) {

@@ -172,7 +172,7 @@ final class GetLink {
     if (plan.folder()
         || SpecialFiles.isDescriptor(target)
         || (Files.exists(target, LinkOption.NOFOLLOW_LINKS)
-            && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS))) {
+            && !SpecialFiles.isFile(target, LinkOption.NOFOLLOW_LINKS))) {
       try (AtomicFile file = AtomicFile.create(target)) {
         sources = copy(link, plan, 0, PathNames.shown(target), file.stream());
         file.commit(true);

@@ -16,11 +16,13 @@ public final class LocalCopy {
   /// @param byTime whether equal size and equal time are enough. Otherwise, and when the times
   ///   differ, the file is digested
   public static boolean sameBytes(LocalFile file, Listed stored, boolean byTime, StopSignal stop) {
-    if (stored.sizeBytes() != file.sizeBytes()
-        || stored.file().kind() != file.attributes().kind()) {
-      return false;
-    }
-    return (byTime && sameTime(file, stored)) || sameDigest(file, stored.etag(), stop);
+    return sameSizeAndKind(file, stored)
+        && ((byTime && sameTime(file, stored)) || sameDigest(file, stored.etag(), stop));
+  }
+
+  static boolean sameSizeAndKind(LocalFile file, Listed stored) {
+    return stored.sizeBytes() == file.sizeBytes()
+        && stored.file().kind() == file.attributes().kind();
   }
 
   /// Whether the file has the stored time and mode, if they are stored.
@@ -31,7 +33,7 @@ public final class LocalCopy {
         && (there.mode().isEmpty() || there.mode().equals(here.mode()));
   }
 
-  private static boolean sameTime(LocalFile file, Listed stored) {
+  static boolean sameTime(LocalFile file, Listed stored) {
     return stored.file().modified().isPresent()
         && stored.file().modified().equals(file.attributesLike(stored.file()).modified());
   }

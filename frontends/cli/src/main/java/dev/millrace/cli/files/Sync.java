@@ -24,12 +24,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// One call of `sync`. It first copies everything that is missing or different. A second pass over
@@ -62,10 +64,23 @@ final class Sync {
           new FolderUpload(session, new Uploads(session, false), report, settings)
               .run(first, target.bucket(), target.path());
       if (mayDelete(report.failures())) {
-        removeStored(tree(source, links), target, _ -> false, report);
+        try (Parallel parallel = new Parallel(session.stop())) {
+          compareStored(
+              tree(source, links),
+              target,
+              _ -> {},
+              extra -> parallel.start(0, () -> remove(target, extra, report)));
+          parallel.finish();
+        }
       }
       report.summarise();
     }
+  }
+
+  /// Compares the local folder with the store, and changes nothing.
+  void check(Path source, SymlinkMode links, ObjectName target) {
+    requireFolder(source);
+    new FolderCheck(session, target).run(tree(source, links), settings.filter());
   }
 
   static void requireFolder(Path source) {
@@ -82,46 +97,66 @@ final class Sync {
     return delete && failures == 0;
   }
 
-  /// Removes the objects that have no local file, except those whose relative path is `kept`.
-  void removeStored(
-      LocalTree tree, ObjectName target, Predicate<String> kept, TransferReport report) {
+  /// Passes each stored object to `matched` if it has a local file, or to `extra` if `--delete`
+  /// should remove it. An object in the place of a skipped local entry goes to neither.
+  void compareStored(
+      LocalTree tree, ObjectName target, Consumer<Listed> matched, Consumer<Listed> extra) {
     var names = new LocalNames(tree.root());
+    Set<Path> skipped = new HashSet<>();
     FolderDiff sides =
         sides(tree, target)
             .onFolder((path, marker) -> {
               if (names.problem(path.substring(0, path.length() - 1)).isEmpty()
                   && !Files.isDirectory(PathNames.parse(tree.root(), path))) {
-                remove(target, marker, report);
+                extra.accept(marker);
               }
             });
-    try (Parallel parallel = new Parallel(session.stop())) {
-      while (sides.hasNext()) {
-        switch (sides.next()) {
-          case FolderDiff.Step.Skipped _, FolderDiff.Step.Reserved _ -> {}
-          case FolderDiff.Step.Failed failed -> throw failed.error();
-          case FolderDiff.Step.Pair pair -> {
-            if (pair.local().isEmpty() && !kept.test(pair.path())) {
-              Listed listed = pair.stored().orElseThrow();
-              Optional<String> problem =
-                  listed.file().link() && Platform.of(tree.root()).isWindows()
-                      ? Optional.of("symbolic links aren't created on Windows")
-                      : names.problem(pair.path());
-              if (problem.isPresent()) {
-                session.remark(
-                    "%s%s: not deleted, because %s: use 'millrace rm' to delete it"
-                        .formatted(target, pair.path(), problem.get()));
-              } else {
-                parallel.start(0, () -> remove(target, listed, report));
-              }
-            }
+    while (sides.hasNext()) {
+      session.stop().check();
+      switch (sides.next()) {
+        case FolderDiff.Step.Skipped(Path path, String why) -> {
+          if (!why.equals(LocalTree.EMPTY_FOLDER)) {
+            skipped.add(path);
+          }
+        }
+        case FolderDiff.Step.Reserved _ -> {}
+        case FolderDiff.Step.Failed failed -> throw failed.error();
+        case FolderDiff.Step.Pair pair when pair.local().isPresent() ->
+            pair.stored().ifPresent(matched);
+        case FolderDiff.Step.Pair pair -> {
+          Listed listed = pair.stored().orElseThrow();
+          Optional<String> problem =
+              listed.file().link() && Platform.of(tree.root()).isWindows()
+                  ? Optional.of("symbolic links aren't created on Windows")
+                  : names.problem(pair.path());
+          if (problem.isEmpty() && isSkipped(tree.root(), pair.path(), skipped)) {
+            problem = Optional.of("its local counterpart was skipped");
+          }
+          if (problem.isPresent()) {
+            session.remark(
+                "%s%s: not deleted, because %s: use 'millrace rm' to delete it"
+                    .formatted(target, pair.path(), problem.get()));
+          } else {
+            extra.accept(listed);
           }
         }
       }
-      parallel.finish();
     }
   }
 
-  private void remove(ObjectName target, Listed listed, TransferReport report) {
+  /// Whether `path`, or a folder above it, is one of the skipped entries.
+  private static boolean isSkipped(Path root, String path, Set<Path> skipped) {
+    if (skipped.isEmpty() || !KeyFolder.isPath(path)) {
+      return false;
+    }
+    Path local = PathNames.parse(root, path);
+    while (local != null && !skipped.contains(local)) {
+      local = local.getParent();
+    }
+    return local != null;
+  }
+
+  void remove(ObjectName target, Listed listed, TransferReport report) {
     if (!settings.dryRun()) {
       try {
         var _ = files.delete(target.bucket(), listed.key(), Optional.of(listed.version()));

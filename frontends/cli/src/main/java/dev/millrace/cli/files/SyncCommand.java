@@ -10,10 +10,12 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.SymlinkMode;
+import dev.millrace.model.KeyFilter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Makes a folder in the store equal to a local folder, or the other way round. It copies what is
 /// missing or different, and removes something only with --delete.
@@ -32,12 +34,27 @@ public final class SyncCommand implements Command {
             "-c",
             "--checksum")
         .flag(
+            "Change nothing, and exit with status 0 only if every local file is stored with the same content",
+            "--check")
+        .flag(
             "Keep running, and upload new and changed files once they have stopped changing",
             "--watch")
         .value(
             "TIME",
             "With --watch, how long a file must stay unchanged before it is uploaded (default: 10s)",
             "--settle");
+    syntax
+        .values(
+            "PATTERN",
+            "With --watch, upload files with a matching name only after the rest of their folder, in addition to common markers such as CopyComplete.txt",
+            "--marker")
+        .value(
+            "COUNT",
+            "With --watch --delete, how many files may be deleted at once without confirmation (default: 20, and at most half of the folder)",
+            "--max-delete")
+        .flag(
+            "Confirm that the files that a watcher of this folder reports as missing were removed on purpose",
+            "--confirm-missing");
     LinkOptions.define(syntax);
     WatchReporter.define(syntax);
     SelectionOptions.defineFilter(syntax)
@@ -49,6 +66,7 @@ public final class SyncCommand implements Command {
         .example("millrace sync data mr://lab/data")
         .example("millrace sync --delete --exclude '*.tmp' data mr://lab/data")
         .example("millrace sync mr://lab/data restored")
+        .example("millrace sync --check scans mr://lab/scans")
         .example("millrace sync --watch --settle 1min scans mr://lab/scans");
   }
 
@@ -72,14 +90,20 @@ public final class SyncCommand implements Command {
           List.of("--settle", "--alert-after"),
           "%s applies only when watching a folder: add --watch");
     }
-    if (goesUp(source, target, session)) {
+    refuseConflicts(arguments);
+    if (arguments.flag("--confirm-missing")) {
+      MissingFiles.confirm(session, session.path(source), ObjectName.parse(target).asFolder());
+    } else if (goesUp(source, target, session)) {
       Path local = session.path(source);
       ObjectName stored = ObjectName.parse(target).asFolder();
       SymlinkMode links = LinkOptions.links(arguments);
       if (watch) {
         var options =
-            new FolderWatch.Options(local, links, stored, settings, delete, settle(arguments));
+            new FolderWatch.Options(
+                local, links, stored, settings, delete, settle(arguments), safeguards(arguments));
         WatchReporter.run(new FolderWatch(session, options, Clock.system()), arguments, session);
+      } else if (arguments.flag("--check")) {
+        new Sync(session, settings, false).check(local, links, stored);
       } else {
         new Sync(session, settings, delete).up(local, links, stored);
       }
@@ -87,10 +111,46 @@ public final class SyncCommand implements Command {
       throw new UsageException(
           "--watch only uploads: give an existing local folder first, then mr://BUCKET/FOLDER");
     } else {
+      arguments.refuse(
+          List.of("--check"),
+          "%s checks a local folder: give an existing local folder first, then mr://BUCKET/FOLDER");
       arguments.refuse(List.of("--links"), "%s only applies to uploads: remove the option");
       new Sync(session, settings, delete)
           .down(ObjectName.parse(source).asFolder(), session.outputPath(target));
     }
+  }
+
+  private static void refuseConflicts(Arguments arguments) {
+    if (!arguments.flag("--watch")) {
+      arguments.refuse(
+          List.of("--marker", "--max-delete"),
+          "%s applies only when watching a folder: add --watch");
+    } else if (!arguments.flag("--delete")) {
+      arguments.refuse(
+          List.of("--max-delete"), "%s applies only with --delete: add it, or remove the option");
+    }
+    if (arguments.flag("--check")) {
+      arguments.refuse(
+          List.of("--watch", "--delete", "--confirm-missing"),
+          "%s can't be used with --check, which changes nothing: remove one of them");
+    }
+    if (arguments.flag("--confirm-missing")) {
+      arguments.refuse(
+          List.of("--watch", "--dry-run", "--include", "--exclude"),
+          "%s can't be used with --confirm-missing: give only the watcher's folder and destination");
+    }
+  }
+
+  private static FolderWatch.Safeguards safeguards(Arguments arguments) {
+    List<String> markers = arguments.values("--marker");
+    if (markers.stream().anyMatch(pattern -> pattern.contains("/"))) {
+      throw new UsageException("--marker matches file names in any folder: leave out the /");
+    }
+    Optional<Integer> maxDelete = arguments.integer("--max-delete");
+    if (maxDelete.orElse(0) < 0) {
+      throw new UsageException("--max-delete is negative: use 0 to confirm every deletion");
+    }
+    return new FolderWatch.Safeguards(KeyFilter.of(markers, List.of()), maxDelete);
   }
 
   private static Duration settle(Arguments arguments) {

@@ -1,42 +1,94 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.cli.local.LocalFile;
+import dev.millrace.model.KeyFilter;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Decides from repeated scans of a folder which files are due for upload. Not thread-safe.
+/// Decides from repeated scans of a folder which files are due for upload or verification. Not
+/// thread-safe.
 ///
 /// A file has *settled* when two scans that are at least the settle time apart, and all scans
-/// between them, saw the same size, modification time and mode. Modification times are never
+/// between them, saw the same size, modification time, change time and mode. File times are never
 /// compared with the clock, because an instrument's or file server's clock may be wrong. Inode
 /// numbers are ignored, because some network file systems don't keep them stable.
+///
+/// A file that is appended to again and again would be uploaded whole after each pause. So after an
+/// append, the next upload waits until the file has been quiet for twice its last pause, or until
+/// an interval has passed that doubles with each upload. With a settle time of 10 s, a file that
+/// grows every 22 s is stored at intervals of about 40 s, 80 s, 160 s and so on, and again about 45
+/// s after its last write.
 final class WatchedFiles {
+  /// How often the content of an uploaded file is read again: soon after its upload, and later.
+  static final int CHECKS = 2;
+
+  private static final int FIRST_CHECK_SETTLES = 6;
+  private static final long LAST_CHECK_NANOS = Duration.ofHours(1).toNanos();
   private static final long MAX_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final long CONFLICT_RETRY_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final long MAX_QUIET_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final long MAX_APPEND_INTERVAL_NANOS = Duration.ofHours(6).toNanos();
+
+  /// After this many settle times, a file that keeps changing is reported, and no longer delays a
+  /// marker that is older than it.
+  private static final int OVERDUE_SETTLES = 12;
+
+  /// Reading a change time takes a second system call, so the stored files of a large folder take
+  /// turns.
+  private static final int CHANGE_TIMES_PER_SCAN = 2000;
+
+  enum Action {
+    NONE,
+    UPLOAD,
+    VERIFY,
+    /// Verify in this step, because a marker is about to be stored.
+    VERIFY_NOW
+  }
+
+  /// What an upload needs to know about a due file.
+  ///
+  /// @param distrusted whether its content may have changed although its size and times have not
+  /// @param outages how many of its uploads in a row have ended with a failure of the server
+  record Due(String path, LocalFile file, long changeNanos, boolean distrusted, int outages) {}
+
+  /// The upload history of a file that may be growing.
+  ///
+  /// @param tail a checksum of the last bytes that were stored
+  /// @param intervalNanos the minimum time between uploads, or 0 if the last one wasn't an append
+  record Growth(long sizeBytes, long tail, long storedNanos, long intervalNanos) {}
 
   private static final class State {
-    final long sizeBytes;
-    final FileTime modified;
-    final int mode;
-    long dueNanos;
-    long waitingSinceNanos;
-    long retryNanos;
+    long sizeBytes;
+    FileTime modified = FileTime.fromMillis(0);
+    int mode;
+    long changeNanos;
     long lastScan;
+    long lastChangedNanos;
     long missingSinceNanos;
-    boolean uploaded;
 
-    State(LocalFile file, long dueNanos) {
-      this.sizeBytes = file.sizeBytes();
-      this.modified = file.modified();
-      this.mode = file.mode().orElse(0);
-      this.dueNanos = dueNanos;
-    }
+    /// Set while the file's content isn't stored.
+    @Nullable Pending pending;
+
+    @Nullable Growth growth;
+
+    /// What to do with a stored file at `actionNanos`.
+    Action action = Action.NONE;
+
+    long actionNanos;
+    boolean beforeMarker;
 
     boolean matches(LocalFile file) {
       return sizeBytes == file.sizeBytes()
@@ -45,91 +97,339 @@ final class WatchedFiles {
     }
   }
 
+  private static final class Pending {
+    long sinceNanos;
+    long unsettledSinceNanos;
+    long dueNanos;
+    long retryNanos;
+    int outages;
+    boolean marker;
+    boolean distrusted;
+    @Nullable String failure;
+  }
+
   private final Map<String, State> states = new HashMap<>();
+  private final NavigableMap<String, State> waiting = new TreeMap<>();
 
-  /// Files that disappeared with the folder's entire contents, and haven't been seen since.
-  private final Set<String> vanished = new HashSet<>();
+  /// Files that the last scan didn't find, and that have been missing for less than the settle
+  /// time.
+  private final NavigableMap<String, State> missing = new TreeMap<>();
 
+  /// Why each file is not uploaded although the store lacks its content.
+  private final NavigableMap<String, String> conflicts = new TreeMap<>();
+
+  private final Set<String> foldersWithNewMarkers = new HashSet<>();
+  private final KeyFilter extraMarkers;
   private final long settleNanos;
   private long scan;
   private long scanStartNanos;
+  private int seenCount;
+  private int turns = 1;
 
-  WatchedFiles(Duration settle) {
+  WatchedFiles(Duration settle, KeyFilter extraMarkers) {
     this.settleNanos = settle.toNanos();
+    this.extraMarkers = extraMarkers;
   }
 
   void beginScan(long nowNanos) {
     scan++;
     scanStartNanos = nowNanos;
+    seenCount = 0;
+    turns = 1 + states.size() / CHANGE_TIMES_PER_SCAN;
   }
 
-  /// Records a file that the current scan has found, and returns whether it is due for upload.
-  boolean observe(String path, LocalFile file, long nowNanos) {
-    vanished.remove(path);
+  /// Records a file that the current scan has found, and returns what is due for it.
+  Action observe(String path, LocalFile file, long nowNanos) {
+    seenCount++;
     State state = states.get(path);
-    if (state != null && state.matches(file)) {
+    if (state == null) {
+      state = new State();
+      states.put(path, state);
+    } else if (state.matches(file) && !hasNewChangeTime(path, state, file)) {
       state.lastScan = scan;
-      return !state.uploaded && scanStartNanos - state.dueNanos >= 0;
+      return action(state);
     }
-    State changed = new State(file, nowNanos + settleNanos);
-    changed.lastScan = scan;
-    changed.waitingSinceNanos =
-        state == null || state.uploaded ? nowNanos : state.waitingSinceNanos;
-    states.put(path, changed);
-    return false;
+    state.lastScan = scan;
+    state.sizeBytes = file.sizeBytes();
+    state.modified = file.modified();
+    state.mode = file.mode().orElse(0);
+    state.changeNanos = file.readChangeNanos();
+    changed(path, state, nowNanos);
+    return Action.NONE;
   }
 
-  /// Forgets the files that have been missing for the settle time, and returns whether there were
-  /// any. A renamed file is therefore due under its new name before its old name is forgotten.
-  boolean endScan(long nowNanos) {
-    for (State state : states.values()) {
-      if (state.lastScan == scan - 1) {
-        state.missingSinceNanos = nowNanos;
+  private boolean hasNewChangeTime(String path, State state, LocalFile file) {
+    return (state.pending != null || state.beforeMarker || (path.hashCode() + scan) % turns == 0)
+        && file.readChangeNanos() != state.changeNanos;
+  }
+
+  private Action action(State state) {
+    boolean beforeMarker = state.beforeMarker;
+    state.beforeMarker = false;
+    if (state.pending != null) {
+      if (scanStartNanos - state.lastChangedNanos >= settleNanos) {
+        state.pending.unsettledSinceNanos = scanStartNanos;
+      }
+      return scanStartNanos - state.pending.dueNanos >= 0 ? Action.UPLOAD : Action.NONE;
+    }
+    if (beforeMarker && state.action == Action.VERIFY) {
+      return Action.VERIFY_NOW;
+    }
+    return scanStartNanos - state.actionNanos >= 0 ? state.action : Action.NONE;
+  }
+
+  private void changed(String path, State state, long nowNanos) {
+    long pauseNanos = nowNanos - state.lastChangedNanos;
+    Pending pending = pending(path, state, nowNanos);
+    if (pending.marker) {
+      foldersWithNewMarkers.add(FileRoles.folder(path));
+    }
+    conflicts.remove(path);
+    state.lastChangedNanos = nowNanos;
+    long delayNanos = settleNanos;
+    Growth growth = state.growth;
+    if (growth != null
+        && state.sizeBytes > growth.sizeBytes()
+        && 2 * pauseNanos <= MAX_QUIET_NANOS) {
+      long untilInterval = growth.storedNanos() + growth.intervalNanos() - nowNanos;
+      delayNanos = Math.max(settleNanos, Math.min(2 * pauseNanos, untilInterval));
+    }
+    pending.dueNanos = nowNanos + delayNanos;
+    pending.retryNanos = 0;
+    pending.failure = null;
+  }
+
+  private Pending pending(String path, State state, long nowNanos) {
+    if (state.pending == null) {
+      state.pending = new Pending();
+      state.pending.sinceNanos = nowNanos;
+      state.pending.unsettledSinceNanos = nowNanos;
+      state.pending.marker = FileRoles.isMarker(path, extraMarkers);
+      waiting.put(path, state);
+    }
+    return state.pending;
+  }
+
+  /// Forgets the files that have been missing for the settle time, and returns them. A renamed file
+  /// is therefore due under its new name before its old name is forgotten.
+  List<String> endScan(long nowNanos) {
+    missing.values().removeIf(state -> state.lastScan == scan);
+    if (seenCount + missing.size() != states.size()) {
+      states.forEach((path, state) -> {
+        if (state.lastScan != scan && missing.putIfAbsent(path, state) == null) {
+          state.missingSinceNanos = nowNanos;
+        }
+      });
+    }
+    List<String> gone = new ArrayList<>();
+    missing.forEach((path, state) -> {
+      if (scanStartNanos - state.missingSinceNanos >= settleNanos) {
+        gone.add(path);
+      }
+    });
+    for (String path : gone) {
+      Stream.of(states, waiting, missing, conflicts).forEach(map -> map.remove(path));
+    }
+    if (!foldersWithNewMarkers.isEmpty()) {
+      states.forEach(this::prepareForMarker);
+      foldersWithNewMarkers.clear();
+    }
+    return gone;
+  }
+
+  /// A new marker means that the files below its folder are finished. They need no more backoff,
+  /// and any change that they still hide must be found now.
+  private void prepareForMarker(String path, State state) {
+    int end = 0;
+    while (!foldersWithNewMarkers.contains(path.substring(0, end))) {
+      end = path.indexOf('/', end) + 1;
+      if (end == 0) {
+        return;
       }
     }
-    return states
-        .values()
-        .removeIf(state ->
-            state.lastScan < scan - 1 && scanStartNanos - state.missingSinceNanos >= settleNanos);
+    state.beforeMarker = true;
+    if (state.pending != null && state.pending.failure == null) {
+      state.pending.dueNanos = state.lastChangedNanos + settleNanos;
+    }
   }
 
-  /// Protects all known files from deletion until they are seen again. Otherwise, the first file
-  /// that an instrument writes to a disconnected drive's mount point would delete all the others.
-  void markAllVanished() {
-    vanished.addAll(states.keySet());
-  }
-
-  boolean hasVanished() {
-    return !vanished.isEmpty();
-  }
-
-  /// Whether the file exists, has been missing for less than the settle time, or is protected by
-  /// [#markAllVanished].
+  /// Whether the file exists, or has been missing for less than the settle time.
   boolean contains(String path) {
-    return states.containsKey(path) || vanished.contains(path);
+    return states.containsKey(path);
   }
 
-  void uploaded(String path) {
-    Objects.requireNonNull(states.get(path)).uploaded = true;
+  /// Whether the last scan found the file.
+  boolean isPresent(String path) {
+    return states.containsKey(path) && !missing.containsKey(path);
+  }
+
+  boolean isWaiting(String path) {
+    return waiting.containsKey(path);
+  }
+
+  boolean isInConflict(String path) {
+    return conflicts.containsKey(path);
+  }
+
+  boolean isWaitingMarker(String path) {
+    Pending pending = state(path).pending;
+    return pending != null && pending.marker;
+  }
+
+  /// A file that must be stored, or cleaned up, before this marker may be stored.
+  Optional<String> blocker(String marker) {
+    State own = state(marker);
+    String folder = FileRoles.folder(marker);
+    boolean patient = scanStartNanos - own.lastChangedNanos < OVERDUE_SETTLES * settleNanos;
+    return below(waiting, folder)
+        .filter(entry -> {
+          int order = entry.getValue().modified.compareTo(own.modified);
+          return order < 0 || (!isWaitingMarker(entry.getKey()) && (order == 0 || patient));
+        })
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .or(() ->
+            below(missing, folder)
+                .map(Map.Entry::getKey)
+                .filter(FileRoles::isTemporary)
+                .findFirst());
+  }
+
+  private static Stream<Map.Entry<String, State>> below(
+      NavigableMap<String, State> files, String folder) {
+    // Streams over a tail map count its entries first, so this one follows the keys instead.
+    return Stream.iterate(
+        files.ceilingEntry(folder),
+        entry -> entry != null && entry.getKey().startsWith(folder),
+        entry -> files.higherEntry(entry.getKey()));
+  }
+
+  /// Whether a file has been waiting for so long that the user should be told why.
+  boolean isOverdue(String path) {
+    Pending pending = state(path).pending;
+    return pending != null && scanStartNanos - pending.sinceNanos >= OVERDUE_SETTLES * settleNanos;
+  }
+
+  Due due(String path, LocalFile file) {
+    State state = state(path);
+    Pending pending = state.pending;
+    return new Due(
+        path,
+        file,
+        state.changeNanos,
+        pending != null && pending.distrusted,
+        pending == null ? 0 : pending.outages);
+  }
+
+  Optional<Growth> growth(String path) {
+    return Optional.ofNullable(state(path).growth);
+  }
+
+  /// Records that the watcher has created a version of the file, for the backoff of growing files.
+  void uploaded(String path, long tail, boolean appended, long nowNanos) {
+    State state = state(path);
+    long intervalNanos = 0;
+    if (appended && state.growth != null) {
+      intervalNanos =
+          Math.min(
+              MAX_APPEND_INTERVAL_NANOS,
+              Math.max(4 * settleNanos, 2 * state.growth.intervalNanos()));
+    }
+    state.growth = new Growth(state.sizeBytes, tail, nowNanos, intervalNanos);
+  }
+
+  /// Records that the store has the file's content, and schedules the next of its remaining checks.
+  void stored(String path, int checks, long nowNanos) {
+    long firstCheckNanos = FIRST_CHECK_SETTLES * settleNanos;
+    conflicts.remove(path);
+    schedule(
+        path,
+        checks == 0 ? Action.NONE : Action.VERIFY,
+        nowNanos
+            + (checks == CHECKS ? firstCheckNanos : Math.max(firstCheckNanos, LAST_CHECK_NANOS)));
+  }
+
+  /// Records that someone removed or replaced the stored file. It is compared again from time to
+  /// time, so that the problem clears once the file has been restored.
+  void conflict(String path, String why, long nowNanos) {
+    conflicts.put(path, why);
+    schedule(path, Action.UPLOAD, nowNanos + CONFLICT_RETRY_NANOS);
+  }
+
+  /// Makes all stored files due for another comparison with the store.
+  void compareAllAgain() {
+    for (State state : states.values()) {
+      state.action = Action.UPLOAD;
+      state.actionNanos = scanStartNanos;
+    }
+  }
+
+  private void schedule(String path, Action action, long atNanos) {
+    State state = state(path);
+    state.pending = null;
+    state.action = action;
+    state.actionNanos = atNanos;
+    waiting.remove(path);
+  }
+
+  /// Records that the file no longer has the stored content, although its times are unchanged.
+  void distrust(String path, long nowNanos) {
+    State state = state(path);
+    changed(path, state, nowNanos);
+    pending(path, state, nowNanos).distrusted = true;
   }
 
   /// Schedules another attempt, with exponential backoff.
-  void failed(String path, long nowNanos) {
-    State state = Objects.requireNonNull(states.get(path));
-    state.retryNanos = Math.min(MAX_RETRY_NANOS, Math.max(settleNanos, 2 * state.retryNanos));
-    state.dueNanos = nowNanos + state.retryNanos;
+  void failed(String path, String why, long nowNanos) {
+    Pending pending = pending(path, state(path), nowNanos);
+    pending.retryNanos = Math.min(MAX_RETRY_NANOS, Math.max(settleNanos, 2 * pending.retryNanos));
+    pending.dueNanos = nowNanos + pending.retryNanos;
+    pending.failure = why;
+  }
+
+  /// Records that the server failed during the file's upload, which may nonetheless have succeeded.
+  void interrupted(String path, long nowNanos) {
+    Pending pending = pending(path, state(path), nowNanos);
+    pending.outages++;
+    pending.distrusted = true;
+  }
+
+  /// The error messages of the files whose last upload failed.
+  List<String> failures() {
+    return waiting.values().stream()
+        .flatMap(state -> Stream.ofNullable(Objects.requireNonNull(state.pending).failure))
+        .toList();
+  }
+
+  List<String> conflicts() {
+    return List.copyOf(conflicts.values());
+  }
+
+  /// The files that have kept changing for a long time, without ever settling.
+  List<String> unsettled() {
+    return waiting.entrySet().stream()
+        .filter(entry -> {
+          State state = entry.getValue();
+          long sinceNanos = Objects.requireNonNull(state.pending).unsettledSinceNanos;
+          return state.lastChangedNanos - sinceNanos >= OVERDUE_SETTLES * settleNanos;
+        })
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   Optional<WatchStatus.Waiting> oldestWaiting(long nowNanos, Instant now) {
-    return states.entrySet().stream()
-        .filter(entry -> !entry.getValue().uploaded)
-        .min((a, b) -> Long.signum(a.getValue().waitingSinceNanos - b.getValue().waitingSinceNanos))
-        .map(entry ->
-            new WatchStatus.Waiting(
-                entry.getKey(), now.minusNanos(nowNanos - entry.getValue().waitingSinceNanos)));
+    WatchStatus.Waiting oldest = null;
+    for (Map.Entry<String, State> entry : waiting.entrySet()) {
+      Instant since =
+          now.minusNanos(nowNanos - Objects.requireNonNull(entry.getValue().pending).sinceNanos);
+      if (oldest == null || since.isBefore(oldest.since())) {
+        oldest = new WatchStatus.Waiting(entry.getKey(), since);
+      }
+    }
+    return Optional.ofNullable(oldest);
   }
 
-  boolean hasFailures() {
-    return states.values().stream().anyMatch(state -> !state.uploaded && state.retryNanos > 0);
+  private State state(String path) {
+    return Objects.requireNonNull(states.get(path));
   }
 }

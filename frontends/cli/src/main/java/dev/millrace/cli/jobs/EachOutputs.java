@@ -19,13 +19,13 @@ import dev.millrace.cli.local.KeyFolder;
 import dev.millrace.cli.local.LocalFile;
 import dev.millrace.cli.local.LocalNames;
 import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.client.Jobs;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.JobId;
 import dev.millrace.model.Listed;
 import dev.millrace.model.Program;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -197,7 +197,7 @@ final class EachOutputs implements RunOutput {
       return false; // The download reports it.
     }
     Path file = PathNames.parse(folder, path);
-    return Files.isRegularFile(file)
+    return SpecialFiles.isFile(file)
         && LocalCopy.sameBytes(LocalFile.at(file), listed, false, session.stop());
   }
 }

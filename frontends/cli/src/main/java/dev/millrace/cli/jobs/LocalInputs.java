@@ -7,11 +7,11 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.cli.local.SymlinkMode;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -115,7 +115,7 @@ final class LocalInputs {
       return;
     }
     Path real = real(output);
-    if ((namedFiles.contains(real) && Files.isRegularFile(real))
+    if ((namedFiles.contains(real) && SpecialFiles.isFile(real))
         || folders.stream()
             .anyMatch(root ->
                 real.startsWith(root)

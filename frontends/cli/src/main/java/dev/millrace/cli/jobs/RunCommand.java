@@ -12,6 +12,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.cli.help.ProgramPage;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.Orphans;
@@ -383,7 +384,7 @@ public final class RunCommand implements Command {
     Path from = session.path(input);
     Path to = session.path(output);
     try {
-      return Files.isRegularFile(to) && Files.isRegularFile(from) && Files.isSameFile(from, to);
+      return SpecialFiles.isFile(to) && SpecialFiles.isFile(from) && Files.isSameFile(from, to);
     } catch (IOException e) {
       return from.normalize().equals(to.normalize());
     }

@@ -23,6 +23,7 @@ import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
 import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.PrefixInput;
@@ -210,7 +211,7 @@ public final class RunInputs {
               ? Stream.of(label(word))
               : local.under(word).stream().map(LocalTree.Found.File::key);
       for (String label : named.flatMap(it -> companions.of(it).stream()).toList()) {
-        if (java.nio.file.Files.isRegularFile(session.path(folder + label)) && known.add(label)) {
+        if (SpecialFiles.isFile(session.path(folder + label)) && known.add(label)) {
           take(store(folder + label), label);
         }
       }

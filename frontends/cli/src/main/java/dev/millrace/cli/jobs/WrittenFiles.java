@@ -11,6 +11,7 @@ import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
 import dev.millrace.cli.local.LocalNames;
 import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.cli.show.Printable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -120,7 +121,7 @@ final class WrittenFiles {
   boolean remove(Written file) {
     Path place = place(file);
     files.remove(file.path());
-    if (!Files.isRegularFile(place)
+    if (!SpecialFiles.isFile(place)
         || !LocalInputs.real(place).equals(place)
         || !FileDigest.md5(LocalFile.at(place), session.stop()).equals(file.md5())) {
       session.remark(

@@ -83,7 +83,7 @@ public final class AtomicFile implements AutoCloseable {
           throw MillraceException.invalid(
               PathNames.shown(wanted) + ": it is a folder, not a file: specify a file in it");
         }
-        if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
+        if (isSpecial(target)) {
           return new AtomicFile(target, null, SpecialFiles.append(target), FileAttributes.NONE);
         }
         // A file that was stored read-only may replace its earlier copy.
@@ -99,8 +99,11 @@ public final class AtomicFile implements AutoCloseable {
 
   // Whether the path is neither file nor folder, also through links such as /dev/stdout.
   private static boolean isSpecial(Path wanted) throws IOException {
-    return Files.exists(wanted)
-        && Files.readAttributes(wanted, BasicFileAttributes.class).isOther();
+    if (!Files.exists(wanted)) {
+      return false;
+    }
+    BasicFileAttributes attributes = Files.readAttributes(wanted, BasicFileAttributes.class);
+    return !attributes.isDirectory() && !SpecialFiles.isFile(wanted, attributes);
   }
 
   private static AtomicFile startTemporary(Path target, FileAttributes attributes)
@@ -111,7 +114,7 @@ public final class AtomicFile implements AutoCloseable {
     Path temporary = part.path();
     AtomicFile file = new AtomicFile(target, temporary, part.channel(), attributes);
     try {
-      if (!hasMode && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
+      if (!hasMode && SpecialFiles.isFile(target, LinkOption.NOFOLLOW_LINKS)) {
         FileModes.copy(target, temporary);
       }
     } catch (UnsupportedOperationException e) {

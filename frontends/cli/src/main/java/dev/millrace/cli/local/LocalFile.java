@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a local file at one moment. For a symbolic link it is the file to which the link
@@ -74,7 +75,7 @@ public record LocalFile(
 
   static LocalFile of(Path path, BasicFileAttributes attributes) {
     Kind kind =
-        attributes.isRegularFile()
+        SpecialFiles.isFile(path, attributes)
             ? Kind.REGULAR
             : attributes.isSymbolicLink() ? Kind.LINK : Kind.SPECIAL;
     Optional<Long> generated =
@@ -118,6 +119,19 @@ public record LocalFile(
                 time.minusNanos(time.get(ChronoField.NANO_OF_SECOND) % WINDOWS_TICK_NANOS)
                     .equals(modified.toInstant()));
     return new FileAttributes(own.kind(), sameTime.or(own::modified), stored.mode(), false);
+  }
+
+  /// Reads the time of the file's last change (ctime) in nanoseconds, which a program can't set
+  /// back. Returns 0 if the system doesn't provide it, or the file is gone.
+  public long readChangeNanos() {
+    if (mode.isEmpty() || !regular()) {
+      return 0;
+    }
+    try {
+      return ((FileTime) Files.getAttribute(path, "unix:ctime")).to(TimeUnit.NANOSECONDS);
+    } catch (IOException | UnsupportedOperationException | IllegalArgumentException _) {
+      return 0;
+    }
   }
 
   /// Whether this is an ordinary file, and not a link, pipe or device.

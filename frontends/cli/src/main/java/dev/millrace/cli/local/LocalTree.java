@@ -114,6 +114,12 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     return root;
   }
 
+  /// The path below the root of the folder in which the latest entry was found: empty for the root,
+  /// and otherwise ending with `/`.
+  public String currentFolder() {
+    return levels.isEmpty() ? "" : levels.getLast().folder().prefix();
+  }
+
   @Override
   protected @Nullable Found findNext() {
     Found next = atRoot;
@@ -262,7 +268,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     if (attributes.isSymbolicLink() && links == SymlinkMode.SKIP) {
       return new Entry(name, new Found.Skipped(child, "a symbolic link"), null);
     }
-    if (!attributes.isRegularFile() && !attributes.isSymbolicLink()) {
+    if (!SpecialFiles.isFile(child, attributes) && !attributes.isSymbolicLink()) {
       return new Entry(name, new Found.Skipped(child, SpecialFiles.describe(child)), null);
     }
     return new Entry(name, new Found.File(key, LocalFile.of(child, attributes)), null);

@@ -1,10 +1,13 @@
 package dev.millrace.cli.local;
 
+import dev.millrace.base.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,7 +18,32 @@ public final class SpecialFiles {
 
   private static final int TYPE_MASK = 0xf000;
 
+  private static final int TYPE_REGULAR = 0x8000;
+
   private SpecialFiles() {}
+
+  /// Whether a path is a file with stored content. Use this instead of [Files#isRegularFile], which
+  /// is false on Windows for files that have a reparse point, such as deduplicated files.
+  public static boolean isFile(Path path, LinkOption... options) {
+    try {
+      return isFile(path, Files.readAttributes(path, BasicFileAttributes.class, options));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  static boolean isFile(Path path, BasicFileAttributes attributes) {
+    return attributes.isRegularFile()
+        || (attributes.isOther() && !attributes.isDirectory() && !isStream(path));
+  }
+
+  /// Whether a path that Java calls "other" is really a pipe, device or socket.
+  private static boolean isStream(Path path) {
+    if (Platform.of(path).isWindows()) {
+      return path.toAbsolutePath().toString().startsWith("\\\\.\\");
+    }
+    return type(path) != TYPE_REGULAR;
+  }
 
   /// Whether a path names an open descriptor of this process, for example `/dev/stdin` or
   /// `/dev/fd/63`. A shell passes `<(…)` and `>(…)` in this form.
@@ -48,12 +76,15 @@ public final class SpecialFiles {
 
   /// The kind of the path, for people: `a named pipe`, `a socket`, …
   static String describe(Path path) {
+    return describe(type(path));
+  }
+
+  /// The file type bits of the path's mode, or 0 if they are unknown.
+  private static int type(Path path) {
     try {
-      return Files.getAttribute(path, "unix:mode") instanceof Integer mode
-          ? describe(mode & TYPE_MASK)
-          : describe(0);
+      return Files.getAttribute(path, "unix:mode") instanceof Integer mode ? mode & TYPE_MASK : 0;
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-      return describe(0);
+      return 0;
     }
   }
 

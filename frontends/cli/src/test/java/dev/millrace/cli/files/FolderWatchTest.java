@@ -65,7 +65,8 @@ final class FolderWatchTest {
             ObjectName.parse("lab/in/"),
             new FolderUpload.Settings(KeyFilter.ALL, true, false),
             delete,
-            Duration.ofSeconds(10)),
+            Duration.ofSeconds(10),
+            FolderWatch.Safeguards.DEFAULT),
         clock);
   }
 
@@ -227,6 +228,13 @@ final class FolderWatchTest {
     "--watch -n dir mr://lab, leave out --watch",
     "--settle 5s dir mr://lab, add --watch",
     "--watch --settle 0s dir mr://lab, out of range",
+    "--marker x dir mr://lab, add --watch",
+    "--watch --marker a/b dir mr://lab, file names",
+    "--watch --max-delete 5 dir mr://lab, only with --delete",
+    "--watch --delete --max-delete=-1 dir mr://lab, negative",
+    "--check --delete dir mr://lab, changes nothing",
+    "--check mr://lab dir, local folder first",
+    "--confirm-missing dir mr://lab, no watcher",
     "--watch typo mr://lab, typo",
     "--watch dir mr://typo, typo",
     "--watch dir/a mr://lab, put"

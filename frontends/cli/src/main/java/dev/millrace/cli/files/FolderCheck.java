@@ -1,0 +1,124 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.Digests;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.local.FileDigest;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.Listed;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `sync --check`: reads every local file, and fails unless the store has the same content under
+/// the same name. Times, modes and files that exist only in the store don't matter.
+final class FolderCheck {
+  /// The output of `--json`. The paths are relative to the folder.
+  ///
+  /// @param unreadable the number of local files and folders that could not be read
+  record Result(long matching, List<String> missing, List<String> different, long unreadable) {}
+
+  private final Session session;
+  private final ObjectName target;
+  private final List<String> missing = new ArrayList<>();
+  private final List<String> different = new ArrayList<>();
+  private long matching;
+  private long unreadable;
+
+  FolderCheck(Session session, ObjectName target) {
+    this.session = session;
+    this.target = target;
+  }
+
+  void run(LocalTree tree, KeyFilter filter) {
+    StoredListing listing = StoredListing.readable(session.files(), target.bucket(), target.path());
+    FolderDiff sides = new FolderDiff(tree, listing, target.path(), filter);
+    while (sides.hasNext()) {
+      session.stop().check();
+      switch (sides.next()) {
+        case FolderDiff.Step.Skipped(Path path, String why) -> skipped(path, why);
+        case FolderDiff.Step.Reserved(Path path, String why) -> skipped(path, why);
+        case FolderDiff.Step.Failed failed -> unreadable(failed.error());
+        case FolderDiff.Step.Pair pair -> pair.local().ifPresent(file -> check(pair, file));
+      }
+    }
+    long total = matching + missing.size() + different.size() + unreadable;
+    session.answer(
+        new Result(matching, missing, different, unreadable),
+        "%d of %s stored with the same content"
+            .formatted(matching, Printable.count(total, "file")));
+    if (total == 0) {
+      session.report(
+          ErrorCode.NO_SUCH_FILE,
+          PathNames.shown(tree.root())
+              + ": no files to check: check the path, the filters and the drive");
+    } else if (matching < total) {
+      session.status(ExitStatus.FAILED);
+    }
+  }
+
+  private void check(FolderDiff.Step.Pair pair, LocalFile file) {
+    if (pair.stored().isEmpty()) {
+      note(missing, "missing    ", pair.path());
+      return;
+    }
+    Listed stored = pair.stored().get();
+    if (!LocalCopy.sameSizeAndKind(file, stored)) {
+      note(different, "different  ", pair.path());
+      return;
+    }
+    String md5;
+    try {
+      md5 = FileDigest.md5(file, session.stop());
+    } catch (MillraceException e) {
+      session.stop().check();
+      unreadable(e);
+      return;
+    }
+    if (md5.equals(stored.etag()) || md5.equals(download(stored))) {
+      matching++;
+    } else {
+      note(different, "different  ", pair.path());
+    }
+  }
+
+  /// The MD5 of a stored file's content. The ETag of a job output or multipart upload isn't its
+  /// MD5.
+  private String download(Listed stored) {
+    MessageDigest digest = Digests.named("MD5");
+    var sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
+    var _ = session.files().get(stored.in(target.bucket()), ByteRange.whole(), sink);
+    return Text.hex(digest.digest());
+  }
+
+  private void note(List<String> paths, String label, String path) {
+    paths.add(path);
+    if (!session.json()) {
+      session.line(label + Printable.of(path));
+    }
+  }
+
+  private void unreadable(MillraceException error) {
+    unreadable++;
+    session.report(error);
+  }
+
+  private void skipped(Path path, String why) {
+    if (!why.equals(LocalTree.EMPTY_FOLDER)) {
+      session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+    }
+  }
+}

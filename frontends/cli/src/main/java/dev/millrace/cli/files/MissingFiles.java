@@ -1,0 +1,372 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.files.UploadHistory.Entry;
+import dev.millrace.cli.files.UploadHistory.Stage;
+import dev.millrace.cli.local.Drives;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Decides what happens to the stored copies of files that have disappeared from a watched folder.
+/// Not thread-safe.
+///
+/// A journal or temporary file is deleted once its program has finished. Other files are deleted
+/// only with `--delete`. A disappearance that may be an accident is *held*: nothing is deleted, and
+/// it is reported until the files return or someone confirms it. The held paths are listed in a
+/// file next to the [UploadHistory], and [#confirm] renames that file, so it approves exactly those
+/// paths.
+final class MissingFiles {
+  /// By default, deleting more files than this at once needs confirmation.
+  private static final int DEFAULT_MAX_DELETE = 20;
+
+  private static final long CLEANUP_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
+
+  /// What a renamed file keeps.
+  private record Content(String etag, Optional<Instant> modified) {
+    Content(Listed listed) {
+      this(listed.etag(), listed.file().modified());
+    }
+  }
+
+  private final FolderWatch.Options options;
+  private final WatchedFiles files;
+  private final UploadHistory history;
+  private final Path heldFile;
+  private final Path confirmedFile;
+  private final TreeSet<String> held = new TreeSet<>();
+  private final Set<String> confirmed = new HashSet<>();
+
+  /// Journals and temporary files that have disappeared, and whose stored copies may be obsolete. A
+  /// journal stays here while it is needed, since a later version of its database makes it
+  /// obsolete.
+  private final Set<String> leftovers = new TreeSet<>();
+
+  private final Map<String, String> cleanupFailures = new HashMap<>();
+  private long cleanupRetryNanos;
+  private boolean heldChanged;
+  private boolean deletionPending = true;
+
+  MissingFiles(
+      FolderWatch.Options options, WatchedFiles files, UploadHistory history, Path historyFile) {
+    this.options = options;
+    this.files = files;
+    this.history = history;
+    this.heldFile = heldFile(historyFile);
+    this.confirmedFile = confirmedFile(historyFile);
+    held.addAll(readPaths(heldFile));
+    held.addAll(readPaths(confirmedFile));
+  }
+
+  private static Path heldFile(Path historyFile) {
+    return historyFile.resolveSibling(historyFile.getFileName() + "-missing.txt");
+  }
+
+  private static Path confirmedFile(Path historyFile) {
+    return historyFile.resolveSibling(historyFile.getFileName() + "-confirmed.txt");
+  }
+
+  private static List<String> readPaths(Path file) {
+    return UploadHistory.read(file).lines().map(UploadHistory::unescapeLeniently).toList();
+  }
+
+  /// `sync --confirm-missing`: tells the watcher that the held files were removed on purpose.
+  static void confirm(Session session, Path source, ObjectName target) {
+    Path historyFile = UploadHistory.location(session.home(), source, target);
+    int count = readPaths(heldFile(historyFile)).size();
+    if (count == 0) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "%s: no watcher is waiting for a confirmation: run this as the watcher's user, with the same folder and destination"
+              .formatted(PathNames.shown(source)));
+    }
+    try {
+      Files.move(heldFile(historyFile), confirmedFile(historyFile), StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw LocalErrors.writing(confirmedFile(historyFile), e);
+    }
+    session.answer(
+        Map.of("confirmed", count),
+        "confirmed %s as missing: a watcher with --delete now deletes the stored copies"
+            .formatted(Printable.count(count, "file")));
+  }
+
+  /// The files in the history that should still exist, and that the filter selects.
+  List<String> expected() {
+    return history.entries().entrySet().stream()
+        .filter(entry -> entry.getValue().stage() != Stage.GONE)
+        .map(Map.Entry::getKey)
+        .filter(options.upload().filter()::accepts)
+        .toList();
+  }
+
+  /// Protects all known files until they are seen again. Otherwise, the first file that an
+  /// instrument writes to a disconnected drive's mount point would delete all the others.
+  void holdAll() {
+    heldChanged |= held.addAll(expected());
+  }
+
+  /// Takes in the result of a scan, and any confirmation.
+  ///
+  /// @param gone the files that have now been missing for the settle time
+  void update(Collection<String> gone) {
+    heldChanged |= held.removeIf(files::isPresent);
+    confirmed.removeIf(files::isPresent);
+    leftovers.removeIf(path -> files.contains(path) || history.get(path).isEmpty());
+    cleanupFailures.keySet().retainAll(leftovers);
+    deletionPending |= !gone.isEmpty();
+    Drives drives = new Drives();
+    Set<String> clearedFolders =
+        gone.stream()
+            .filter(path -> !FileRoles.isTemporary(path))
+            .map(FileRoles::folder)
+            .collect(Collectors.toSet());
+    for (String path : gone) {
+      if (history.get(path).isEmpty() || !Files.notExists(local(path), LinkOption.NOFOLLOW_LINKS)) {
+        continue;
+      }
+      boolean journal = FileRoles.databaseOf(path).isPresent();
+      if (journal) {
+        leftovers.add(path);
+      }
+      if (held.contains(path) || confirmed.contains(path)) {
+        continue;
+      }
+      if (isOnMissingDrive(path, drives)) {
+        heldChanged |= held.add(path);
+      } else if (FileRoles.isTemporary(path) && !clearedFolders.contains(FileRoles.folder(path))) {
+        leftovers.add(path);
+      } else if (!journal) {
+        markGone(path);
+      }
+    }
+    if (Files.exists(confirmedFile)) {
+      acceptConfirmation(drives);
+    }
+  }
+
+  private void acceptConfirmation(Drives drives) {
+    for (String path : readPaths(confirmedFile)) {
+      if (held.remove(path)) {
+        confirmed.add(path);
+        markGone(path);
+      }
+    }
+    history.setProperty("drive", drives.of(options.source()));
+    heldChanged = true;
+    deletionPending = true;
+    try {
+      Files.delete(confirmedFile);
+    } catch (IOException e) {
+      throw LocalErrors.writing(confirmedFile, e);
+    }
+  }
+
+  private void markGone(String path) {
+    history.get(path).ifPresent(entry -> history.put(path, entry.with(Stage.GONE, entry.checks())));
+  }
+
+  private boolean isOnMissingDrive(String path, Drives drives) {
+    return history
+        .get(path)
+        .filter(entry -> !entry.drive().equals(drives.of(local(FileRoles.folder(path)))))
+        .isPresent();
+  }
+
+  private Path local(String path) {
+    return PathNames.parse(options.source(), path);
+  }
+
+  /// The journals and temporary files whose stored copies should be deleted now.
+  List<String> obsolete(boolean folderEmpty, long nowNanos) {
+    List<String> obsolete = new ArrayList<>();
+    for (String path : List.copyOf(leftovers)) {
+      if (FileRoles.databaseOf(path).filter(files::isWaiting).isPresent()
+          || (cleanupFailures.containsKey(path) && nowNanos - cleanupRetryNanos < 0)) {
+        continue;
+      }
+      if (cleanupFailures.containsKey(path) || (!folderEmpty && hasFinished(path))) {
+        obsolete.add(path);
+      } else if (FileRoles.databaseOf(path).isEmpty()) {
+        leftovers.remove(path);
+        markGone(path);
+      }
+    }
+    return obsolete;
+  }
+
+  /// Whether the program removed the file itself. If someone deletes a crashed run to free the
+  /// disk, the database disappears too or is older than its journal, and the stored journal is
+  /// still needed.
+  private boolean hasFinished(String path) {
+    Optional<String> database = FileRoles.databaseOf(path);
+    Optional<Entry> own = history.get(path);
+    if (own.isEmpty() || database.isEmpty()) {
+      return own.isPresent() && Files.isDirectory(local(FileRoles.folder(path)));
+    }
+    boolean holdsNoData = own.get().sizeBytes() == 0 || path.endsWith("-shm");
+    return database
+        .filter(name -> files.isPresent(name) && !files.isInConflict(name))
+        .flatMap(history::get)
+        .filter(entry -> holdsNoData || !entry.modified().isBefore(own.get().modified()))
+        .filter(_ -> !isOnMissingDrive(path, new Drives()))
+        .isPresent();
+  }
+
+  /// Deletes the stored copies of [#obsolete] files, unless someone else has replaced them.
+  void cleanUp(List<String> obsolete, Session session, TransferReport report, long nowNanos) {
+    ObjectName target = options.target();
+    for (String path : obsolete) {
+      String key = target.path() + path;
+      try {
+        session.files().list(ListRequest.all(target.bucket(), key).limitedTo(1)).entries().stream()
+            .filter(listed -> listed.key().value().equals(key))
+            .filter(listed -> history.get(path).filter(entry -> entry.owns(listed)).isPresent())
+            .forEach(
+                listed -> new Sync(session, options.upload(), true).remove(target, listed, report));
+        history.remove(path);
+        heldChanged |= held.remove(path);
+        leftovers.remove(path);
+        cleanupFailures.remove(path);
+      } catch (MillraceException e) {
+        if (e.code().kind() != ErrorCode.Kind.USER || session.stop().requested()) {
+          throw e;
+        }
+        cleanupRetryNanos = nowNanos + CLEANUP_RETRY_NANOS;
+        cleanupFailures.put(
+            path,
+            "%s%s: this %s, but it could not be deleted (%s): delete it with 'millrace rm'"
+                .formatted(
+                    target,
+                    path,
+                    FileRoles.databaseOf(path).isPresent()
+                        ? "journal is obsolete and can corrupt its database after a download"
+                        : "temporary file is obsolete",
+                    e.getMessage()));
+      }
+    }
+  }
+
+  /// A database in or below `folder` that must be stored before its journal can be deleted.
+  Optional<String> databaseWithLeftover(String folder) {
+    return leftovers.stream()
+        .filter(path -> path.startsWith(folder))
+        .flatMap(path -> FileRoles.databaseOf(path).stream())
+        .filter(files::isWaiting)
+        .findFirst();
+  }
+
+  Collection<String> cleanupFailures() {
+    return cleanupFailures.values();
+  }
+
+  boolean isDeletionPending() {
+    return deletionPending;
+  }
+
+  /// `--delete`: deletes the stored files that don't exist locally, or holds them.
+  void delete(LocalTree tree, Session session, TransferReport report) {
+    ObjectName target = options.target();
+    Sync sync = new Sync(session, options.upload(), true);
+    List<Content> present = new ArrayList<>();
+    Map<String, Listed> extra = new HashMap<>();
+    sync.compareStored(
+        tree,
+        target,
+        listed -> present.add(new Content(listed)),
+        listed -> extra.put(listed.key().value().substring(target.path().length()), listed));
+    heldChanged |= held.retainAll(extra.keySet());
+    extra.keySet().removeIf(path -> files.contains(path) || held.contains(path));
+    holdSuspicious(extra, present);
+    extra.keySet().removeAll(held);
+    // A file that returns later must be uploaded again, even if the watcher is killed right now.
+    extra.keySet().forEach(history::remove);
+    var _ = history.save();
+    try (Parallel parallel = new Parallel(session.stop())) {
+      extra
+          .values()
+          .forEach(listed -> parallel.start(0, () -> sync.remove(target, listed, report)));
+      parallel.finish();
+    }
+    confirmed.removeIf(path -> !files.contains(path));
+    deletionPending = false;
+  }
+
+  private void holdSuspicious(Map<String, Listed> extra, List<Content> present) {
+    Drives drives = new Drives();
+    Set<Content> kept = new HashSet<>(present);
+    List<String> losses = new ArrayList<>();
+    extra.forEach((path, listed) -> {
+      if (confirmed.contains(path)) {
+        return;
+      }
+      if (isOnMissingDrive(path, drives)) {
+        heldChanged |= held.add(path);
+      } else if (!kept.contains(new Content(listed))) {
+        losses.add(path);
+      }
+    });
+    int limit =
+        options.safeguards().maxDelete().orElse(Math.min(DEFAULT_MAX_DELETE, present.size()));
+    if (losses.size() > limit || present.isEmpty()) {
+      heldChanged |= held.addAll(losses);
+    }
+  }
+
+  /// Saves the list of held files, and describes them if there are any.
+  Optional<String> saveHeld() {
+    if (heldChanged) {
+      try {
+        if (held.isEmpty()) {
+          Files.deleteIfExists(heldFile);
+        } else {
+          UploadHistory.write(
+              heldFile,
+              held.stream()
+                  .map(path -> UploadHistory.escape(path) + "\n")
+                  .collect(Collectors.joining()));
+        }
+        heldChanged = false;
+      } catch (IOException e) {
+        return Optional.of(
+            "files have disappeared and are kept in the store, but their list can't be saved: "
+                + LocalErrors.writing(heldFile, e).getMessage());
+      }
+    }
+    if (held.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s disappeared, including %s, and nothing was deleted: check the drive, or run 'millrace sync --confirm-missing \"%s\" \"%s\"' if this was intended. The full list is in %s"
+            .formatted(
+                Printable.count(held.size(), "file"),
+                held.first(),
+                PathNames.shown(options.source().toAbsolutePath()),
+                options.target(),
+                PathNames.shown(heldFile)));
+  }
+}

@@ -1,0 +1,408 @@
+package dev.millrace.cli.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.files.UploadHistory.Entry;
+import dev.millrace.cli.files.UploadHistory.Stage;
+import dev.millrace.cli.files.WatchedFiles.Due;
+import dev.millrace.cli.local.Drives;
+import dev.millrace.cli.local.FileDigest;
+import dev.millrace.cli.local.KeyOrder;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// Uploads one batch of a watcher's due files over one connection. It compares each file with both
+/// the store and the [UploadHistory]: a file that is unchanged since its upload is never sent again
+/// just because someone removed or replaced the stored copy.
+///
+/// A file that the store rejects, for example because it exceeds a quota, is reported and doesn't
+/// hold up the others. An outage is thrown. Transfers run on several threads, but their results are
+/// recorded on the caller's thread.
+final class WatchUploads {
+  private static final int TAIL_BYTES = 4096;
+  private static final int MAX_EARLIER_VERSIONS = 100;
+  private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
+
+  private static final Comparator<Due> OLDEST_FIRST =
+      Comparator.comparing((Due due) -> due.file().modified())
+          .thenComparingInt(due -> -FileRoles.folder(due.path()).length());
+
+  /// Is told of activity, from any thread.
+  interface Listener {
+    void progressed();
+
+    void uploaded();
+  }
+
+  private final Session session;
+  private final FolderWatch.Options options;
+  private final ObjectName target;
+  private final WatchedFiles files;
+  private final UploadHistory history;
+  private final TransferReport report;
+  private final Clock clock;
+  private final Listener listener;
+  private final FolderUpload upload;
+  private final Drives drives = new Drives();
+  private final Map<String, Listed> stored = new HashMap<>();
+  private final Set<ObjectRef> lost = new HashSet<>();
+  private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
+
+  WatchUploads(
+      Session session,
+      FolderWatch.Options options,
+      WatchedFiles files,
+      UploadHistory history,
+      TransferReport report,
+      Clock clock,
+      Listener listener) {
+    this.session = session;
+    this.options = options;
+    this.target = options.target();
+    this.files = files;
+    this.history = history;
+    this.report = report;
+    this.clock = clock;
+    this.listener = listener;
+    this.upload = new FolderUpload(session, new Uploads(session, false), report, options.upload());
+  }
+
+  /// Uploads files in parallel, oldest first. The newest file of each folder may be a marker with
+  /// an unknown name, so it goes after the other files in and below its folder.
+  void inParallel(List<Due> batch) {
+    list(batch);
+    List<Due> ordered = batch.stream().sorted(OLDEST_FIRST).toList();
+    Map<String, Due> newest = new HashMap<>();
+    ordered.forEach(due -> newest.put(FileRoles.folder(due.path()), due));
+    List<Due> last =
+        newest.values().stream().sorted(Comparator.comparingLong(due -> -depth(due))).toList();
+    try (Parallel parallel = new Parallel(session.stop())) {
+      for (Due due : ordered) {
+        if (!due.equals(newest.get(FileRoles.folder(due.path())))) {
+          start(due, parallel);
+        }
+      }
+      long depth = -1;
+      for (Due due : last) {
+        if (depth(due) != depth) {
+          parallel.awaitRunning();
+          depth = depth(due);
+        }
+        start(due, parallel);
+      }
+      parallel.finish();
+    } finally {
+      recordResults();
+    }
+  }
+
+  /// Uploads the files one at a time, skipping those that aren't `ready` when their turn comes.
+  /// Files whose uploads have often ended with a server failure go last, and the others oldest
+  /// first.
+  void inSequence(List<Due> batch, Predicate<Due> ready) {
+    list(batch);
+    for (Due due :
+        batch.stream()
+            .sorted(Comparator.comparingInt(Due::outages).thenComparing(OLDEST_FIRST))
+            .toList()) {
+      try {
+        if (ready.test(due)) {
+          new Transfer(due).run();
+        }
+      } finally {
+        recordResults();
+      }
+    }
+  }
+
+  private static long depth(Due due) {
+    return due.path().chars().filter(c -> c == '/').count();
+  }
+
+  private void start(Due due, Parallel parallel) {
+    parallel.start(due.file().sizeBytes(), new Transfer(due)::run);
+    recordResults();
+  }
+
+  private void recordResults() {
+    for (Runnable result = results.poll(); result != null; result = results.poll()) {
+      result.run();
+    }
+  }
+
+  /// Finds the stored counterparts of the files, and which of them are lost.
+  private void list(List<Due> batch) {
+    forgetOtherBucket();
+    history.setProperty("drive", drives.of(options.source()));
+    TreeSet<String> paths = new TreeSet<>(KeyOrder::compare);
+    batch.forEach(due -> paths.add(due.path()));
+    String folder = FileRoles.folder(paths.first());
+    while (!paths.last().startsWith(folder)) {
+      folder = FileRoles.folder(folder.substring(0, folder.length() - 1));
+    }
+    String prefix = target.path() + folder;
+    StoredListing listing =
+        StoredListing.all(
+            session.files(),
+            target.bucket(),
+            prefix.getBytes(UTF_8).length < Limits.KEY_BYTES ? prefix : target.path());
+    List<ObjectRef> versions = new ArrayList<>();
+    while (listing.hasNext()) {
+      Listed listed = listing.next().listed().orElseThrow();
+      String path = listed.key().value().substring(target.path().length());
+      if (paths.contains(path)) {
+        stored.put(path, listed);
+        versions.add(listed.in(target.bucket()));
+      } else if (paths.higher(path) == null) {
+        break;
+      }
+    }
+    for (int from = 0; from < versions.size(); from += Limits.PAGE_ENTRIES) {
+      int to = Math.min(versions.size(), from + Limits.PAGE_ENTRIES);
+      lost.addAll(session.files().lost(versions.subList(from, to)));
+    }
+  }
+
+  /// A new bucket with the old name, perhaps on another server, must receive all files again.
+  private void forgetOtherBucket() {
+    session.files().buckets().stream()
+        .filter(bucket -> bucket.name().equals(target.bucket()))
+        .map(bucket -> Long.toString(bucket.createdMillis()))
+        .forEach(created -> {
+          if (history.property("bucket").filter(known -> !known.equals(created)).isPresent()) {
+            history.clear();
+            files.compareAllAgain();
+          }
+          history.setProperty("bucket", created);
+        });
+  }
+
+  /// The work for one file. It is created on the caller's thread, and may run on another.
+  private final class Transfer {
+    private final Due due;
+    private final String path;
+    private final LocalFile file;
+    private final String drive;
+    private final Optional<Entry> known;
+    private final Optional<Listed> current;
+    private final Optional<WatchedFiles.Growth> growth;
+    private @Nullable String md5;
+
+    Transfer(Due due) {
+      this.due = due;
+      this.path = due.path();
+      this.file = due.file();
+      this.drive = drives.of(PathNames.parse(options.source(), FileRoles.folder(path)));
+      this.known = history.get(path);
+      this.current = Optional.ofNullable(stored.get(path));
+      this.growth = files.growth(path);
+      if (FileRoles.isTemporary(path) && known.filter(entry -> entry.describes(file)).isEmpty()) {
+        // Even if the response to this upload is lost, the file must be cleaned up later.
+        String etag =
+            current
+                .filter(listed -> known.isPresent() && known.get().owns(listed))
+                .map(Listed::etag)
+                .orElse("");
+        history.put(path, entry(Stage.SENDING, etag, 0));
+        var _ = history.save();
+      }
+    }
+
+    void run() {
+      try {
+        compareAndStore(new ObjectKey(target.path() + path));
+        listener.progressed();
+      } catch (MillraceException e) {
+        if (session.stop().requested()) {
+          throw e;
+        }
+        if (e.code().kind() != ErrorCode.Kind.USER) {
+          results.add(() -> files.interrupted(path, clock.nanoTime()));
+          throw e;
+        }
+        failed(
+            new MillraceException(e.code(), PathNames.shown(file.path()) + ": " + e.getMessage()));
+      }
+    }
+
+    private void compareAndStore(ObjectKey key) {
+      Optional<Listed> readable =
+          current.filter(listed -> !lost.contains(listed.in(target.bucket())));
+      Optional<Entry> unchanged = known.filter(this::isUnchangedSince);
+      Optional<Listed> same =
+          readable.filter(listed ->
+              unchanged.map(entry -> entry.owns(listed)).orElseGet(() -> hasSameBytes(listed)));
+      if (same.isPresent() && FolderUpload.hasAttributes(same.get(), file)) {
+        boolean recent = clock.currentMillis() - same.get().storedMillis() < RECENT_MILLIS;
+        int checks =
+            unchanged
+                .map(Entry::checks)
+                .orElse(
+                    known.isPresent() || due.distrusted() ? WatchedFiles.CHECKS : recent ? 1 : 0);
+        results.add(() -> stored(same.get().etag(), checks));
+        return;
+      }
+      if (same.isEmpty() && readable.equals(current)) {
+        Optional<String> uploadedBefore = unchanged.map(Entry::etag).or(() -> earlierVersion(key));
+        if (uploadedBefore.isPresent()) {
+          results.add(() -> conflict(uploadedBefore.get()));
+          return;
+        }
+      }
+      switch (upload.store(file, target.bucket(), key, same, _ -> listener.progressed())) {
+        case Uploads.Sent.Refused refused -> failed(refused.why());
+        case Uploads.Sent.Stored sent -> uploaded(sent.version().etag());
+      }
+    }
+
+    private boolean isUnchangedSince(Entry entry) {
+      boolean trusted =
+          options.upload().byTime()
+              && !due.distrusted()
+              && entry.checks() == 0
+              && entry.changeNanos() == due.changeNanos();
+      return entry.describes(file) && (trusted || hasDigest(entry.etag()));
+    }
+
+    /// Size and time are enough only for a file that the watcher doesn't know, and whose change
+    /// time is before the upload. A wrong clock costs a needless digest at worst.
+    private boolean hasSameBytes(Listed listed) {
+      boolean trusted =
+          options.upload().byTime()
+              && known.isEmpty()
+              && !due.distrusted()
+              && TimeUnit.NANOSECONDS.toMillis(due.changeNanos()) < listed.storedMillis();
+      return LocalCopy.sameSizeAndKind(file, listed)
+          && ((trusted && LocalCopy.sameTime(file, listed)) || hasDigest(listed.etag()));
+    }
+
+    /// Without a history, an earlier version with this file's time and content shows that the file
+    /// was uploaded and then replaced. Returns that version's ETag.
+    private Optional<String> earlierVersion(ObjectKey key) {
+      if (known.isPresent() || current.isEmpty() || due.distrusted()) {
+        return Optional.empty();
+      }
+      return session
+          .files()
+          .versions(target.bucket(), key, Optional.empty(), MAX_EARLIER_VERSIONS)
+          .entries()
+          .stream()
+          .filter(version ->
+              version instanceof ObjectInfo info
+                  && info.sizeBytes() == file.sizeBytes()
+                  && info.file().modified().equals(Optional.of(file.modified().toInstant()))
+                  && hasDigest(info.etag()))
+          .findFirst()
+          .map(version -> ((ObjectInfo) version).etag());
+    }
+
+    /// Fails if the file can't be read, since guessing could overwrite someone's correction.
+    private boolean hasDigest(String etag) {
+      if (md5 == null) {
+        try {
+          md5 = FileDigest.md5(file, session.stop(), listener::progressed);
+        } catch (MillraceException e) {
+          session.stop().check();
+          throw new MillraceException(
+              ErrorCode.INPUT_CHANGED, "it could not be compared: " + e.getMessage(), e);
+        }
+      }
+      return md5.equals(etag);
+    }
+
+    private void uploaded(String etag) {
+      listener.uploaded();
+      long tail = tail(file.sizeBytes());
+      boolean appended =
+          growth
+              .filter(before ->
+                  before.sizeBytes() < file.sizeBytes()
+                      && tail(before.sizeBytes()) == before.tail())
+              .isPresent();
+      results.add(() -> {
+        files.uploaded(path, tail, appended, clock.nanoTime());
+        stored(etag, WatchedFiles.CHECKS);
+        var _ = history.save(); // The watcher reports a failure at the end of its step.
+      });
+    }
+
+    /// A checksum of the bytes just before `end`, which tells an append from a rewrite.
+    private long tail(long end) {
+      CRC32C checksum = new CRC32C();
+      if (file.regular()) {
+        try (InputStream in = Files.newInputStream(file.path())) {
+          int length = (int) Math.min(end, TAIL_BYTES);
+          in.skipNBytes(end - length);
+          checksum.update(in.readNBytes(length));
+        } catch (IOException _) {
+          // The file has changed again, which the next scan notices.
+        }
+      }
+      return checksum.getValue();
+    }
+
+    private void stored(String etag, int checks) {
+      history.put(path, entry(Stage.STORED, etag, checks));
+      files.stored(path, checks, clock.nanoTime());
+    }
+
+    private void conflict(String etag) {
+      history.put(path, entry(Stage.STORED, etag, 0));
+      String why =
+          "%s: not uploaded again, because its stored copy was %s: delete the local file, or upload it with 'millrace put'"
+              .formatted(
+                  PathNames.shown(file.path()), current.isPresent() ? "replaced" : "removed");
+      if (!files.isInConflict(path)) {
+        session.remark(why);
+      }
+      files.conflict(path, why, clock.nanoTime());
+    }
+
+    private void failed(MillraceException error) {
+      report.failed(error);
+      results.add(() -> files.failed(path, String.valueOf(error.getMessage()), clock.nanoTime()));
+    }
+
+    private Entry entry(Stage stage, String etag, int checks) {
+      return new Entry(
+          stage,
+          file.sizeBytes(),
+          file.modified().toInstant(),
+          due.changeNanos(),
+          etag,
+          checks,
+          drive);
+    }
+  }
+}
