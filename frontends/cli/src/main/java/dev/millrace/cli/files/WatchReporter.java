@@ -186,8 +186,12 @@ final class WatchReporter {
     retryInterval = Optional.of(IDLE_INTERVAL);
     if (!warned) {
       warned = true;
-      warnings.accept(
-          "uploads continue, but the server doesn't monitor this watcher: " + failure.getMessage());
+      // A server of an earlier release answers the unknown route with INVALID_ARGUMENT.
+      String reason =
+          failure.code() == ErrorCode.INVALID_ARGUMENT
+              ? "that needs release 0.7.0 or later: upgrade the server"
+              : failure.getMessage();
+      warnings.accept("uploads continue, but the server doesn't monitor this watcher: " + reason);
     }
   }
 

@@ -58,7 +58,7 @@ public final class StoreSettings {
     if (!added.isEmpty()) {
       write(file, toml, notes);
       notes.add(
-          "these settings from the backup were written to %s, and must be set on every master in a cluster: %s"
+          "these settings from the backup were written to %s, and all but alerts.* must be set on every master in a cluster: %s"
               .formatted(file, String.join(", ", added)));
     }
     return notes;

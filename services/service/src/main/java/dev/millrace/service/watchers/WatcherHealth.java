@@ -214,7 +214,7 @@ public record WatcherHealth(Records records, Clock clock) {
         Stream.concat(
                 assessment.findings().stream()
                     .filter(it -> it.state() != WatcherState.STUCK)
-                    .map(it -> "the watcher " + it.what() + ": " + it.remedy()),
+                    .map(it -> "The watcher " + it.what() + ": " + it.remedy() + "."),
                 watcher.problems().stream())
             .toList());
   }
