@@ -53,7 +53,7 @@ public final class SqlInstruction implements Instruction {
   /// This number also increases with each new version of DuckDB.
   @Override
   public long semantics() {
-    return 4;
+    return 5;
   }
 
   @Override
