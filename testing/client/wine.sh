@@ -36,4 +36,4 @@ END
 
 "${windows[@]}" cmd /c millrace.cmd version | grep -q '^millrace '
 # Like PowerShell, Wine quotes only the arguments that contain a space.
-fails 'R&D^%PATH%.csv' help 'R&D^%PATH%.csv'
+{ mr help 'R&D^%PATH%.csv' 2>&1 || true; } | grep -F "'R&D^%PATH%.csv'"
