@@ -46,8 +46,10 @@ final class Relocation {
 
   static final int WINDOW_BYTES = (int) ByteUnits.MIB;
 
+  /// The largest text file that is rewritten, both before and after the replacement.
+  static final int MAX_TEXT_BYTES = (int) (16 * ByteUnits.MIB);
+
   private static final int PLACEHOLDER_BYTES = 255;
-  private static final int MAX_TEXT_BYTES = (int) (16 * ByteUnits.MIB);
 
   /// The longest string of a binary file that is replaced, including its padding.
   private static final int MAX_STRING_BYTES = (int) (256 * ByteUnits.KIB);
@@ -164,10 +166,7 @@ final class Relocation {
         if (!found && sizeBytes <= MAX_TEXT_BYTES && window.indexOf('\0') < 0) {
           String text = read(in, 0, sizeBytes);
           if (text.indexOf('\0') < 0) {
-            String replaced = prefix.matcher(text).replaceAll(Matcher.quoteReplacement(newPath));
-            if (!replaced.equals(text)) {
-              write(file, 0, replaced, replaced.length());
-            }
+            replaceText(file, text, prefix.matcher(text));
             return true;
           }
         }
@@ -181,6 +180,20 @@ final class Relocation {
       }
     }
     return found;
+  }
+
+  /// Checks the new size first, because a text of short prefixes could outgrow the worker's heap.
+  private void replaceText(Path file, String text, Matcher prefix) throws IOException {
+    long growthBytes =
+        prefix.results().mapToLong(match -> newPath.length() - match.group().length()).sum();
+    if (text.length() + growthBytes > MAX_TEXT_BYTES) {
+      unchanged = file;
+      return;
+    }
+    String replaced = prefix.replaceAll(Matcher.quoteReplacement(newPath));
+    if (!replaced.equals(text)) {
+      write(file, 0, replaced, replaced.length());
+    }
   }
 
   /// Works like [Matcher#find(int)], but is many times faster in a large library.
@@ -209,7 +222,8 @@ final class Relocation {
     var replaced = new StringBuilder();
     int copied = start;
     long paddingBytes = 0;
-    for (first.region(start, end); first.find(); copied = first.end()) {
+    first.region(start, end);
+    for (; end + paddingBytes < window.length() && first.find(); copied = first.end()) {
       replaced.append(window, copied, first.start()).append(newPath);
       paddingBytes += Math.max(1, PLACEHOLDER_BYTES - first.group().length());
     }

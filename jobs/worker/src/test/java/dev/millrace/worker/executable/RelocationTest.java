@@ -92,6 +92,15 @@ final class RelocationTest {
     assertThat(file).content(ISO_8859_1).isEqualTo(content);
   }
 
+  /// The worker builds the new text in its own heap, and each prefix can grow a hundredfold.
+  @Test
+  void aTextThatWouldGrowTooLargeIsReportedAndNotChanged() throws IOException {
+    int uses = Relocation.MAX_TEXT_BYTES / root.toString().length() + 1;
+    Path file = write("bin/a", "/e ".repeat(uses));
+    assertThat(relocate("/e")).contains(Path.of("bin/a"));
+    assertThat(file).hasSize(3L * uses);
+  }
+
   @Test
   void linksAreRetargetedAndNeverFollowed(@TempDir Path outside) throws IOException {
     Path other = Files.writeString(outside.resolve("other"), "/opt/e");
