@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ReadBarrier;
+import dev.millrace.base.ReadScope;
 import dev.millrace.base.Waits;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.OpenObject;
@@ -290,6 +292,32 @@ final class ClusterFilesTest {
     clock.advanceMillis(11_000);
     assertThat(rows.volume(old.id())).isEqualTo(old);
     assertThat(rows.volume(old.id()).members()).hasSize(3);
+  }
+
+  @Test
+  void aVolumeRowIsRefreshedAfterANewReadBarrier() {
+    SettableClock clock = new SettableClock(0);
+    Volume volume = cluster.leases.open(TWO, Set.of()).volume();
+    VolumeMap rows =
+        new VolumeMap(
+            _ -> {
+              assertThat(ReadScope.query(ReadBarrier::point)).isEmpty();
+              return Optional.of(volume);
+            },
+            cluster.nodes,
+            clock,
+            Runnable::run);
+    Volume refreshed =
+        ReadScope.call(
+            clock,
+            () -> {
+              ReadScope.query(barrier -> {
+                barrier.set(Optional.of(new ReadBarrier.Point(1, 1)));
+                return true;
+              });
+              return rows.refresh(volume.id());
+            });
+    assertThat(refreshed).isEqualTo(volume);
   }
 
   private ObjectInfo copy(ObjectInfo source) {
