@@ -144,6 +144,13 @@ class LoginTest {
       try (var removed = new FakeGateway(temp.resolve("a"), first.port())) {
         assertThat(run(1, "ls")).contains("certificate has changed");
         assertThat(removed.calls()).isZero();
+
+        // The remedy in that message works with the same token.
+        run(
+            0,
+            "login " + removed.url() + " --token-stdin --fingerprint " + removed.fingerprint(),
+            "a".repeat(64));
+        run(0, "ls");
       }
     }
   }

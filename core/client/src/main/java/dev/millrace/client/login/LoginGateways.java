@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Digests;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -60,7 +61,10 @@ final class LoginGateways implements GatewaySource {
     this.known = new KnownServers(home);
     this.clock = clock;
     this.tokenHash = Text.hex(Digests.sha256().digest(login.token().reveal().getBytes(US_ASCII)));
-    Map<String, String> saved = LoginFiles.read(home.resolve(FILE));
+    // The list is only a cache, and a command under sudo may have left it unreadable.
+    Map<String, String> saved =
+        Failures.emptyOn(ErrorCode.IO_ERROR, () -> LoginFiles.read(home.resolve(FILE)))
+            .orElse(Map.of());
     // The list of an earlier login may describe another cluster.
     this.entries = tokenHash.equals(saved.get(TOKEN)) ? saved : new LinkedHashMap<>();
   }
@@ -75,6 +79,11 @@ final class LoginGateways implements GatewaySource {
         .map(it ->
             new Gateway(it, Optional.empty(), login.token(), it.equals(login.server()), tls(it)))
         .toList();
+  }
+
+  @Override
+  public synchronized boolean canFailOver() {
+    return listed().keySet().stream().anyMatch(address -> !address.equals(login.server()));
   }
 
   /// Returns the fingerprints by address. A damaged line is ignored until the next update.
@@ -147,7 +156,9 @@ final class LoginGateways implements GatewaySource {
     Map<URI, String> current = new LinkedHashMap<>();
     try {
       for (VerifiedGateway gateway : list.get().stream().limit(MAX_GATEWAYS).toList()) {
-        current.put(Login.server(gateway.url()), Fingerprint.parse(gateway.fingerprint()).text());
+        // One unusable address must not make the gateways after it look removed.
+        Failures.emptyOn(Failures.USER_ERRORS, () -> Login.server(gateway.url()))
+            .ifPresent(url -> current.put(url, Fingerprint.parse(gateway.fingerprint()).text()));
       }
     } finally {
       save(current);

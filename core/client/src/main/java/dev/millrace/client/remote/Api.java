@@ -74,10 +74,10 @@ final class Api implements Dispatch {
   }
 
   /// Starts a watchdog that lets calls fail when the node falls silent.
-  Api watched() {
+  Api watched(BooleanSupplier canFailOver) {
     Thread.ofVirtual()
         .name("watch-" + address)
-        .start(new StallWatchdog(connections, basePath, common, Clock.system())::run);
+        .start(new StallWatchdog(connections, basePath, common, canFailOver, Clock.system())::run);
     return this;
   }
 

@@ -25,12 +25,13 @@ final class GatewayFailover implements Dispatch {
 
   private final GatewaySource source;
   private final Clock clock;
-  private final ApiPool pool = new ApiPool();
+  private final ApiPool pool;
   private volatile Gateway current;
 
   GatewayFailover(GatewaySource source, Clock clock) {
     this.source = source;
     this.clock = clock;
+    this.pool = new ApiPool(source::canFailOver);
     this.current = source.gateways().getFirst();
   }
 
@@ -68,6 +69,11 @@ final class GatewayFailover implements Dispatch {
         gateway = next.get();
       }
     }
+  }
+
+  @Override
+  public boolean failsOver() {
+    return source.canFailOver();
   }
 
   /// Goes round the list, so that two gateways that fail do not take turns.

@@ -12,6 +12,12 @@ public interface GatewaySource {
   /// because gateways and tokens change.
   List<Gateway> gateways();
 
+  /// Whether a call that fails now could go elsewhere. If not, the client waits longer for a silent
+  /// gateway, and lets it choose the ids of new versions.
+  default boolean canFailOver() {
+    return true;
+  }
+
   /// Called after each successful call, so it should normally do nothing.
   ///
   /// @param list asks the gateway that responded for the cluster's current gateways

@@ -27,7 +27,7 @@ public final class MemberApis implements AutoCloseable {
   }
 
   private final Function<NodeId, SSLContext> contexts;
-  private final ApiPool pool = new ApiPool();
+  private final ApiPool pool = new ApiPool(() -> true);
 
   /// @param contexts each accepts only the node that it is for
   public MemberApis(Function<NodeId, SSLContext> contexts) {

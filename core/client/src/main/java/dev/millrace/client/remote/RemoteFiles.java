@@ -1,5 +1,6 @@
 package dev.millrace.client.remote;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -33,6 +34,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// `Files` over the API.
@@ -44,11 +46,11 @@ final class RemoteFiles implements Files {
   private final Dispatch api;
 
   /// Names versions where a put may go to a second gateway, so that it is stored once.
-  private final @Nullable IdSource ids;
+  @GuardedBy("this")
+  private @Nullable IdSource ids;
 
   RemoteFiles(Dispatch api) {
     this.api = api;
-    this.ids = api.failsOver() ? new IdSource(Clock.system(), new SecureRandom()) : null;
   }
 
   @Override
@@ -70,19 +72,26 @@ final class RemoteFiles implements Files {
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
     PutRequest named =
-        ids == null || request.version().isPresent()
-            ? request
-            : request.as(new VersionId(ids.timeOrdered()));
+        !api.failsOver() || request.version().isPresent() ? request : request.as(newVersion());
     Put put = new Put(named, body);
+    // A login may learn of a second gateway during a put that has no id.
+    BooleanSupplier repeatable = () -> named.version().isPresent() && put.rewind();
     try {
-      return api.attempt(put::rewind, put::run);
+      return api.attempt(repeatable, put::run);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.CHUNK_GONE || !put.rewind()) {
         throw e;
       }
       // A gateway keeps no chunk until the commit. Only this caller still has the bytes.
-      return api.attempt(put::rewind, put::run);
+      return api.attempt(repeatable, put::run);
     }
+  }
+
+  private synchronized VersionId newVersion() {
+    if (ids == null) {
+      ids = new IdSource(Clock.system(), new SecureRandom());
+    }
+    return new VersionId(ids.timeOrdered());
   }
 
   @Override

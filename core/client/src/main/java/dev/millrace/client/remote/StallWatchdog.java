@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /// Breaks off the calls to a node that is stopped or cut off. Calls have no time limit, because an
 /// upload or a scrub can take hours. So while calls are under way, the node is asked a question
@@ -24,15 +25,25 @@ final class StallWatchdog {
   /// and otherwise only after this many probes, because the buffers of a socket hide its movement.
   private static final int PROBES_IN_A_TRANSFER = 3;
 
+  /// With no other node to try, breaking off only makes a call fail, so it waits for minutes.
+  private static final int PROBES_WITHOUT_FAILOVER = 120;
+
   /// Any answer will do, also a refusal.
   private static final Call PROBE = new Call("HEAD", "/health/live", Map.of());
 
   private final ConnectionPool connections;
   private final String headers;
   private final Call probe;
+  private final BooleanSupplier canFailOver;
   private final Clock clock;
 
-  StallWatchdog(ConnectionPool connections, String basePath, String headers, Clock clock) {
+  StallWatchdog(
+      ConnectionPool connections,
+      String basePath,
+      String headers,
+      BooleanSupplier canFailOver,
+      Clock clock) {
+    this.canFailOver = canFailOver;
     this.clock = clock.paced();
     this.probe = PROBE.under(basePath);
     this.connections = connections;
@@ -46,8 +57,7 @@ final class StallWatchdog {
       while (!connections.closed()) {
         Waits.pause("client", PAUSE);
         unanswered = connections.inUse() && silent() ? unanswered + 1 : 0;
-        if (unanswered >= (connections.transfers() ? PROBES_IN_A_TRANSFER : 1)
-            && !connections.movedWithin(IDLE_TIMEOUT)) {
+        if (unanswered >= probesBeforeBreakingOff() && !connections.movedWithin(IDLE_TIMEOUT)) {
           connections.breakAll();
           unanswered = 0;
         }
@@ -55,6 +65,13 @@ final class StallWatchdog {
     } catch (MillraceException _) {
       // The links were closed during a probe.
     }
+  }
+
+  private int probesBeforeBreakingOff() {
+    if (!canFailOver.getAsBoolean()) {
+      return PROBES_WITHOUT_FAILOVER;
+    }
+    return connections.transfers() ? PROBES_IN_A_TRANSFER : 1;
   }
 
   private boolean silent() {

@@ -43,7 +43,7 @@ final class StallWatchdogTest {
             new ConnectionPool(host.getHostAddress(), silent.getLocalPort(), Optional.empty());
         HttpConnection call = pool.connect()) {
       long startNanos = clock.paced().nanoTime();
-      Thread.ofVirtual().start(new StallWatchdog(pool, "", "", clock)::run);
+      Thread.ofVirtual().start(new StallWatchdog(pool, "", "", () -> true, clock)::run);
       assertThatThrownBy(() -> call.receive("PUT")).isInstanceOf(IOException.class);
       assertThat(Duration.ofNanos(clock.paced().nanoTime() - startNanos))
           .isGreaterThanOrEqualTo(Duration.ofSeconds(5));

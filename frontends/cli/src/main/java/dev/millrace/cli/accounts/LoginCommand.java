@@ -17,6 +17,7 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.remote.CertificateTrust;
+import dev.millrace.client.remote.Gateway;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.http.tls.Fingerprint;
 import java.io.Console;
@@ -80,7 +81,8 @@ public final class LoginCommand implements Command {
 
     Login current;
     try {
-      current = withToken ? byToken(server, session) : signIn(server, known, arguments, session);
+      current =
+          withToken ? byToken(server, known, session) : signIn(server, known, arguments, session);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.UNAUTHENTICATED && hasWrongPath(server, known)) {
         throw new MillraceException(e.code(), wrongPathMessage(server), e);
@@ -150,7 +152,7 @@ public final class LoginCommand implements Command {
     }
   }
 
-  private static Login byToken(URI server, Session session) {
+  private static Login byToken(URI server, KnownServers known, Session session) {
     // PowerShell may put a byte order mark before piped text.
     String text = Passwords.firstLine(session.terminal().in()).replace("\uFEFF", "").strip();
     if (!text.matches("[0-9a-f]{64}")) {
@@ -158,7 +160,9 @@ public final class LoginCommand implements Command {
           "standard input doesn't contain a token: create one in the console, or with 'millrace users token'");
     }
     BearerToken token = BearerToken.parse(text);
-    try (Millrace remote = new Login(server, "", token).connect(session.home())) {
+    // Only the named server is asked, whatever an earlier login with this token has learned.
+    var named = new Gateway(server, Optional.empty(), token, false, known.tls(server));
+    try (Millrace remote = RemoteMillrace.of(named)) {
       return new Login(server, remote.call(AccountOperations.ME, Operation.NONE).name(), token);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNAUTHENTICATED) {
