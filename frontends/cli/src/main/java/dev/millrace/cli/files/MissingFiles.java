@@ -187,7 +187,13 @@ final class MissingFiles {
   }
 
   private void markGone(String path) {
-    history.get(path).ifPresent(entry -> history.put(path, entry.with(Stage.GONE, entry.checks())));
+    history.get(path).ifPresent(entry -> {
+      if (entry.stage() == Stage.SENDING) {
+        history.remove(path); // It may never have been stored, so it must be uploaded if it returns.
+      } else {
+        history.put(path, entry.with(Stage.GONE, entry.checks()));
+      }
+    });
   }
 
   private boolean isOnMissingDrive(String path, Drives drives) {
@@ -233,8 +239,7 @@ final class MissingFiles {
         .filter(name -> files.isPresent(name) && !files.isInConflict(name))
         .flatMap(history::get)
         .filter(entry -> holdsNoData || !entry.modified().isBefore(own.get().modified()))
-        .filter(_ -> !isOnMissingDrive(path, new Drives()))
-        .isPresent();
+        .isPresent() && !isOnMissingDrive(path, new Drives());
   }
 
   /// Deletes the stored copies of [#obsolete] files, unless someone else has replaced them.

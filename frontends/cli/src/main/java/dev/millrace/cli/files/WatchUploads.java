@@ -307,8 +307,8 @@ final class WatchUploads {
           && ((trusted && LocalCopy.sameTime(file, listed)) || hasDigest(listed.etag()));
     }
 
-    /// Without a history, an earlier version with this file's time and content shows that the file
-    /// was uploaded and then replaced. Returns that version's ETag.
+    /// Returns the ETag of an earlier version with this file's time and content. If the history
+    /// doesn't know the file, such a version shows that it was uploaded and then replaced.
     private Optional<String> earlierVersion(ObjectKey key) {
       if (known.isPresent() || current.isEmpty() || due.distrusted()) {
         return Optional.empty();

@@ -127,6 +127,21 @@ final class WatchSafetyTest {
   }
 
   @Test
+  void aTemporaryFileWhoseUploadFailedIsUploadedWhenItsDriveReturns() throws IOException {
+    watch.write("a.part", "1");
+    reject("a.part", ErrorCode.QUOTA_EXCEEDED);
+    watch.steps(3);
+    Files.move(watch.dir, folder.resolve("drive"));
+    Files.createDirectory(watch.dir);
+    watch.shell.millrace.catalog.beforeCommand(_ -> {});
+    watch.steps(4);
+    Files.delete(watch.dir);
+    Files.move(folder.resolve("drive"), watch.dir);
+    watch.steps(3);
+    assertThat(watch.stored()).containsExactly("a.part");
+  }
+
+  @Test
   void aJournalThatTheTokenCannotDeleteIsReported() throws IOException {
     watch.write("r.db-wal", "rows");
     watch.write("r.db", "all rows");
