@@ -187,13 +187,16 @@ final class MissingFiles {
   }
 
   private void markGone(String path) {
-    history.get(path).ifPresent(entry -> {
-      if (entry.stage() == Stage.SENDING) {
-        history.remove(path); // It may never have been stored, so it must be uploaded if it returns.
-      } else {
-        history.put(path, entry.with(Stage.GONE, entry.checks()));
-      }
-    });
+    history
+        .get(path)
+        .ifPresent(entry -> {
+          if (entry.stage() == Stage.SENDING) {
+            history.remove(
+                path); // It may never have been stored, so it must be uploaded if it returns.
+          } else {
+            history.put(path, entry.with(Stage.GONE, entry.checks()));
+          }
+        });
   }
 
   private boolean isOnMissingDrive(String path, Drives drives) {
@@ -236,10 +239,11 @@ final class MissingFiles {
     }
     boolean holdsNoData = own.get().sizeBytes() == 0 || path.endsWith("-shm");
     return database
-        .filter(name -> files.isPresent(name) && !files.isInConflict(name))
-        .flatMap(history::get)
-        .filter(entry -> holdsNoData || !entry.modified().isBefore(own.get().modified()))
-        .isPresent() && !isOnMissingDrive(path, new Drives());
+            .filter(name -> files.isPresent(name) && !files.isInConflict(name))
+            .flatMap(history::get)
+            .filter(entry -> holdsNoData || !entry.modified().isBefore(own.get().modified()))
+            .isPresent()
+        && !isOnMissingDrive(path, new Drives());
   }
 
   /// Deletes the stored copies of [#obsolete] files, unless someone else has replaced them.
@@ -309,7 +313,8 @@ final class MissingFiles {
     holdSuspicious(extra, present);
     extra.keySet().removeAll(held);
     // A file that returns later must be uploaded again, even if the watcher is killed right now.
-    extra.keySet().forEach(history::remove);
+    // A journal is remembered until it is really deleted, because its marker has to wait for that.
+    extra.keySet().stream().filter(path -> !leftovers.contains(path)).forEach(history::remove);
     var _ = history.save();
     try (Parallel parallel = new Parallel(session.stop())) {
       extra
@@ -317,6 +322,7 @@ final class MissingFiles {
           .forEach(listed -> parallel.start(0, () -> sync.remove(target, listed, report)));
       parallel.finish();
     }
+    extra.keySet().forEach(history::remove);
     confirmed.removeIf(path -> !files.contains(path));
     deletionPending = false;
   }
