@@ -460,6 +460,20 @@ def test_exactly_the_files_of_successful_calls_are_stored(mr: millrace.Client, p
     assert contents(mr, place)["same"] == "99"
 
 
+def test_the_advice_after_an_output_conflict_works_for_a_call(mr: millrace.Client, place: str) -> None:
+    def save() -> None:
+        Path("a").write_text("new")
+
+    mr.put(b"mine", f"{place}a")
+    bucket, _, key = place.removeprefix("mr://").partition("/")
+    with mr.executor(output=place, no_clobber=True) as executor:
+        assert "move or rename that file, then submit the call again" in str(executor.submit(save).exception())
+        assert contents(mr, place) == {"a": "mine"}
+        mr.request("DELETE", f"/objects/{bucket}", {"key": f"{key}a"})
+        executor.submit(save).result()
+    assert contents(mr, place) == {"a": "new"}
+
+
 def test_each_output_of_a_resumed_map_comes_from_its_own_input(mr: millrace.Client, place: str) -> None:
     paths = [millrace.StoredPath(*mr.put(name.encode(), f"{place}in/{name}")) for name in ("a", "bb")]
     with mr.executor(output=f"{place}out") as executor:

@@ -231,7 +231,7 @@ class ConsoleJobsTest {
         .contains("that is a folder");
     console.put("ada", "other.txt", "keep me");
     assertThat(refusal("program", "count", "path", "ada/in.txt", "output", "ada/other.txt"))
-        .contains("exists already");
+        .contains("exists already", "Replace existing files with this name");
     assertThat(refusal("program", "compress", "path", "ada/in.txt", "option-level", "99"))
         .contains("99");
     assertThat(refusal("program", "--exec", "command", "cat", "path", "ada/in.txt"))

@@ -117,6 +117,21 @@ final class ManyFilesTest {
   }
 
   @Test
+  void anInputThatFailsWithItsEmptyNeighbourIsNamed() {
+    put("raw/b", "b\n");
+    put("raw/c", "c\n");
+    run(0, "run --each compress --format gzip mr://lab/raw/ -o mr://lab/in/");
+    put("in/a.gz", "");
+    String unpack = "run --each decompress mr://lab/in/ -o mr://lab/out/";
+
+    assertThat(run(1, unpack))
+        .contains("1 of 2 tasks failed", "fail together ('a.gz', 'b.gz')", "--exclude");
+
+    run(0, unpack + " --exclude a.gz");
+    assertThat(stored("out/")).isEqualTo(stored("raw/"));
+  }
+
+  @Test
   @Tag("full")
   void aCommandOverWholeInputsHasAPieceForEach() {
     List.of("a", "b", "bad", "c").forEach(name -> put("raw/" + name, name));

@@ -143,7 +143,8 @@ public final class JobOutput {
     if (!request.form().checked("replace")
         && Listing.exists(request.files(), output.bucket(), path)) {
       throw invalid(
-          what + ": it exists already: choose another name, or check 'Replace what has this name'");
+          what
+              + ": it exists already: choose another name, or check 'Replace existing files with this name'");
     }
   }
 }

@@ -438,7 +438,7 @@ public final class JobRun {
       return new CatalogAction.End(JobState.FAILED, why, List.copyOf(failures), false);
     }
     if (job.spec().program().settings().each()) {
-      String message = JobViews.inputsFailed(job.id(), stage, why);
+      String message = JobViews.inputsFailed(job, stage, why);
       return new CatalogAction.End(
           JobState.FAILED, message, List.copyOf(failures), stage.finishedTasks() > 0);
     }

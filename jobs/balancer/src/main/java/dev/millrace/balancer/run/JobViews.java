@@ -92,13 +92,16 @@ public final class JobViews {
   }
 
   /// Why a job failed that gives each input an output of its own.
-  static String inputsFailed(JobId id, StageRun stage, String first) {
-    return "job %s: %s of %s inputs failed, see 'millrace job %s': %s, then run it again%s"
+  static String inputsFailed(Job job, StageRun stage, String first) {
+    int inputs =
+        job.spec().inputs().size() / job.spec().program().settings().companions().groupSize();
+    return "job %s: %s of %s %s failed, see 'millrace job %s': %s, then run it again%s"
         .formatted(
-            id,
+            job.id(),
             stage.setAsideTasks(),
             stage.tasks(),
-            id,
+            stage.tasks() == inputs ? "inputs" : "tasks",
+            job.id(),
             first,
             stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
   }

@@ -7,6 +7,7 @@ import dev.millrace.balancer.run.FilesAnswer;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.AnswerParts;
+import dev.millrace.model.EachNames;
 import dev.millrace.model.Evidence;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
@@ -19,6 +20,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolunteerId;
 import dev.millrace.model.VolunteerWork;
@@ -27,6 +29,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
 import dev.millrace.program.Combine;
+import dev.millrace.program.InputLayout;
 import dev.millrace.program.Piece;
 import dev.millrace.program.RunNotes;
 import dev.millrace.program.Segment;
@@ -342,11 +345,15 @@ final class JobDriver implements Runnable {
     } else if (why.code() == ErrorCode.PRECONDITION_FAILED
         && live.job.spec().options().protectsFiles()) {
       outputConflict = true;
+      // The job of a Python call can't be retried, because its executor deletes the job's inputs.
+      String remedy =
+          live.job.spec().program().settings().callGroup().isEmpty()
+              ? "run 'millrace retry %s --failed' to store the result without computing it again"
+                  .formatted(id)
+              : "submit the call again";
       notPublished(
           new MillraceException(
-              why.code(),
-              "job %s: %s, then run 'millrace retry %s --failed' to store the result without computing it again"
-                  .formatted(id, why.getMessage(), id)));
+              why.code(), "job %s: %s, then %s".formatted(id, why.getMessage(), remedy)));
     } else {
       notPublished(why);
     }
@@ -406,8 +413,7 @@ final class JobDriver implements Runnable {
   }
 
   /// Returns a description of the first overwrite conflict, if there was one.
-  private Optional<String> storeFinishedOutputs() {
-    List<TaskResult> finished = CatalogQuery.GetTasks.all(catalog::query, id).toList();
+  private Optional<String> storeFinishedOutputs(List<TaskResult> finished) {
     Set<String> labels =
         finished.stream()
             .map(result -> new Piece(result.task(), result.inputOffset(), result.inputBytes()))
@@ -419,16 +425,40 @@ final class JobDriver implements Runnable {
     return jobs.outputs().storeFinished(id, spec, labels, FilesAnswer.of(live.job, finished));
   }
 
+  /// Lists the inputs of failed tasks that had several, such as an empty file and the file after
+  /// it. The job's failure mentions only the input that is to blame, but none has a new output.
+  private String sharedTaskNote(List<TaskFailure> failures, List<TaskResult> finished) {
+    Set<Integer> succeeded = finished.stream().map(TaskResult::task).collect(Collectors.toSet());
+    InputLayout groups = live.layout.groups();
+    Set<String> labels =
+        failures.stream()
+            .filter(failure -> !succeeded.contains(failure.task().task()))
+            .map(it -> new Piece(it.task().task(), it.inputOffset(), it.inputBytes()))
+            .map(groups::segments)
+            .filter(segments -> segments.size() > 1)
+            .flatMap(List::stream)
+            .map(Segment::label)
+            .collect(Collectors.toSet());
+    return labels.isEmpty()
+        ? ""
+        : "; inputs that share a task fail together (%s): use --exclude to leave out those that you can't correct"
+            .formatted(EachNames.listed(labels));
+  }
+
   private void end(CatalogAction.End duty) {
     boolean keepTasks = duty.keepTasks() || (outputConflict && duty.state() == JobState.FAILED);
     try {
       String failure = duty.failure();
-      if (keepTasks && live.job.spec().program().settings().each()) {
-        Optional<String> conflict = storeFinishedOutputs();
-        failure +=
-            outputConflict
-                ? "; the outputs of any other inputs were stored"
-                : conflict.map(text -> "; " + text).orElse("");
+      if (duty.state() == JobState.FAILED && live.job.spec().program().settings().each()) {
+        List<TaskResult> finished = CatalogQuery.GetTasks.all(catalog::query, id).toList();
+        if (keepTasks) {
+          Optional<String> conflict = storeFinishedOutputs(finished);
+          failure +=
+              outputConflict
+                  ? "; the outputs of any other inputs were stored"
+                  : conflict.map(text -> "; " + text).orElse("");
+        }
+        failure += sharedTaskNote(duty.failures(), finished);
       }
       Job ended =
           catalog.execute(
