@@ -74,7 +74,7 @@ public final class JobOutput {
           names.add(Text.printable(output.bucket() + "/" + file.key()));
         }
       }
-      next = page.next().filter(_ -> makesFiles).map(all::from);
+      next = makesFiles ? page.next().map(all::from) : Optional.empty();
     }
     return new ChangePreview.Section("Existing files", count, names);
   }

@@ -177,8 +177,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         .options()
         .withSandbox(Optional.of(JobSandbox.STRICTEST))
         .withOverwrite(
-            Optional.of(Overwrite.of(Overwrite.Mode.GENERATED))
-                .filter(_ -> parts.records().inForce(FeatureFormat.RELEASE_07)));
+            parts.records().inForce(FeatureFormat.RELEASE_07)
+                ? Optional.of(Overwrite.of(Overwrite.Mode.GENERATED))
+                : Optional.empty());
   }
 
   private JobRequest request(List<TrackedFile> files) {

@@ -118,12 +118,11 @@ final class JobDecider {
   /// and all replicas must store the same row.
   private JobOptions toStore(JobOptions options) {
     return options
-        .withSandbox(options.sandbox().filter(_ -> keepSandbox))
+        .withSandbox(keepSandbox ? options.sandbox() : Optional.empty())
         .withOverwrite(
-            options
-                .overwrite()
-                .filter(_ -> keepOverwrite)
-                .map(policy -> policy.orCutoff(rows.last(Rows.Counter.SEQUENCE))));
+            keepOverwrite
+                ? options.overwrite().map(it -> it.orCutoff(rows.last(Rows.Counter.SEQUENCE)))
+                : Optional.empty());
   }
 
   /// Applies the job's overwrite policy to the records from index `first` on, and returns the notes
