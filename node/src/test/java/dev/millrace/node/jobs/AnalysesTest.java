@@ -200,7 +200,17 @@ final class AnalysesTest {
     assertThat(run(0, "templates ls")).containsPattern("ward +own");
     assertThat(new Templates(lab.user("bert")).list())
         .map(one -> one.name())
-        .containsExactly("daily-life", "ecg", "sleep", "standard", "vitals");
+        .containsExactly(
+            "daily-life",
+            "ecg",
+            "extended",
+            "infant",
+            "preschool",
+            "school-age",
+            "sleep",
+            "standard",
+            "toddler",
+            "vitals");
     run(0, "analyse bed.csv --template ward -o out");
     assertThat(folder.resolve("out/bed/cleaned.csv"))
         .hasContent("Time,HR\n2027-03-02T10:00:00,60\n");

@@ -104,7 +104,7 @@ public record CohortLine(RecordingRow recording, int index, Optional<PersonSumma
     return reasons().stream()
         .findFirst()
         .or(() ->
-            assessment().flatMap(Assessment::worstEpisode).map(worst -> "Worst episode: " + worst))
+            assessment().flatMap(Assessment::worstEpisode).map(worst -> "Mild episode: " + worst))
         .map(Prose::sentence)
         .orElse("");
   }

@@ -84,7 +84,8 @@ public final class Events {
         .forEach(sign -> count += Math.max(sign.episodes(), sign.worstEpisodes().size()));
     person.signs().entrySet().stream()
         .flatMap(sign ->
-            sign.getValue().worstEpisodes().stream().map(it -> Map.entry(sign.getKey(), it)))
+            sign.getValue().worstEpisodes().stream()
+                .map(it -> Map.entry(sign.getKey(), sign.getValue().asJudged(it))))
         .sorted(Map.Entry.comparingByValue(Report.Episode.WORST_FIRST))
         .limit(MAX_SHOWN)
         .forEach(entry -> worst.add(event(entry.getKey(), entry.getValue())));

@@ -92,7 +92,10 @@ final class Attention {
     }
     attention.findings.sort(Comparator.comparingDouble(one -> -one.priority()));
     attention.obstacles.sort(Comparator.comparingDouble(one -> -one.priority()));
+    person.ifPresent(attention::noteSupplies);
     attention.unchecked = attention.unchecked(report, person);
+    // Only mild findings can remain for a sign that has too few values to be checked.
+    attention.findings.removeIf(one -> attention.unchecked.contains(one.what().sign()));
     attention.sparkline = attention.sparkline(report, person);
     return attention;
   }
@@ -198,9 +201,23 @@ final class Attention {
         .findFirst();
   }
 
+  /// The oxygen that is given is checked too, but isn't enough for a judgement by itself.
+  private void noteSupplies(Report.Person person) {
+    if (!checked.isEmpty()) {
+      person.supplies().stream()
+          .filter(name ->
+              Stream.ofNullable(person.signs().get(name))
+                  .anyMatch(sign -> sign.values().count() > 0))
+          .filter(name -> !checked.contains(name))
+          .forEach(checked::add);
+    }
+  }
+
   /// The columns, waves and notes with values that nothing has judged.
   private List<String> unchecked(Report report, Optional<Report.Person> person) {
-    boolean scored = checked.contains(Summaries.NEWS2);
+    boolean scored =
+        checked.contains(Summaries.NEWS2)
+            || findings.stream().anyMatch(one -> one.what().sign().equals(Summaries.NEWS2));
     Map<String, Report.Sign> signs = person.map(Report.Person::signs).orElse(Map.of());
     Set<String> names = new LinkedHashSet<>();
     signs.forEach((name, sign) -> {
@@ -214,7 +231,11 @@ final class Attention {
         .map(Report.Chart::channel)
         .filter(name -> report.channels().containsKey(name) && !signs.containsKey(name))
         .forEach(names::add);
-    person.ifPresent(one -> names.addAll(one.notes()));
+    person.ifPresent(one -> {
+      names.addAll(one.notes());
+      one.supplies().forEach(names::remove);
+      one.together().ifPresent(found -> found.signs().forEach(names::remove));
+    });
     names.removeIf(
         name -> checked.contains(name) || signs.containsKey(ArterialWave.signName(name, "Sys")));
     findings.stream()

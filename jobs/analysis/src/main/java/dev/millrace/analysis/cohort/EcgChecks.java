@@ -28,6 +28,9 @@ final class EcgChecks {
 
   private static final double MAX_LEFT_OUT = 0.2;
 
+  /// With a smaller share of normal beats, the wide beats may be the patient's usual ones.
+  private static final double MIN_NORMAL = 0.05;
+
   /// A resting ECG has ten seconds.
   private static final double MIN_SECONDS = 9;
 
@@ -71,7 +74,7 @@ final class EcgChecks {
           if (ecg.rate().isEmpty()) {
             judgeRates(events);
           }
-          judgeRuns(events);
+          judgeRuns(events, (double) ecg.normalBeats() < MIN_NORMAL * (double) ecg.beats());
         });
     ecg.quality().ifPresent(quality -> judge(ecg, quality));
   }
@@ -142,7 +145,7 @@ final class EcgChecks {
         Optional.of(rate));
   }
 
-  private void judgeRuns(Events events) {
+  private void judgeRuns(Events events, boolean lacksNormalBeats) {
     Optional<EcgSummary.Run> ventricular = events.longestVentricularRun();
     ventricular.ifPresent(run ->
         findRun(
@@ -151,7 +154,10 @@ final class EcgChecks {
                 : Severity.MODERATE,
             0.7,
             "V",
-            run));
+            run,
+            lacksNormalBeats
+                ? "; with hardly any normal beats to compare, a bundle branch block is possible"
+                : ""));
     events
         .longestRun()
         .filter(run -> !ventricular.equals(Optional.of(run)))
@@ -162,17 +168,23 @@ final class EcgChecks {
                     : Severity.MILD,
                 0.45,
                 "fast",
-                run));
+                run,
+                ""));
   }
 
-  private void findRun(Severity severity, double weight, String kind, EcgSummary.Run run) {
+  private void findRun(
+      Severity severity, double weight, String kind, EcgSummary.Run run, String doubt) {
     attention.find(
         severity,
         weight,
         Summaries.ECG,
-        "Run of %s %s beats at %s a minute %s"
+        "Run of %s %s beats at %s a minute %s%s"
             .formatted(
-                run.beats(), kind, Math.round(run.rate().value()), attention.words.at(run.rate())),
+                run.beats(),
+                kind,
+                Math.round(run.rate().value()),
+                attention.words.at(run.rate()),
+                doubt),
         Optional.of(run.rate()));
   }
 
@@ -180,17 +192,23 @@ final class EcgChecks {
   private void judgeIrregularity(EcgSummary ecg, EcgSummary.Quality quality) {
     double share = quality.irregularShare();
     var fibrillation = ecg.atrialFibrillation().filter(found -> found.episodes() > 0).orElse(null);
+    boolean conclusive =
+        ecg.atrialFibrillation().map(EcgSummary.AtrialFibrillation::conclusive).orElse(true);
     if (fibrillation != null) {
       Report.Stretch longest = fibrillation.longest().getFirst();
       find(
           false,
           0.7 + 0.3 * fibrillation.burden(),
-          "Irregular rhythm like atrial fibrillation %s; %s%s %% of the time"
+          "Irregular rhythm like atrial fibrillation %s; %s%s %% of the time%s"
               .formatted(
                   attention.words.stretch(
                       new Report.Stretch(longest.from(), longest.seconds(), false)),
                   fibrillation.episodes() > 1 ? fibrillation.episodes() + " episodes, " : "",
-                  Wording.number(100 * fibrillation.burden())),
+                  (conclusive ? "" : "at least ") + Wording.number(100 * fibrillation.burden()),
+                  ecg.samplesPerSecond() == 0
+                          && (double) ecg.earlyBeats() >= NOTABLE_EARLY * (double) ecg.beats()
+                      ? "; without an ECG, frequent premature beats can look the same"
+                      : ""),
           Optional.of(longest.from()));
     } else if (share >= NOTABLE_SHARE || share * quality.seconds() >= SUSTAINED_SECONDS) {
       attention.find(
@@ -199,7 +217,10 @@ final class EcgChecks {
               : Severity.MILD,
           share,
           Summaries.ECG,
-          "Irregular rhythm in " + Wording.number(100 * share) + " % of the beats",
+          "Irregular rhythm in "
+              + Wording.number(100 * share)
+              + " % of the beats"
+              + (conclusive ? "" : "; atrial fibrillation can't be ruled out at this slow rate"),
           Optional.empty());
     }
   }

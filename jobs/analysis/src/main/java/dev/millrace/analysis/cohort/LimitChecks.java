@@ -32,18 +32,10 @@ record LimitChecks(Attention attention, String chart, String name, Report.Sign s
       return;
     }
     Optional<Report.Burden> burden = sign.burden();
-    double seconds =
-        60
-            * burden
-                .flatMap(low ? Report.Burden::minutesBelow : Report.Burden::minutesAbove)
-                .orElse(0.0);
-    double share =
-        seconds > 0
-            ? seconds / burden.orElseThrow().seconds()
-            : (double) values / (double) sign.values().count();
+    double seconds = sign.secondsBeyond(low);
+    double share = sign.shareBeyond(low);
     Severity own = worst.map(Report.Episode::severity).orElse(Severity.MILD);
-    Severity severity =
-        own == Severity.MILD && Report.Episode.addUp(seconds, share) ? Severity.MODERATE : own;
+    Severity severity = sign.addsUp(low) ? Severity.MODERATE : own;
     Optional<Double> limit = burden.flatMap(low ? Report.Burden::low : Report.Burden::high);
     if (worst.isPresent()
         && (!limit.equals(worst.map(Report.Episode::limit))

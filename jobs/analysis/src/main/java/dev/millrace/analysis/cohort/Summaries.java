@@ -171,6 +171,7 @@ public final class Summaries {
     Optional<EcgSummary.Quality> quality = ecg.quality();
     EcgSummary.Variability variability = ecg.variability();
     Optional<EcgSummary.Events> events = ecg.events();
+    Optional<EcgSummary.AtrialFibrillation> fibrillation = ecg.atrialFibrillation();
     return new Figures()
         .put("beats", ecg.beats())
         .put("mean_rate", ecg.meanRate())
@@ -197,8 +198,16 @@ public final class Summaries {
         .put("lowest_rate", events.flatMap(EcgSummary.Events::lowestRate).map(Report.Point::value))
         .put(
             "highest_rate", events.flatMap(EcgSummary.Events::highestRate).map(Report.Point::value))
-        .put("af_episodes", ecg.atrialFibrillation().map(EcgSummary.AtrialFibrillation::episodes))
-        .put("af_burden", ecg.atrialFibrillation().map(EcgSummary.AtrialFibrillation::burden));
+        .put(
+            "af_episodes",
+            fibrillation
+                .filter(found -> found.episodes() > 0 || found.conclusive())
+                .map(EcgSummary.AtrialFibrillation::episodes))
+        .put(
+            "af_burden",
+            fibrillation
+                .filter(EcgSummary.AtrialFibrillation::conclusive)
+                .map(EcgSummary.AtrialFibrillation::burden));
   }
 
   private static double round(double value) {

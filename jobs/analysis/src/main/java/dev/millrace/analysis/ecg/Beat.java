@@ -11,6 +11,7 @@ import java.util.Locale;
 /// @param normalInterval whether that interval lies between two normal beats, and hides none
 /// @param fast whether it is early, or belongs to a run of fast beats
 /// @param fibrillating whether the intervals around it are those of atrial fibrillation
+/// @param undecided whether the rhythm around it is irregular, but too slow to be classified
 record Beat(
     double seconds,
     int lead,
@@ -19,6 +20,7 @@ record Beat(
     boolean normalInterval,
     boolean fast,
     boolean fibrillating,
+    boolean undecided,
     Kind rhythm) {
   /// What the rhythm around a beat is like.
   enum Kind {

@@ -117,6 +117,7 @@ final class BeatLabeller {
                 normal,
                 fast,
                 regularity.isFibrillating(i),
+                regularity.isUndecided(i),
                 kind));
 
         previous = label;

@@ -5,6 +5,7 @@ import dev.millrace.analysis.report.Report;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleFunction;
 
 /// Joins the beats of atrial fibrillation into episodes. Not thread-safe.
@@ -21,6 +22,11 @@ final class FibrillationEpisodes {
   private long episodes;
   private double seconds;
   private double observedSeconds;
+  private double undecidedSeconds;
+
+  /// The undecided time in the current stretch of beats that are undecided or in fibrillation.
+  private double pendingSeconds;
+
   private double fromSeconds = Double.NaN;
   private double toSeconds = Double.NaN;
 
@@ -30,6 +36,11 @@ final class FibrillationEpisodes {
 
   void add(Beat beat) {
     observedSeconds += beat.intervalSeconds() > 0 ? beat.intervalSeconds() : 0;
+    if (beat.undecided()) {
+      pendingSeconds += beat.intervalSeconds() > 0 ? beat.intervalSeconds() : 0;
+    } else if (!beat.fibrillating()) {
+      endUndecided();
+    }
     if (beat.fibrillating()) {
       if (!(beat.seconds() - toSeconds < BREAK_SECONDS)) {
         endEpisode(false);
@@ -37,6 +48,11 @@ final class FibrillationEpisodes {
       }
       toSeconds = beat.seconds();
     }
+  }
+
+  private void endUndecided() {
+    undecidedSeconds += pendingSeconds >= MIN_SECONDS ? pendingSeconds : 0;
+    pendingSeconds = 0;
   }
 
   private void endEpisode(boolean untilEnd) {
@@ -57,10 +73,12 @@ final class FibrillationEpisodes {
 
   EcgSummary.AtrialFibrillation finish(double endSeconds) {
     endEpisode(endSeconds - toSeconds < Coverage.LONGEST_INTERVAL_SECONDS);
+    endUndecided();
     return new EcgSummary.AtrialFibrillation(
         episodes,
         Figures.round(seconds),
         episodes == 0 ? 0 : Figures.round(Math.min(1, seconds / observedSeconds)),
-        longest);
+        longest,
+        Optional.of(Figures.round(undecidedSeconds)).filter(time -> time > 0));
   }
 }

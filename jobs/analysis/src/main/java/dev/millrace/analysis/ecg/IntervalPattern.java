@@ -26,23 +26,24 @@ final class IntervalPattern {
   /// The cumulative sums of the differences, indexed by lag.
   private final double[][] sums;
 
-  /// The cumulative number of intervals that are in those sums.
-  private final int[] counts;
+  /// The cumulative number of differences that are in those sums, indexed by lag.
+  private final int[][] counts;
 
   /// @param intervals the one before each beat, or NaN to leave it out
-  IntervalPattern(double[] intervals) {
+  /// @param premature the intervals that are left out, but keep their place in the breathing cycle
+  IntervalPattern(double[] intervals, boolean[] premature) {
     this.sums = new double[MAX_LAG + 1][intervals.length + 1];
-    this.counts = new int[intervals.length + 1];
+    this.counts = new int[MAX_LAG + 1][intervals.length + 1];
     double[] known = new double[intervals.length];
     int size = 0;
     for (int i = 0; i < intervals.length; i++) {
-      boolean counted = intervals[i] > 0 && size >= MAX_LAG;
-      counts[i + 1] = counts[i] + (counted ? 1 : 0);
       for (int lag = 1; lag <= MAX_LAG; lag++) {
+        boolean counted = intervals[i] > 0 && size >= MAX_LAG && known[size - lag] > 0;
+        counts[lag][i + 1] = counts[lag][i] + (counted ? 1 : 0);
         sums[lag][i + 1] =
             sums[lag][i] + (counted ? Math.abs(intervals[i] - known[size - lag]) : 0);
       }
-      if (intervals[i] > 0) {
+      if (intervals[i] > 0 || premature[i]) {
         known[size++] = intervals[i];
       }
     }
@@ -61,32 +62,33 @@ final class IntervalPattern {
   }
 
   private double smoothness(int beat, int reach) {
-    return sum(2, beat, reach) / sum(1, beat, reach);
+    return mean(2, beat, reach) / mean(1, beat, reach);
   }
 
   private double bestLagRatio(int beat, int reach) {
     double least = Double.POSITIVE_INFINITY;
     double total = 0;
     for (int lag = 1; lag <= MAX_LAG; lag++) {
-      double sum = sum(lag, beat, reach);
-      least = Math.min(least, sum);
-      total += sum;
+      double mean = mean(lag, beat, reach);
+      least = Math.min(least, mean);
+      total += mean;
     }
     return least * MAX_LAG / total;
   }
 
   private double margin(int beat) {
     int end = end(beat, WIDE_REACH);
-    return CHANCE / Math.sqrt(counts[end] - counts[Math.max(0, end - 2 * WIDE_REACH)]);
+    return CHANCE / Math.sqrt(counts[1][end] - counts[1][Math.max(0, end - 2 * WIDE_REACH)]);
   }
 
-  private double sum(int lag, int beat, int reach) {
+  private double mean(int lag, int beat, int reach) {
     int end = end(beat, reach);
-    return sums[lag][end] - sums[lag][Math.max(0, end - 2 * reach)];
+    int from = Math.max(0, end - 2 * reach);
+    return (sums[lag][end] - sums[lag][from]) / (counts[lag][end] - counts[lag][from]);
   }
 
   /// A window that would cross an end of the series is moved inside it.
   private int end(int beat, int reach) {
-    return Math.min(counts.length - 1, Math.max(beat, reach) + reach);
+    return Math.min(counts[1].length - 1, Math.max(beat, reach) + reach);
   }
 }

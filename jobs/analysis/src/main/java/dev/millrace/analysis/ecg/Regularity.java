@@ -45,7 +45,16 @@ final class Regularity {
   /// Breathing doesn't shorten an interval to less than this share of the median.
   private static final double SHORTEST_BY_BREATHING = 0.65;
 
+  /// With longer intervals than this, the detector misses some or all of a fibrillation.
+  private static final double SLOW_SECONDS = 0.85;
+
   private final List<Qrs> beats;
+  private final boolean[] premature;
+  private final IntervalPattern pattern;
+
+  /// The pattern with the premature beats, which may themselves recur regularly.
+  private final IntervalPattern withPremature;
+
   private final double[] medians;
   private final double[] jitter;
   private final double[] atrial;
@@ -59,6 +68,10 @@ final class Regularity {
   Regularity(List<Qrs> beats, double[] intervals, int[] runs) {
     this.beats = beats;
     this.medians = Medians.around(intervals, REACH);
+    this.premature =
+        beats.stream().allMatch(beat -> Double.isNaN(beat.atrialLikeness()))
+            ? PrematurePairs.find(intervals)
+            : new boolean[intervals.length];
     int[] plain = IntStream.range(1, beats.size()).filter(this::endsPlainInterval).toArray();
     this.jitter = around(plain, jitters(plain, intervals));
     this.atrial =
@@ -68,12 +81,17 @@ final class Regularity {
     this.paced = findPaced(intervals);
     double[] plainIntervals = new double[intervals.length];
     Arrays.setAll(plainIntervals, i -> i > 0 && endsPlainInterval(i) ? intervals[i] : Double.NaN);
-    var pattern = new IntervalPattern(plainIntervals);
+    this.pattern = new IntervalPattern(plainIntervals, premature);
+    Arrays.setAll(plainIntervals, i -> premature[i] ? intervals[i] : plainIntervals[i]);
+    this.withPremature =
+        IntStream.range(0, intervals.length).anyMatch(i -> premature[i])
+            ? new IntervalPattern(plainIntervals, premature)
+            : pattern;
     this.breathing = new boolean[intervals.length];
     for (int i = 0; i < intervals.length; i++) {
       if (irregular[i] && !(atrial[i] < WITHOUT_P) && pattern.isSmooth(i)) {
         irregular[i] = false;
-        breathing[i] = intervals[i] > SHORTEST_BY_BREATHING * medians[i];
+        breathing[i] = !premature[i] && intervals[i] > SHORTEST_BY_BREATHING * medians[i];
       }
     }
     for (int i = 0; i < runs.length; i += Math.max(1, runs[i])) {
@@ -81,7 +99,7 @@ final class Regularity {
         judgeRun(i, Math.min(i + runs[i], runs.length), intervals);
       }
     }
-    this.fibrillating = findFibrillation(intervals, plain, pattern);
+    this.fibrillating = findFibrillation(intervals, plain);
     markEpisodesIrregular();
   }
 
@@ -98,6 +116,20 @@ final class Regularity {
   /// Whether a beat is in atrial fibrillation, even if the signal is noisy.
   boolean isFibrillating(int beat) {
     return fibrillating[beat];
+  }
+
+  /// Whether the intervals around a beat scatter without an explanation, but are too long for the
+  /// detector to tell whether that is atrial fibrillation.
+  boolean isUndecided(int beat) {
+    return !fibrillating[beat]
+        && medians[beat] > SLOW_SECONDS
+        && (irregular[beat] || jitter[beat] > JITTER_WITHOUT_P)
+        && !(atrial[beat] >= STEADY_P)
+        && !hasPattern(beat);
+  }
+
+  private boolean hasPattern(int beat) {
+    return pattern.isSmooth(beat) || pattern.isPeriodic(beat) || withPremature.isPeriodic(beat);
   }
 
   /// Whether deep breathing explains the length of a beat's interval.
@@ -117,7 +149,8 @@ final class Regularity {
 
   private boolean endsPlainInterval(int index) {
     Qrs beat = beats.get(index);
-    return !beat.hasOtherShape()
+    return !premature[index]
+        && !beat.hasOtherShape()
         && !beats.get(index - 1).hasOtherShape()
         && !beat.noisy()
         && beat.intervalSeconds() < PAUSE * medians[index];
@@ -169,7 +202,7 @@ final class Regularity {
 
   /// Accepts the detector's result unless there is another explanation for the varying intervals: a
   /// pattern, steady P waves, or early beats.
-  private boolean[] findFibrillation(double[] intervals, int[] plain, IntervalPattern pattern) {
+  private boolean[] findFibrillation(double[] intervals, int[] plain) {
     boolean[] found = FibrillationDetector.detect(intervals);
     if (IntStream.range(0, found.length).noneMatch(i -> found[i])) {
       return found;
@@ -180,9 +213,7 @@ final class Regularity {
         around(
             plain, IntStream.range(0, plain.length).mapToDouble(i -> inPlain[i] ? 1 : 0).toArray());
     double[] patterns = new double[found.length];
-    Arrays.setAll(
-        patterns,
-        i -> pattern.isSmooth(i) || pattern.isPeriodic(i) ? 1 : found[i] ? 0 : Double.NaN);
+    Arrays.setAll(patterns, i -> hasPattern(i) ? 1 : found[i] ? 0 : Double.NaN);
     // A long fibrillation has brief patterns by chance.
     double[] lastingPatterns = Medians.around(patterns, 4 * REACH);
     double[] lastingJitter = Medians.around(jitter, 2 * REACH);

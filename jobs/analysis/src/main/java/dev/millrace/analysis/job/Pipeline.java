@@ -37,6 +37,9 @@ public final class Pipeline {
     Template template = given.forFile(file);
     var findings = new Findings();
     findings.setting(template.setting());
+    if (!template.usesNews2()) {
+      findings.proposeNoTemplate();
+    }
     Report report;
     try {
       if (Signals.isMain(file)) {

@@ -2,6 +2,7 @@ package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.OptionalSigns;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.tables.Table;
@@ -124,9 +125,17 @@ record Evidence(
   }
 
   boolean namesIntervals(int column) {
+    Heading heading = sample.heading(column);
+    if (template
+        .listed(heading.written())
+        .or(() -> template.listed(heading.name()))
+        .filter(listed -> listed.name().equals(OptionalSigns.INTERVALS))
+        .isPresent()) {
+      return true;
+    }
     // Any word in the name of a file counts.
     return hint(column)
         .map(name -> NameWords.of(name).has(NameWords.Term.RR, NameWords.Term.BEAT_INTERVAL))
-        .orElseGet(() -> sample.heading(column).words().namesIntervals());
+        .orElseGet(() -> heading.words().namesIntervals());
   }
 }

@@ -238,13 +238,26 @@ public final class Layout {
             look.accept(own, Objects.requireNonNull(evidence.survey().items().get(item))));
     if (!unchecked.isEmpty()) {
       warnings.add(
-          "the template has no rules for %s%s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is"
+          "the template has no rules for %s%s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is%s"
               .formatted(
                   unchecked.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
                   unchecked.size() > MAX_NAMED
                       ? " and " + (unchecked.size() - MAX_NAMED) + " more"
+                      : "",
+                  evidence.numeric().stream().anyMatch(this::mayHaveIntervals)
+                      ? ", and columns.NAME=beats that it has the intervals between heartbeats"
                       : ""));
     }
+  }
+
+  private boolean mayHaveIntervals(int column) {
+    Field field =
+        fields.all().get(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst());
+    return field.use() == Field.Use.VALUES
+        && !field.hasRules()
+        && !evidence.namesIntervals(column)
+        && rate() > 0.3
+        && evidence.intervalUnit(column).isPresent();
   }
 
   /// Fails unless the table can be analysed.

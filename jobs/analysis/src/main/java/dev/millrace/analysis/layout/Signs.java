@@ -4,6 +4,8 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.OptionalSigns;
+import dev.millrace.analysis.template.OxygenUnit;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.tables.CsvWriter;
@@ -60,6 +62,11 @@ record Signs(Template template, Consumer<String> warnings) {
     Optional<Column> found = listed.or(() -> words.sign().flatMap(template::listed));
     boolean sure = listed.isPresent() || (words.understood() && hint.isEmpty());
     if (found.flatMap(Column::news2).equals(Optional.of(Column.Parameter.OXYGEN))) {
+      // Unless the name says that the oxygen is inspired, a pressure may be that in the blood.
+      if (OxygenUnit.of(heading.name(), heading.unit()).isPressure()
+          && !words.has(NameWords.Term.SUPPLY)) {
+        return List.of(plain(heading, profile));
+      }
       if (words.has(NameWords.Term.SUPPLY)
           || !profile.numeric()
           || !profile.mostlyBetween(80, 100)) {
@@ -88,13 +95,18 @@ record Signs(Template template, Consumer<String> warnings) {
             && (ambiguous || !isCritical(field.get(), profile)))) {
       return List.of(plain(heading, profile));
     }
-    boolean unusual = isStandard(found.get()) && isFarTooLow(field.get(), profile);
+    return List.of(accept(heading, found.get(), field.get(), profile, sure));
+  }
+
+  /// Warns of what was assumed about a sign, and returns its field.
+  private Field accept(Heading heading, Column sign, Field field, Profile profile, boolean sure) {
+    boolean unusual = isStandard(sign) && isFarTooLow(field, profile);
     if (!sure || unusual) {
       warnings.accept(
           "%s is read as %s%s: if that is wrong, add --answer %s"
               .formatted(
                   heading.written(),
-                  found.get().name(),
+                  sign.name(),
                   unusual
                       ? ", although most of its values are very low for a person"
                       : Report.BY_VALUES,
@@ -106,9 +118,9 @@ record Signs(Template template, Consumer<String> warnings) {
               + " is read as a value and its quality"
               + Report.BY_VALUES
               + ": only the first number of a cell counts");
-      return List.of(field.get().usedAs(Field.Use.FIRST_NUMBER));
+      return field.usedAs(Field.Use.FIRST_NUMBER);
     }
-    return List.of(field.get());
+    return field;
   }
 
   /// A sign has no unit of time, so `HR_min` is a minimum.
@@ -147,12 +159,20 @@ record Signs(Template template, Consumer<String> warnings) {
           "%s has only the code N, which is read as %s: write air or oxygen to be sure"
               .formatted(heading.name(), yesOrNo ? "no oxygen" : "a nasal cannula"));
     }
+    OxygenUnit unit = OxygenUnit.of(heading.name(), heading.unit());
     Column rules =
         !listed && profile.onlyNumbers()
             ? column
                 .with(List.of(), Optional.of(Column.Type.NUMBER))
                 .as(heading.name(), heading.unit(), limit -> limit)
-            : column.as(column.name(), column.unit().or(heading::unit), limit -> limit);
+            : column.as(
+                column.name(), column.unit().or(heading::unit).or(unit::symbol), limit -> limit);
+    if (rules.numeric()
+        && rules.unit().equals(Optional.of("%"))
+        && profile.mostlyBetween(15, 100)) {
+      // Among percentages, 1 is a status code and not the fraction for pure oxygen.
+      rules = rules.withNoSignal(1);
+    }
     return new Field(
         heading.written(),
         rules,
@@ -171,6 +191,18 @@ record Signs(Template template, Consumer<String> warnings) {
             .flatMap(Units::known)
             .filter(known -> !known.equals("s") || listed)
             .orElse(expected);
+    Optional<Column> converted =
+        OptionalSigns.inOtherUnit(sign, written.flatMap(Units::known), profile::mostlyBetween);
+    if (converted.isPresent()) {
+      if (written.flatMap(Units::known).isEmpty()) {
+        warnings.accept(
+            "%s has no unit, and is assumed to be in %s: add the unit to the column name"
+                .formatted(heading.name(), converted.get().unit().orElseThrow()));
+      }
+      return Optional.of(
+          new Field(
+              heading.written(), converted.get(), Field.Use.VALUES, Field.Scale.NONE, listed));
+    }
     boolean celsius = expected.equals("°c");
     Field.Scale scale = Field.Scale.NONE;
     if (celsius

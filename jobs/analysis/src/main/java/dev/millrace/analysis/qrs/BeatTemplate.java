@@ -1,6 +1,8 @@
 package dev.millrace.analysis.qrs;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.DoubleUnaryOperator;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
@@ -10,8 +12,14 @@ import java.util.stream.IntStream;
 /// @param scatter the median distance of the beats from `shape`
 /// @param intervalSeconds their median RR interval, or NaN
 /// @param hasP whether fast beats clearly follow a P wave
+/// @param hasSharpP whether that wave is too narrow to be the T wave of the beat before
 record BeatTemplate(
-    Shape shape, Shape before, double scatter, double intervalSeconds, boolean hasP) {
+    Shape shape,
+    Shape before,
+    double scatter,
+    double intervalSeconds,
+    boolean hasP,
+    boolean hasSharpP) {
   /// Shapes that are further apart than this belong to different kinds of beat.
   static final double OTHER_DISTANCE = 0.45;
 
@@ -40,16 +48,48 @@ record BeatTemplate(
 
   private static final double P_HALF_SECONDS = 0.045;
 
+  /// Above 140 beats per minute, a P wave can't be told from the end of the T wave.
+  private static final double FASTEST_WITH_P_SECONDS = 60.0 / 140;
+
+  /// A broad wave falls four times as far at twice the distance from its peak. A P wave has mostly
+  /// ended by then, so its ratio is lower than this.
+  private static final double MAX_P_FALL_RATIO = 3;
+
   /// @param times those of at least one beat
   static BeatTemplate of(Trace trace, double[] times, double intervalSeconds) {
     List<Shape> shapes = DoubleStream.of(times).mapToObj(time -> Shape.at(trace, time)).toList();
     Shape shape = Shape.median(shapes);
+    boolean hasP = intervalSeconds < FAST_SECONDS && hasP(trace, times);
     return new BeatTemplate(
         shape,
         Shape.median(DoubleStream.of(times).mapToObj(time -> Shape.before(trace, time)).toList()),
         Medians.of(shapes.stream().mapToDouble(shape::distance).toArray()),
         intervalSeconds,
-        intervalSeconds < FAST_SECONDS && hasP(trace, times));
+        hasP,
+        hasP && hasSharpP(trace, times));
+  }
+
+  /// Tests the width of the most prominent wave 110 to 220 ms before the beats.
+  private static boolean hasSharpP(Trace trace, double[] times) {
+    double lead =
+        IntStream.rangeClosed(11, 22)
+            .mapToObj(step -> step / 100.0)
+            .max(
+                Comparator.comparingDouble(
+                    seconds -> median(times, time -> prominence(trace, time - seconds))))
+            .orElseThrow();
+    return median(times, time -> fall(trace, time - lead, P_HALF_SECONDS))
+        < MAX_P_FALL_RATIO * median(times, time -> fall(trace, time - lead, P_HALF_SECONDS / 2));
+  }
+
+  private static double median(double[] times, DoubleUnaryOperator measure) {
+    return Medians.of(DoubleStream.of(times).map(measure).toArray());
+  }
+
+  /// How far a point lies above the mean of the two points at some distance from it.
+  private static double fall(Trace trace, double seconds, double distanceSeconds) {
+    return trace.smooth(seconds)
+        - (trace.smooth(seconds - distanceSeconds) + trace.smooth(seconds + distanceSeconds)) / 2;
   }
 
   /// Looks for a narrow, upright wave 110 to 220 ms before most beats.
@@ -88,6 +128,15 @@ record BeatTemplate(
 
   boolean mayBeWideTachycardia() {
     return isUniform() && intervalSeconds < FAST_SECONDS && shape.hertz() < NARROW_HERTZ;
+  }
+
+  /// Whether most beats of this shape follow a P wave, as they do in a bundle branch block.
+  ///
+  /// @param groups the templates of the whole block
+  boolean isConducted(List<BeatTemplate> groups) {
+    List<BeatTemplate> alike = groups.stream().filter(this::resembles).toList();
+    return intervalSeconds > FASTEST_WITH_P_SECONDS
+        && 2 * alike.stream().filter(BeatTemplate::hasSharpP).count() > alike.size();
   }
 
   /// Whether the rate and the width suggest ventricular tachycardia without any comparison.

@@ -149,7 +149,12 @@ final class Morphology {
               .filter(own::isVentricularBeside)
               .findFirst();
       int end = Math.min(start + GROUP, times.length);
-      boolean byWidth = normal.isEmpty() && !habitual && own.isWideTachycardia() && isSteady(end);
+      boolean byWidth =
+          normal.isEmpty()
+              && !habitual
+              && own.isWideTachycardia()
+              && isSteady(end)
+              && !own.isConducted(groups);
       for (int i = start; i < end; i++) {
         compare(lead, i, times[i], normal.orElse(own), byWidth);
       }

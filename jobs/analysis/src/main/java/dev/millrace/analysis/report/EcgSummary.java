@@ -104,8 +104,19 @@ public record EcgSummary(
   ///
   /// @param burden their share of the time with intervals, from 0 to 1
   /// @param longest up to 100 episodes, the longest one first
+  /// @param undecidedSeconds the time in which the rhythm is irregular, but too slow for the
+  ///   detector; absent if there is none
   public record AtrialFibrillation(
-      long episodes, double seconds, double burden, List<Report.Stretch> longest) {}
+      long episodes,
+      double seconds,
+      double burden,
+      List<Report.Stretch> longest,
+      Optional<Double> undecidedSeconds) {
+    /// Whether the undecided time could raise the burden by no more than a quarter.
+    public boolean conclusive() {
+      return undecidedSeconds.orElse(0.0) <= seconds / 4;
+    }
+  }
 
   /// Fast beats in a row.
   ///

@@ -22,6 +22,7 @@ public final class Findings {
   private final Map<String, Report.Sign> derived = new LinkedHashMap<>();
   private final List<Report.SetAside> setAside = new ArrayList<>();
   private Template.Setting setting = Template.Setting.WARD;
+  private boolean proposesTemplate = true;
   private long kept;
   private long duplicates;
   private long rejected;
@@ -92,6 +93,11 @@ public final class Findings {
     setting = ofTemplate;
   }
 
+  /// Withholds the proposal of another template, because those that can be proposed are for adults.
+  public void proposeNoTemplate() {
+    proposesTemplate = false;
+  }
+
   public List<String> personNames() {
     return persons.stream().map(Report.Person::name).toList();
   }
@@ -155,7 +161,7 @@ public final class Findings {
                     : new Report.SetAside("", rows.rows(), rows.line(), rows.values()))
             .toList(),
         Optional.of(setting),
-        done
+        done && proposesTemplate
             ? LikelySetting.of(all, ecg, start)
                 .filter(likely -> likely != setting)
                 .map(Template.Setting::template)

@@ -48,7 +48,7 @@ public record Report(
     Optional<Template.Setting> setting,
     Optional<String> proposedTemplate) {
   /// The edition of the checks. A report of an earlier one can't show that nothing stands out.
-  public static final int CHECKS = 3;
+  public static final int CHECKS = 4;
 
   public static final String FILE = "report.json";
 
@@ -94,8 +94,9 @@ public record Report(
   /// @param zeros the worst stretch in which a sign reads 0, unless it looks like a loose sensor
   /// @param together the worst stretch in which several signs have points of NEWS2
   /// @param oxygen the highest flow in litres a minute. A share counts as the flow that gives it
-  /// @param notes the columns of alarms or notes that have any text
-  /// @param alarm the cells of those that name a critical alarm, with the first one's text
+  /// @param notes the columns of alarms or notes that have any text, but no critical alarm
+  /// @param alarm the cells that name a critical alarm, with the first one's text
+  /// @param supplies the numeric columns that were searched for `oxygen`
   public record Person(
       String name,
       Map<String, Sign> signs,
@@ -108,7 +109,8 @@ public record Report(
       Optional<Together> together,
       Optional<Quote> oxygen,
       List<String> notes,
-      Optional<Quote> alarm) {
+      Optional<Quote> alarm,
+      List<String> supplies) {
     static final Person NONE =
         new Person(
             "",
@@ -122,13 +124,15 @@ public record Report(
             Optional.empty(),
             Optional.empty(),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 
     Person with(Map<String, Sign> more) {
       Map<String, Sign> all = new LinkedHashMap<>(signs);
       all.putAll(more);
       return new Person(
-          name, all, news2, from, to, seconds, frozen, zeros, together, oxygen, notes, alarm);
+          name, all, news2, from, to, seconds, frozen, zeros, together, oxygen, notes, alarm,
+          supplies);
     }
   }
 
@@ -184,7 +188,40 @@ public record Report(
       Optional<Oximetry> oximetry,
       Optional<Lapses> lapses,
       Optional<Boolean> spotChecks,
-      Optional<Sparkline> sparkline) {}
+      Optional<Sparkline> sparkline) {
+    /// The time beyond the lower or the upper limit. It is 0 for spot checks.
+    public double secondsBeyond(boolean low) {
+      return 60 * burden.flatMap(low ? Burden::minutesBelow : Burden::minutesAbove).orElse(0.0);
+    }
+
+    /// The share of the time beyond a limit, or for spot checks the share of the readings.
+    public double shareBeyond(boolean low) {
+      return secondsBeyond(low) > 0
+          ? secondsBeyond(low) / burden.orElseThrow().seconds()
+          : (double) (low ? below : above) / (double) values.count();
+    }
+
+    /// Whether the episodes beyond a limit are all mild, but moderate by their total duration.
+    public boolean addsUp(boolean low) {
+      return worstEpisodes.stream()
+              .noneMatch(one -> one.low == low && one.severity != Severity.MILD)
+          && Episode.addUp(secondsBeyond(low), shareBeyond(low));
+    }
+
+    /// Returns one of the episodes with the severity of the finding that it is part of.
+    public Episode asJudged(Episode one) {
+      return addsUp(one.low)
+          ? new Episode(
+              Severity.MODERATE,
+              one.low,
+              one.limit,
+              one.fromSeconds,
+              one.seconds,
+              one.area,
+              one.worst)
+          : one;
+    }
+  }
 
   /// What a sign has in place of values.
   ///

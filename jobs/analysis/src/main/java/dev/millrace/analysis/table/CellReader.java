@@ -3,6 +3,7 @@ package dev.millrace.analysis.table;
 import dev.millrace.analysis.layout.Field;
 import dev.millrace.analysis.layout.MissingCodes;
 import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.OxygenUnit;
 import dev.millrace.analysis.template.Quantity;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.analysis.vitals.Cells;
@@ -42,6 +43,8 @@ final class CellReader {
   private final Cells.State ofText;
   private final String unit;
   private final boolean temperature;
+  private final boolean oxygen;
+  private final OxygenUnit oxygenUnit;
 
   // These are in the unit of EvenRows.
   private final long lowestOrdinary;
@@ -72,9 +75,14 @@ final class CellReader {
     this.temperature =
         column.news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
             && column.outside().isEmpty();
+    this.oxygen = column.news2().equals(Optional.of(Column.Parameter.OXYGEN));
+    this.oxygenUnit = OxygenUnit.of(column);
     long low = Math.clamp(Math.round(min * EvenRows.SCALE), 1, Integer.MAX_VALUE);
     long high = Math.clamp(Math.round(max * EvenRows.SCALE), 0, Integer.MAX_VALUE);
-    this.lowestOrdinary = low + (low / (double) EvenRows.SCALE < min ? 1 : 0);
+    this.lowestOrdinary =
+        Math.max(
+            low + (low / (double) EvenRows.SCALE < min ? 1 : 0),
+            PulseCodes.isPulse(column) ? (long) PulseCodes.MIN_RATE * EvenRows.SCALE : 0);
     this.highestOrdinary =
         field.scale().equals(new Field.Scale(1, 0))
             ? high - (high / (double) EvenRows.SCALE > max ? 1 : 0)
@@ -97,7 +105,9 @@ final class CellReader {
         return false;
       }
     }
-    return scaled >= lowestOrdinary && scaled <= highestOrdinary;
+    return scaled >= lowestOrdinary
+        && scaled <= highestOrdinary
+        && (!oxygen || oxygenUnit.isPossible(scaled / (double) EvenRows.SCALE));
   }
 
   static boolean isAlarm(String text) {
@@ -140,7 +150,7 @@ final class CellReader {
     double meaning =
         parameter.isEmpty() || numeric
             ? Double.NaN
-            : News2Codes.of(parameter.get(), text, field.use() == Field.Use.YES_OR_NO);
+            : News2Codes.of(parameter.get(), text, field.use() == Field.Use.YES_OR_NO, oxygenUnit);
     if (text.isEmpty()
         || ((numeric || parameter.isPresent())
             && Double.isNaN(meaning)
@@ -207,7 +217,7 @@ final class CellReader {
       }
     }
     double value = field.scale().apply(written);
-    boolean possible = value >= min && value <= max;
+    boolean possible = value >= min && value <= max && (!oxygen || oxygenUnit.isPossible(value));
     // Charts mix both units in one column, and the temperatures of a body in them don't overlap.
     if (!possible && temperature && unit.equals("°c") && value >= 90 && value <= 110) {
       into.add(

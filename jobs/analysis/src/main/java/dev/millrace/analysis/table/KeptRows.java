@@ -27,6 +27,7 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
 
   private final Fields fields;
   private final Trace trace;
+  private final PulseCodes pulseCodes;
   private final List<Algorithm> algorithms;
   private final boolean samples;
   private final boolean writesCleaned;
@@ -65,6 +66,7 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
       throws IOException {
     this.fields = layout.fields();
     this.trace = trace;
+    this.pulseCodes = new PulseCodes(fields);
     this.algorithms = algorithms;
     this.samples = samples;
     this.writesCleaned = layout.template().writesCleaned();
@@ -135,6 +137,10 @@ final class KeptRows implements ExternalSort.Sink, AutoCloseable {
 
   private void endMoment() throws IOException {
     for (int i = momentStart; i < rows.size(); i++) {
+      pulseCodes.add(rows.get(i));
+    }
+    for (int i = momentStart; i < rows.size(); i++) {
+      pulseCodes.drop(rows.get(i));
       check(rows.get(i));
     }
     Reading last = rows.getLast();

@@ -8,19 +8,37 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The templates that come with Millrace. All have the rules for the usual vital signs.
 public final class BuiltIn {
   /// Chooses the algorithm by the recording.
   public static final Template STANDARD = TemplateJson.parse(resource("standard.json"));
 
-  public static final List<Template> ALL =
+  /// The templates whose names the nodes of release 0.6.0 know too. Jobs get the others as JSON.
+  static final List<Template> KNOWN_BY_NAME =
       List.of(
           STANDARD,
           only("vitals"),
           only("ecg"),
           of(Template.Setting.SLEEP, 100, 24),
           of(Template.Setting.DAILY_LIFE, 140, 40));
+
+  /// `docs/analysis-cohort.md` has the sources of the limits for children.
+  public static final List<Template> ALL =
+      Stream.concat(
+              KNOWN_BY_NAME.stream(),
+              Stream.of(
+                  extended(),
+                  ofChild("infant", new Range(90, 190), new Range(30, 53), new Range(70, 104), 56),
+                  ofChild("toddler", new Range(80, 140), new Range(22, 37), new Range(74, 106), 63),
+                  ofChild(
+                      "preschool", new Range(65, 120), new Range(20, 28), new Range(80, 112), 72),
+                  ofChild(
+                      "school-age", new Range(58, 118), new Range(18, 25), new Range(90, 120), 80)))
+          .toList();
+
+  private record Range(double low, double high) {}
 
   private BuiltIn() {}
 
@@ -29,9 +47,9 @@ public final class BuiltIn {
   }
 
   /// Whether no stored template may have this name. Users had templates named `sleep` before one
-  /// was built in, so a stored template hides the built-in one of a setting.
+  /// was built in, so a stored template hides any built-in one but the first three.
   public static boolean isReserved(String name) {
-    return named(name).filter(template -> template.setting() == Template.Setting.WARD).isPresent();
+    return List.of("standard", "vitals", "ecg").contains(name);
   }
 
   /// Reads what [TemplateJson#argument] has written. Fails with INVALID_ARGUMENT.
@@ -73,6 +91,35 @@ public final class BuiltIn {
         .withColumns(columns)
         .answer("name", setting.template())
         .answer("algorithm.setting", setting.name());
+  }
+
+  private static Template extended() {
+    return STANDARD
+        .withColumns(
+            Stream.concat(STANDARD.columns().stream(), OptionalSigns.LIMITS.columns().stream())
+                .toList())
+        .answer("name", "extended");
+  }
+
+  /// The standard template with the limits of an age group. Mean pressures have none.
+  private static Template ofChild(
+      String name, Range pulse, Range respiration, Range systolic, double highDiastolic) {
+    List<Column> columns =
+        STANDARD.columns().stream()
+            .map(column ->
+                switch (column.name()) {
+                  case "HR", "PULSE" -> column.withLimits(pulse.low, pulse.high);
+                  case "RESP" -> column.withLimits(respiration.low, respiration.high);
+                  case "ABPSys", "NBPSys", "BPSys" ->
+                      column.withLimits(systolic.low, systolic.high);
+                  case "ABPDias", "NBPDias", "BPDias" ->
+                      column.withLimits(Optional.empty(), Optional.of(highDiastolic));
+                  case "ABPMean", "NBPMean", "BPMean" ->
+                      column.withLimits(Optional.empty(), Optional.empty());
+                  default -> column;
+                })
+            .toList();
+    return STANDARD.withColumns(columns).answer("name", name).answer("algorithm.news2", "false");
   }
 
   static String resource(String name) {

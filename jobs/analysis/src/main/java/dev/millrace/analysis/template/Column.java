@@ -123,7 +123,29 @@ public record Column(
         news2);
   }
 
+  /// Returns this column with one more value that means a loose sensor.
+  public Column withNoSignal(double code) {
+    return new Column(
+        name,
+        aliases,
+        unit,
+        type,
+        min,
+        max,
+        outside,
+        Stream.concat(noSignal.stream(), Stream.of(code)).toList(),
+        noSignalWith,
+        low,
+        high,
+        required,
+        news2);
+  }
+
   Column withLimits(double otherLow, double otherHigh) {
+    return withLimits(Optional.of(otherLow), Optional.of(otherHigh));
+  }
+
+  Column withLimits(Optional<Double> otherLow, Optional<Double> otherHigh) {
     return new Column(
         name,
         aliases,
@@ -134,8 +156,8 @@ public record Column(
         outside,
         noSignal,
         noSignalWith,
-        Optional.of(otherLow),
-        Optional.of(otherHigh),
+        otherLow,
+        otherHigh,
         required,
         news2);
   }

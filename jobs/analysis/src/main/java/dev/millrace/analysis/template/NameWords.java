@@ -90,6 +90,9 @@ public record NameWords(Set<Term> terms, boolean understood) {
             .matcher(text)
             .replaceAll(match -> match.group(1) + PARTS.get(Column.fold(match.group(2))));
     text = text.replaceAll("(?i)fi02", "fio2");
+    text =
+        text.replaceFirst(
+            "(?i)^(?:beat[ _-]?to[ _-]?beat|b2b)(?=[ _(\\[-]*(?:m?s[)\\]]?)?$)", "bbi ");
     Set<Term> terms = EnumSet.noneOf(Term.class);
     boolean understood = true;
     for (Matcher word = WORD.matcher(text); word.find(); ) {

@@ -80,6 +80,7 @@ public record Template(
   /// @param script a stored script of the lab, which runs after the built-in algorithm
   /// @param environment the stored environment of that script
   /// @param setting a ward by default
+  /// @param news2 false for children, to whom the score and its thresholds don't apply
   public record Algorithm(
       Optional<Method> name,
       Optional<Integer> windowSeconds,
@@ -91,7 +92,8 @@ public record Template(
       Optional<Boolean> cleaned,
       Optional<String> script,
       Optional<String> environment,
-      Optional<Setting> setting) {}
+      Optional<Setting> setting,
+      Optional<Boolean> news2) {}
 
   /// Where a recording was made, which decides what is ordinary in it.
   public enum Setting {
@@ -200,6 +202,11 @@ public record Template(
 
   public Setting setting() {
     return algorithm.flatMap(Algorithm::setting).orElse(Setting.WARD);
+  }
+
+  /// Whether NEWS2 and the thresholds for adults apply.
+  public boolean usesNews2() {
+    return algorithm.flatMap(Algorithm::news2).orElse(true);
   }
 
   public Optional<String> lead() {

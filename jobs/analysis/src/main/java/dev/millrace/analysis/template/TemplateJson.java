@@ -57,7 +57,7 @@ public final class TemplateJson {
 
   /// A template as the argument of a job: the name of a built-in one, or else its JSON.
   public static String argument(Template template) {
-    return BuiltIn.ALL.contains(template) ? template.name() : compact(template);
+    return BuiltIn.KNOWN_BY_NAME.contains(template) ? template.name() : compact(template);
   }
 
   static Template with(Template template, String setting, String value) {
@@ -82,13 +82,15 @@ public final class TemplateJson {
   /// The columns of a template in which a name stands for a sign, or for none.
   private static List<Column> withMeaning(Template template, String name, String sign) {
     String folded = Column.fold(name);
-    Optional<String> meant = template.listed(sign).map(Column::name);
+    Optional<Column> found = template.listed(sign).or(() -> OptionalSigns.named(sign));
+    Optional<String> meant = found.map(one -> template.listed(one.name()).orElse(one).name());
     require(
         meant.isPresent() || sign.equals(Template.NONE),
         "columns." + name,
-        "a column of the template, such as HR, or none");
+        "a column of the template, such as HR, or one of EtCO2, Glucose, beats and none");
     List<Column> columns = new ArrayList<>();
-    for (Column column : template.columns()) {
+    Stream<Column> added = found.filter(one -> template.listed(one.name()).isEmpty()).stream();
+    for (Column column : Stream.concat(template.columns().stream(), added).toList()) {
       if (meant.equals(Optional.of(column.name()))) {
         columns.add(column.withAlias(name));
       } else if (!Column.fold(column.name()).equals(folded)) {

@@ -2,6 +2,7 @@ package dev.millrace.analysis.vitals;
 
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.OxygenUnit;
 import dev.millrace.base.Text;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -39,7 +40,8 @@ public final class ChartedTexts {
   private final Timeline timeline;
   private final BitSet notes = new BitSet();
   private final BitSet supplies = new BitSet();
-  private final BitSet fractions = new BitSet();
+  private final List<OxygenUnit> units;
+  private final BitSet alarming = new BitSet();
   private final BitSet filled = new BitSet();
 
   /// Holds the last text of each field that needs no second look. Most rows repeat it.
@@ -52,9 +54,8 @@ public final class ChartedTexts {
     this.columns = columns;
     this.timeline = timeline;
     this.seen = new String[columns.size()];
+    this.units = columns.stream().map(OxygenUnit::of).toList();
     for (int field = 0; field < columns.size(); field++) {
-      fractions.set(
-          field, Column.fold(columns.get(field).name()).matches(".*(?:fi[o0]2|fraction).*"));
       notes.set(field, hasNotes(columns.get(field)));
       supplies.set(field, columns.get(field).news2().equals(Optional.of(Column.Parameter.OXYGEN)));
     }
@@ -90,6 +91,7 @@ public final class ChartedTexts {
         && !cells.text(index).equals(seen[field])) {
       filled.set(field);
       if (namesAlarm(cells.text(index))) {
+        alarming.set(field);
         alarm =
             Optional.of(
                 alarm
@@ -104,14 +106,10 @@ public final class ChartedTexts {
       double amount = text.equals(seen[field]) ? Double.NaN : News2Codes.amount(text);
       seen[field] = text;
       if (!Double.isNaN(amount)) {
-        boolean flow =
-            News2Codes.isFlow(text)
-                || Column.fold(columns.get(field).unit().orElse("")).startsWith("l");
-        boolean fraction = fractions.get(field) && !flow && amount > 0.2 && amount <= 1;
-        oxygen.add(
-            fraction ? Math.rint(100 * amount) : amount,
-            flow,
-            litres -> quote(text, litres, micros));
+        OxygenUnit unit = News2Codes.unitOf(text, units.get(field));
+        if (unit.isPossible(amount)) {
+          oxygen.add(amount, unit, litres -> quote(text, litres, micros));
+        }
       }
     }
   }
@@ -124,8 +122,21 @@ public final class ChartedTexts {
     return supplies.get(field);
   }
 
+  /// The numeric columns that state how much oxygen is given.
+  List<String> supplies() {
+    return supplies.stream()
+        .mapToObj(columns::get)
+        .filter(Column::numeric)
+        .map(Column::name)
+        .toList();
+  }
+
+  /// The columns of notes that have some text, but no critical alarm.
   List<String> notes() {
-    return filled.stream().mapToObj(field -> columns.get(field).name()).toList();
+    return filled.stream()
+        .filter(field -> !alarming.get(field))
+        .mapToObj(field -> columns.get(field).name())
+        .toList();
   }
 
   Optional<Report.Quote> alarm() {
@@ -139,6 +150,7 @@ public final class ChartedTexts {
   /// Begins the next person.
   void clear() {
     filled.clear();
+    alarming.clear();
     Arrays.fill(seen, "");
     alarm = Optional.empty();
     oxygen = new OxygenSupply();

@@ -69,7 +69,7 @@ final class CombinedSigns {
 
   /// Where a template has wider limits than the standard one, values within them have no points.
   private static byte[] bands(Column column, SignTables tables) {
-    if (column.news2().isEmpty() || !column.hasLimits()) {
+    if (!tables.news2() || column.news2().isEmpty() || !column.hasLimits()) {
       return new byte[0];
     }
     boolean lenient = Threshold.isLenient(column, -1) || Threshold.isLenient(column, 1);

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// Finds the longest time in which no sign of one person changes, as when a device repeats its last
-/// values. Not thread-safe.
+/// values. Gaps don't count towards that time. Not thread-safe.
 final class FrozenValues {
   private static final long MIN_MICROS = 2 * 3_600_000_000L;
 
@@ -15,7 +15,17 @@ final class FrozenValues {
   /// Signs that change less often than this, but do change, are steady and not frozen.
   private static final int MIN_CHANGES = 10;
 
+  /// A step is a gap if it is longer than this, and than three times the step before it.
+  private static final long MIN_GAP_MICROS = 10 * 60_000_000L;
+
   private final double[] last;
+  private final long[] previousMicros;
+  private final long[] stepMicros;
+
+  /// Holds, for each field, the time without gaps since the last change of any field.
+  private final long[] observedMicros;
+
+  private long longestMicros;
   private long changes;
   private long repeats;
   private long sinceMicros;
@@ -25,18 +35,35 @@ final class FrozenValues {
   FrozenValues(int fields) {
     last = new double[fields];
     Arrays.fill(last, Double.NaN);
+    previousMicros = new long[fields];
+    stepMicros = new long[fields];
+    observedMicros = new long[fields];
   }
 
   void add(int field, long micros, double value) {
+    if (!Double.isNaN(last[field]) && micros > previousMicros[field]) {
+      observe(field, micros);
+    }
+    previousMicros[field] = micros;
     if (value != last[field] || micros < sinceMicros) {
       changes += Double.isNaN(last[field]) ? 0 : 1;
       last[field] = value;
       sinceMicros = micros;
       repeats = 0;
-    } else if (++repeats >= MIN_REPEATS && micros - sinceMicros > toMicros - fromMicros) {
+    } else if (++repeats >= MIN_REPEATS && observedMicros[field] > longestMicros) {
+      longestMicros = observedMicros[field];
       fromMicros = sinceMicros;
       toMicros = micros;
     }
+  }
+
+  private void observe(int field, long micros) {
+    long step = micros - previousMicros[field];
+    boolean gap = step > Math.max(MIN_GAP_MICROS, 3 * stepMicros[field]);
+    long before = previousMicros[field] > sinceMicros ? observedMicros[field] : 0;
+    observedMicros[field] =
+        Math.min(before + (gap ? stepMicros[field] : step), micros - sinceMicros);
+    stepMicros[field] = step;
   }
 
   /// Adds rows. Those between the first and the last change can't be frozen for long, and are
@@ -73,7 +100,7 @@ final class FrozenValues {
 
   /// @param lastMicros the time of the person's last row
   Optional<Report.Stretch> finish(Timeline timeline, long lastMicros) {
-    return toMicros - fromMicros >= MIN_MICROS && (changes == 0 || changes >= MIN_CHANGES)
+    return longestMicros >= MIN_MICROS && (changes == 0 || changes >= MIN_CHANGES)
         ? Optional.of(timeline.stretch(fromMicros, toMicros, lastMicros))
         : Optional.empty();
   }

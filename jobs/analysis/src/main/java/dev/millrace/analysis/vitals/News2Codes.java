@@ -1,6 +1,7 @@
 package dev.millrace.analysis.vitals;
 
 import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.OxygenUnit;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,28 +33,26 @@ public final class News2Codes {
   /// text.
   ///
   /// @param yesOrNo whether `N` means no, and not a nasal cannula
-  public static double of(Column.Parameter parameter, String written, boolean yesOrNo) {
+  /// @param unit that of an amount of oxygen without a unit of its own
+  public static double of(
+      Column.Parameter parameter, String written, boolean yesOrNo, OxygenUnit unit) {
     String text = written.length() > MAX_CHARS ? "" : written.toLowerCase(Locale.ROOT);
     return switch (parameter) {
       case OXYGEN ->
-          AIR.matcher(text).matches() || (yesOrNo && text.equals("n")) ? 0 : oxygen(text);
+          AIR.matcher(text).matches() || (yesOrNo && text.equals("n")) ? 0 : oxygen(text, unit);
       case CONSCIOUSNESS ->
           ALERT.matcher(text).matches() ? 0 : NOT_ALERT.matcher(text).matches() ? 1 : Double.NaN;
       case RESPIRATION, SPO2, SYSTOLIC, PULSE, TEMPERATURE -> Double.NaN;
     };
   }
 
-  private static double oxygen(String text) {
+  private static double oxygen(String text, OxygenUnit unit) {
     Matcher amount = AMOUNT.matcher(text);
     if (amount.matches()) {
-      return ofAmount(Double.parseDouble(amount.group(1).replace(',', '.')));
+      OxygenUnit own = unitOf(text, unit);
+      return own.isPossible(amount(text)) ? (own.isSupplemental(amount(text)) ? 1 : 0) : Double.NaN;
     }
     return OXYGEN.matcher(amount.replaceAll(" ").strip()).matches() ? 1 : Double.NaN;
-  }
-
-  /// An amount is a flow, or the share of oxygen, of which air has 21 %.
-  static double ofAmount(double amount) {
-    return amount <= 0 || (amount > 20 && amount < 22) || amount == 0.21 ? 0 : 1;
   }
 
   /// The first amount that a text names, or NaN.
@@ -62,10 +61,21 @@ public final class News2Codes {
     return found.find() ? Double.parseDouble(found.group(1).replace(',', '.')) : Double.NaN;
   }
 
-  /// Whether the first amount of a text is in litres, or is a small one for a nasal cannula.
-  static boolean isFlow(String text) {
+  /// The unit of the first amount in a text. A small amount for a nasal cannula is in litres, and a
+  /// number beside any other device may be a flow whatever the column's unit is.
+  static OxygenUnit unitOf(String text, OxygenUnit ofColumn) {
     Matcher found = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
-    return found.find()
-        && (found.group().contains("l") || (CANNULA.matcher(text).find() && amount(text) <= 1));
+    if (!found.find()) {
+      return ofColumn;
+    }
+    if (found.group().contains("l") || (CANNULA.matcher(text).find() && amount(text) <= 1)) {
+      return OxygenUnit.LITRES;
+    }
+    if (found.group().contains("%")) {
+      return OxygenUnit.CONCENTRATION;
+    }
+    return found.group().length() == text.length() || ofColumn.isFlow() || amount(text) <= 1
+        ? ofColumn
+        : OxygenUnit.UNKNOWN;
   }
 }

@@ -5,6 +5,7 @@ import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Column.Parameter;
+import dev.millrace.analysis.template.OxygenUnit;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.tables.CsvWriter;
 import java.io.IOException;
@@ -38,6 +39,11 @@ final class News2Table {
   private final List<Column> columns;
   private final int[] ranks;
   private final boolean[] fahrenheit;
+  private final List<OxygenUnit> oxygenUnits;
+
+  /// Whether scores are calculated. If not, only consciousness is followed.
+  private final boolean scores;
+
   private final boolean idle;
   private final int scale;
   private final Timeline timeline;
@@ -76,7 +82,9 @@ final class News2Table {
     }
     Set<Parameter> known =
         columns.stream().flatMap(column -> column.news2().stream()).collect(Collectors.toSet());
-    this.idle = known.size() < MIN_WRITTEN && !known.contains(Parameter.CONSCIOUSNESS);
+    this.oxygenUnits = columns.stream().map(OxygenUnit::of).toList();
+    this.scores = tables.news2();
+    this.idle = (!scores || known.size() < MIN_WRITTEN) && !known.contains(Parameter.CONSCIOUSNESS);
     this.scale = tables.spo2Scale();
     this.timeline = tables.timeline();
     this.findings = findings;
@@ -138,11 +146,17 @@ final class News2Table {
       int field = cells.field(i);
       Parameter parameter = columns.get(field).news2().orElse(null);
       double number = cells.state(i) == Cells.State.FLAGGED ? Double.NaN : cells.value(i);
-      if (parameter == null || Double.isNaN(number)) {
+      if (parameter == null
+          || Double.isNaN(number)
+          || (!scores && parameter != Parameter.CONSCIOUSNESS)) {
         continue;
       }
       if (parameter == Parameter.OXYGEN) {
-        own.merge(parameter, News2Codes.ofAmount(number), Math::max);
+        boolean given =
+            cells.state(i) == Cells.State.TEXT
+                ? number > 0
+                : oxygenUnits.get(field).isSupplemental(number);
+        own.merge(parameter, given ? 1.0 : 0.0, Math::max);
       } else if (ranks[field] < chosen.getOrDefault(parameter, Integer.MAX_VALUE)) {
         chosen.put(parameter, ranks[field]);
         own.put(parameter, fahrenheit[field] ? (number - 32) / 1.8 : number);

@@ -1,6 +1,7 @@
 package dev.millrace.analysis.vitals;
 
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.template.OxygenUnit;
 import java.util.Optional;
 import java.util.function.DoubleFunction;
 
@@ -9,27 +10,37 @@ import java.util.function.DoubleFunction;
 ///
 /// A number from 0.21 to 1 without a unit may be a flow or a fraction. Flowmeters have steps of a
 /// quarter, so any other such number shows that all are fractions. Otherwise they are flows if the
-/// person has another flow, or only 1, which also means yes.
+/// person has another flow, or only 1, which also means yes. A number from 18 to 20 without a unit
+/// is a flow, unless the person has readings of 21, which come from a sensor in room air.
 final class OxygenSupply {
   private static final double AIR = 0.21;
   private static final double MAX_BARE_FLOW = 20;
+  private static final double MIN_AIR_PERCENT = 18;
   private static final double FLOW_STEP = 0.25;
 
   private Optional<Report.Quote> mostIfFlows = Optional.empty();
   private Optional<Report.Quote> mostIfFractions = Optional.empty();
+  private Optional<Report.Quote> mostNearAir = Optional.empty();
+  private boolean hasAir;
   private boolean hasFlow;
   private boolean hasQuarter;
   private boolean hasFraction;
 
-  /// @param flow whether the amount is known to be in litres
   /// @param quote quotes the cell with so many litres
-  void add(double amount, boolean flow, DoubleFunction<Report.Quote> quote) {
-    boolean percent = !flow && amount > MAX_BARE_FLOW;
-    boolean ambiguous = !flow && amount >= AIR && amount <= 1;
+  void add(double written, OxygenUnit unit, DoubleFunction<Report.Quote> quote) {
+    double amount = unit.convert(written);
+    boolean bare = unit == OxygenUnit.UNKNOWN;
+    if (bare && amount >= MIN_AIR_PERCENT && amount <= MAX_BARE_FLOW) {
+      mostNearAir = more(mostNearAir, quote.apply(amount));
+      return;
+    }
+    boolean percent = bare ? amount > MAX_BARE_FLOW : !unit.isFlow();
+    boolean ambiguous = bare && amount >= AIR && amount <= 1;
+    hasAir |= bare && percent && !unit.isSupplemental(written);
     hasFlow |= !percent && !ambiguous;
     hasQuarter |= ambiguous && amount < 1;
     hasFraction |= ambiguous && amount % FLOW_STEP != 0;
-    if (News2Codes.ofAmount(amount) > 0) {
+    if (unit.isSupplemental(written)) {
       double litres = percent ? litres(amount) : amount;
       mostIfFlows = more(mostIfFlows, quote.apply(litres));
       mostIfFractions =
@@ -38,7 +49,9 @@ final class OxygenSupply {
   }
 
   Optional<Report.Quote> most() {
-    return hasFraction || (hasQuarter && !hasFlow) ? mostIfFractions : mostIfFlows;
+    Optional<Report.Quote> most =
+        hasFraction || (hasQuarter && !hasFlow) ? mostIfFractions : mostIfFlows;
+    return hasAir || mostNearAir.isEmpty() ? most : more(most, mostNearAir.get());
   }
 
   private static double litres(double percent) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 /// The files and settings that all signs of a recording share.
 ///
 /// @param gapSeconds absent to derive it from each sign's usual interval
+/// @param news2 whether the score and its thresholds for adults apply
 record SignTables(
     String file,
     Timeline timeline,
@@ -19,6 +20,7 @@ record SignTables(
     double leastEpisodeSeconds,
     int spo2Scale,
     Template.Setting setting,
+    boolean news2,
     CsvWriter windows,
     CsvWriter gaps,
     CsvWriter episodes) {
@@ -81,6 +83,7 @@ record SignTables(
         algorithm.flatMap(Template.Algorithm::leastEpisodeSeconds).orElse(0.0),
         algorithm.flatMap(Template.Algorithm::spo2Scale).orElse(1),
         template.setting(),
+        template.usesNews2(),
         windows,
         gaps,
         episodes);

@@ -8,6 +8,9 @@ import java.util.stream.LongStream;
 final class Sittings {
   private static final long MAX_REPEAT_MICROS = 20 * 60_000_000L;
 
+  /// Nobody repeats a measurement by hand this quickly, so such values come from a monitor.
+  private static final long MONITOR_MICROS = 30_000_000L;
+
   /// A sign that is measured more often in a row is being monitored.
   private static final int MAX_REPEATS = 4;
 
@@ -18,8 +21,10 @@ final class Sittings {
   void detect(long[] stepMicros) {
     long brief = LongStream.of(stepMicros).filter(step -> step <= MAX_REPEAT_MICROS).count();
     long apart = LongStream.of(stepMicros).filter(step -> step > Burden.SPOT_MICROS).count();
+    long monitored = LongStream.of(stepMicros).filter(step -> step <= MONITOR_MICROS).count();
     diary =
         apart >= 2
+            && 2 * monitored < brief
             && 4 * brief >= apart
             && brief <= MAX_REPEATS * (apart + 1)
             && 2 * apart > stepMicros.length - brief;

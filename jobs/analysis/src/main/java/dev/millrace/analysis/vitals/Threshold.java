@@ -8,6 +8,7 @@ import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /// A level that gives an episode a severity when a sign stays beyond it for some time.
@@ -17,6 +18,9 @@ import java.util.stream.IntStream;
 record Threshold(double level, double seconds, Severity severity) {
   /// How far a sign that NEWS2 does not know must be beyond its limit, as a share of the limit.
   private static final double FAR = 0.15;
+
+  private static final Set<Column.Parameter> DEPEND_ON_AGE =
+      Set.of(Column.Parameter.PULSE, Column.Parameter.RESPIRATION, Column.Parameter.SYSTOLIC);
 
   /// The thresholds on one side of a sign, in its unit. A template that allows more than the
   /// standard one, as for a child or for chronic lung disease, moves them out to its limit.
@@ -29,7 +33,7 @@ record Threshold(double level, double seconds, Severity severity) {
     }
     Column.Parameter parameter = column.news2().orElse(null);
     List<Threshold> published =
-        parameter == null
+        parameter == null || (!tables.news2() && DEPEND_ON_AGE.contains(parameter))
             ? List.of()
             : side < 0 ? under(parameter, tables.setting()) : over(parameter, tables.setting());
     if (published.isEmpty()) {

@@ -267,7 +267,8 @@ public final class VitalSigns implements Algorithm {
             combined.endPerson(),
             texts.oxygen(),
             texts.notes(),
-            texts.alarm()));
+            texts.alarm(),
+            texts.supplies()));
     Arrays.fill(series, null);
     chartFiles.clear();
     person = null;

@@ -9,6 +9,7 @@ import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.sample.SyntheticEcg;
 import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.client.operation.CohortOperations.Severity;
 import dev.millrace.tables.CsvWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,6 +210,69 @@ final class ArrhythmiasTest {
         .isCloseTo(33.6, within(0.5));
     assertThat(found.summary().events().orElseThrow().highestRate().orElseThrow().value())
         .isEqualTo(75);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600,0.08,7,0.05", "800,0.08,7,0.12", "800,0.15,9,0.25", "1000,0.12,4.5,0.12"})
+  void prematureBeatsWithBreathingAreNoFibrillation(
+      double mean, double depth, double cycleBeats, double chance) {
+    Random random = new Random(1);
+    List<Double> millis = new ArrayList<>();
+    for (int i = 0; i < 700; i++) {
+      millis.add(
+          mean
+              * (1
+                  + depth * Math.sin(2 * Math.PI * i / cycleBeats)
+                  + 0.015 * random.nextGaussian()));
+    }
+    long premature = 0;
+    for (int i = 2; i < 698; i++) {
+      if (random.nextDouble() < chance) {
+        double advance = millis.get(i) * random.nextDouble(0.3, 0.5);
+        millis.set(i, millis.get(i) - advance);
+        i++;
+        millis.set(i, millis.get(i) + advance);
+        premature++;
+      }
+    }
+    EcgSummary summary = intervals(millis).summary();
+
+    assertThat(summary.atrialFibrillation().orElseThrow().episodes()).isZero();
+    assertThat(summary.earlyBeats()).isCloseTo(premature, within(premature / 10));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1150,0.2,false", "1400,0.11,false", "700,0.2,true", "1150,0.01,true"})
+  void theBurdenOfASlowIrregularRhythmIsLeftOpen(double mean, double scatter, boolean conclusive) {
+    Random random = new Random(1);
+    Found found =
+        intervals(
+            IntStream.range(0, 600)
+                .mapToObj(_ -> mean * Math.exp(scatter * random.nextGaussian()))
+                .toList());
+
+    assertThat(found.summary().atrialFibrillation().orElseThrow().conclusive())
+        .isEqualTo(conclusive);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.2,0.24,-0.3,false", "0,0.24,-0.3,true", "0,0.3,0.4,true"})
+  void wideBeatsAreVentricularUnlessTheyFollowPWaves(
+      double heightOfP, double delayOfT, double heightOfT, boolean ventricular) {
+    SyntheticEcg ecg = new SyntheticEcg(HERTZ, 45);
+    for (int i = 0; i < 92; i++) {
+      double at = 0.5 + 0.485 * i + 0.006 * Math.sin(i);
+      ecg.wave(at - 0.16, 0.02, heightOfP);
+      ecg.wave(at, 0.03, 1.2);
+      ecg.wave(at + delayOfT, 0.045, heightOfT);
+    }
+    ecg.noise(1, 0.01);
+    Found found = Found.inLeads(HERTZ, ecg.millivolts());
+
+    assertThat(found.assessment().severity())
+        .contains(ventricular ? Severity.SEVERE : Severity.MODERATE);
+    assertThat(found.assessment().headline().endsWith("a bundle branch block is possible"))
+        .isEqualTo(ventricular);
   }
 
   private static Found intervals(List<Double> millis) {

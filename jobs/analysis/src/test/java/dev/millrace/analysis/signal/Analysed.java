@@ -58,6 +58,7 @@ record Analysed(Report report, Map<String, byte[]> files) {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty())),
         Optional.empty(),
         Optional.empty());

@@ -59,6 +59,11 @@ public final class TemplateRecords {
             .anyMatch(answer -> answer.setting().equals("algorithm.setting"))) {
       records.requireFormat(FeatureFormat.RELEASE_05);
     }
+    if (template.algorithm().flatMap(Template.Algorithm::news2).isPresent()
+        || template.files().orElse(List.of()).stream()
+            .anyMatch(answer -> answer.setting().equals("algorithm.news2"))) {
+      records.requireFormat(FeatureFormat.RELEASE_07);
+    }
   }
 
   private static String prefix(Caller caller) {

@@ -1,0 +1,102 @@
+package dev.millrace.analysis.ecg;
+
+import dev.millrace.analysis.qrs.Medians;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Finds premature beats with their compensatory pauses in a list of RR intervals, which has no
+/// beat shapes to show them. See decision 249.
+///
+/// In 800, 820, 450, 1190, 810 ms, the third and fourth intervals are such a pair: together they
+/// last two usual intervals. Atrial fibrillation has similar pairs by chance, so a pair counts only
+/// if its two intervals differ far more than the other intervals nearby do.
+final class PrematurePairs {
+  private static final int USUAL_REACH = 8;
+  private static final int SCATTER_REACH = 12;
+
+  /// A premature interval is shorter than this share of the usual one, and of the one before it.
+  private static final double SHORT = 0.87;
+
+  /// The mean of a pair may differ from the usual interval by this share, because of breathing.
+  private static final double TOLERANCE = 0.2;
+
+  /// A pair needs the higher contrast, unless it is one of several within some beats.
+  private static final double MIN_CONTRAST = 4;
+
+  private static final double CLEAR_CONTRAST = 7;
+  private static final int FREQUENT = 4;
+  private static final int FREQUENT_BEATS = 80;
+
+  /// @param index that of the short interval
+  /// @param contrast the difference between the two intervals, as a multiple of the median
+  ///   difference between successive other intervals
+  private record Pair(int index, double contrast) {}
+
+  private PrematurePairs() {}
+
+  /// Returns, for each interval, whether it is the short or the long one of a pair.
+  ///
+  /// @param intervals the one before each beat, or NaN
+  static boolean[] find(double[] intervals) {
+    boolean[] paired = candidates(intervals);
+    int[] others =
+        IntStream.range(0, intervals.length).filter(i -> !paired[i] && intervals[i] > 0).toArray();
+    double[] steps = new double[others.length];
+    Arrays.setAll(
+        steps,
+        i -> i == 0 ? Double.NaN : Math.abs(intervals[others[i]] - intervals[others[i - 1]]));
+    double[] scatter = Medians.around(steps, SCATTER_REACH);
+    List<Pair> pairs = new ArrayList<>();
+    for (int i = 0, next = 0; i < intervals.length && others.length > 0; i += paired[i] ? 2 : 1) {
+      while (next + 1 < others.length && others[next] < i) {
+        next++;
+      }
+      double contrast =
+          paired[i] ? (intervals[i + 1] - intervals[i]) / highestNear(scatter, next) : 0;
+      if (contrast > MIN_CONTRAST) {
+        pairs.add(new Pair(i, contrast));
+      }
+    }
+    boolean[] found = new boolean[intervals.length];
+    for (int i = 0; i < pairs.size(); i++) {
+      if (pairs.get(i).contrast > CLEAR_CONTRAST || isFrequent(pairs, i)) {
+        Arrays.fill(found, pairs.get(i).index, pairs.get(i).index + 2, true);
+      }
+    }
+    return found;
+  }
+
+  private static boolean isFrequent(List<Pair> pairs, int pair) {
+    return IntStream.rangeClosed(
+            Math.max(0, pair - FREQUENT + 1), Math.min(pair, pairs.size() - FREQUENT))
+        .anyMatch(first ->
+            pairs.get(first + FREQUENT - 1).index - pairs.get(first).index <= FREQUENT_BEATS);
+  }
+
+  /// At either end of a fibrillation, the scatter is high on one side only.
+  private static double highestNear(double[] scatter, int index) {
+    return Math.max(
+        scatter[Math.max(0, index - SCATTER_REACH)],
+        scatter[Math.min(scatter.length - 1, index + SCATTER_REACH)]);
+  }
+
+  private static boolean[] candidates(double[] intervals) {
+    double[] means = new double[intervals.length];
+    Arrays.setAll(
+        means, i -> i + 1 < means.length ? (intervals[i] + intervals[i + 1]) / 2 : Double.NaN);
+    double[] usual = Medians.around(means, USUAL_REACH);
+    boolean[] paired = new boolean[intervals.length];
+    for (int i = 1; i + 1 < intervals.length; i++) {
+      if (!paired[i]
+          && intervals[i] < SHORT * Math.min(usual[i], intervals[i - 1])
+          && intervals[i] < SHORT * means[i]
+          && Math.abs(means[i] / usual[i] - 1) < TOLERANCE) {
+        paired[i] = true;
+        paired[i + 1] = true;
+      }
+    }
+    return paired;
+  }
+}

@@ -1,0 +1,84 @@
+package dev.millrace.analysis.table;
+
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.vitals.Cells;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Recognises a monitor's status codes in a heart rate column by comparing it with a second one.
+/// For example, an `HR` of 4 beside an oximeter's pulse of 72 means that an ECG lead is loose. Not
+/// thread-safe.
+final class PulseCodes {
+  /// A lower rate may be a code.
+  static final int MIN_RATE = 15;
+
+  /// Only a rate in this range shows that the other sensor still has a signal.
+  private static final double MIN_WITNESS = 30;
+
+  private static final double MAX_WITNESS = 220;
+
+  /// The two sensors may write their rows at different times.
+  private static final long FRESH_MICROS = 30_000_000;
+
+  private final Fields fields;
+  private final int[] pulses;
+
+  /// The latest value of each of the `pulses`, which is NaN if it was dropped, and its row.
+  private final double[] rates;
+
+  private final @Nullable Reading[] rows;
+
+  PulseCodes(Fields fields) {
+    this.fields = fields;
+    int[] found = fields.where(field -> isPulse(field.column()));
+    this.pulses = found.length > 1 ? found : new int[0];
+    this.rates = new double[pulses.length];
+    this.rows = new Reading[pulses.length];
+  }
+
+  static boolean isPulse(Column column) {
+    return column.news2().equals(Optional.of(Column.Parameter.PULSE));
+  }
+
+  /// Notes the rates of a row. Call it for all rows of one time before [#drop].
+  void add(Reading row) {
+    for (int i = 0; pulses.length > 0 && i < row.cells().size(); i++) {
+      int pulse = Arrays.binarySearch(pulses, row.cells().field(i));
+      if (pulse >= 0) {
+        rates[pulse] = row.cells().value(i);
+        rows[pulse] = row;
+      }
+    }
+  }
+
+  /// Marks the codes in a row as having no signal.
+  void drop(Reading row) {
+    Cells cells = row.cells();
+    for (int i = 0; pulses.length > 0 && i < cells.size(); i++) {
+      if (cells.state(i) == Cells.State.VALUE
+          && Arrays.binarySearch(pulses, cells.field(i)) >= 0
+          && (cells.value(i) < MIN_RATE
+              || fields.column(cells.field(i)).noSignal().contains(cells.value(i)))
+          && isContradicted(row, cells.value(i))) {
+        cells.change(i, Cells.State.NO_SIGNAL);
+      }
+    }
+  }
+
+  private boolean isContradicted(Reading row, double rate) {
+    for (int i = 0; i < pulses.length; i++) {
+      Reading other = rows[i];
+      if (other != null
+          && other.person().equals(row.person())
+          && Math.abs(row.micros() - other.micros()) <= FRESH_MICROS
+          && rates[i] >= MIN_WITNESS
+          && rates[i] <= MAX_WITNESS
+          && Math.max(rate, rates[i]) > 2 * Math.min(rate, rates[i])) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

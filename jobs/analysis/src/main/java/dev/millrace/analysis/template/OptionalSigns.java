@@ -1,0 +1,56 @@
+package dev.millrace.analysis.template;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/// The rules for columns that the standard template doesn't check. `docs/analysis-cohort.md` has
+/// the sources of their limits.
+public final class OptionalSigns {
+  /// The name of a template's column that holds the intervals between heartbeats.
+  public static final String INTERVALS = "IBI";
+
+  static final Template LIMITS = TemplateJson.parse(BuiltIn.resource("optional.json"));
+
+  /// Another usual unit of a sign.
+  ///
+  /// @param size one such unit, expressed in the `usual` one
+  /// @param assumedUnder a column without a unit has this one if most of its values are lower
+  private record OtherUnit(
+      String sign, String usual, String unit, double size, double assumedUnder) {}
+
+  private static final List<OtherUnit> OTHER_UNITS =
+      List.of(
+          new OtherUnit("EtCO2", "mmHg", "kPa", 7.5, 10),
+          new OtherUnit("EtCO2", "mmHg", "%", 7.6, 0),
+          new OtherUnit("Glucose", "mg/dL", "mmol/L", 18, 30));
+
+  private OptionalSigns() {}
+
+  /// The column that the answer `columns.NAME=sign` adds to a template that lacks it.
+  static Optional<Column> named(String sign) {
+    return sign.equals(Template.BEATS) || sign.equalsIgnoreCase(INTERVALS)
+        ? Optional.of(Column.plain(INTERVALS, Optional.empty(), Column.Type.NUMBER))
+        : LIMITS.listed(sign);
+  }
+
+  /// Returns the rules of a sign with converted limits, if a file has the sign in another unit.
+  ///
+  /// @param unit the file's unit, as [Units#known] spells it
+  /// @param mostlyBetween tests whether most of the file's values are in a range
+  public static Optional<Column> inOtherUnit(
+      Column sign, Optional<String> unit, BiPredicate<Double, Double> mostlyBetween) {
+    return OTHER_UNITS.stream()
+        .filter(
+            other -> other.sign.equals(sign.name()) && sign.unit().equals(Optional.of(other.usual)))
+        .filter(other ->
+            unit.map(Units.key(other.unit)::equals)
+                .orElseGet(() -> mostlyBetween.test(0.0, other.assumedUnder)))
+        .findFirst()
+        .map(other ->
+            sign.as(
+                sign.name(),
+                Optional.of(other.unit),
+                limit -> Math.rint(10 * limit / other.size) / 10));
+  }
+}

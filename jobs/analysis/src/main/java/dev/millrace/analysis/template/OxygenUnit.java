@@ -1,0 +1,92 @@
+package dev.millrace.analysis.template;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The unit in which a column states the oxygen that a patient is given. A partial pressure is
+/// converted to the concentration that has this pressure at sea level.
+public enum OxygenUnit {
+  MILLILITRES("mL/min", "mlmin|^ml", 0.001),
+  LITRES("L/min", "lmin|lpm|^l(?:it.*)?$", 1),
+  MMHG("mmHg", "mmhg|torr", 100 / 760.0),
+  KILOPASCALS("kPa", "kpa", 100 / 101.325),
+  HECTOPASCALS("hPa", "hpa|mbar", 100 / 1013.25),
+  /// A percentage, or a fraction if it is at most 1.
+  CONCENTRATION("%", "percent|pct|fi[o0]2|fraction|conc|konz", 1),
+  /// The size of each number shows whether it is a flow or a concentration.
+  UNKNOWN("", "", 1);
+
+  /// Sensors read room air as a little more or less than 21 %, but never as little as this.
+  private static final double MIN_PERCENT = 15;
+
+  private static final double MAX_AIR_PERCENT = 22;
+  private static final double MAX_LITRES = 100;
+
+  private final String symbol;
+  private final Pattern words;
+  private final double factor;
+
+  OxygenUnit(String symbol, String words, double factor) {
+    this.symbol = symbol;
+    this.words = Pattern.compile(words);
+    this.factor = factor;
+  }
+
+  public static OxygenUnit of(Column column) {
+    return of(column.name(), column.unit());
+  }
+
+  /// The unit that a column states, or else the one that its name implies.
+  public static OxygenUnit of(String name, Optional<String> unit) {
+    OxygenUnit stated = unit.map(OxygenUnit::named).orElse(UNKNOWN);
+    return stated == UNKNOWN ? named(name) : stated;
+  }
+
+  private static OxygenUnit named(String text) {
+    String folded = Column.fold(text.replace("%", "percent"));
+    OxygenUnit first =
+        Stream.of(values())
+            .filter(unit -> unit.words.matcher(folded).find())
+            .findFirst()
+            .orElseThrow();
+    // A heading such as "O2 (L/min or %)" allows both.
+    return first.isFlow() && folded.contains("percent") ? UNKNOWN : first;
+  }
+
+  public Optional<String> symbol() {
+    return Optional.of(symbol).filter(text -> !text.isEmpty());
+  }
+
+  public boolean isFlow() {
+    return this == LITRES || this == MILLILITRES;
+  }
+
+  public boolean isPressure() {
+    return this == MMHG || this == KILOPASCALS || this == HECTOPASCALS;
+  }
+
+  /// Converts a flow to litres per minute, and a concentration or a pressure to percent.
+  public double convert(double amount) {
+    return this == CONCENTRATION && amount <= 1 ? Math.rint(1000 * amount) / 10 : factor * amount;
+  }
+
+  /// Whether an amount can be a measurement. Any other is a device's error code.
+  public boolean isPossible(double amount) {
+    double converted = convert(amount);
+    if (isFlow() || this == UNKNOWN) {
+      return converted >= 0 && converted <= MAX_LITRES;
+    }
+    return amount == 0 || (converted > MIN_PERCENT && converted <= (isPressure() ? 110 : 100));
+  }
+
+  /// Whether an amount is more than room air.
+  public boolean isSupplemental(double amount) {
+    if (this == UNKNOWN) {
+      return amount > 0
+          && !(amount > 20 && amount < MAX_AIR_PERCENT)
+          && !(amount > 0.2 && amount < 0.22);
+    }
+    return isFlow() ? amount > 0 : convert(amount) >= MAX_AIR_PERCENT;
+  }
+}
