@@ -9,32 +9,47 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.local.FileDigest;
+import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalNames;
 import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// `sync --check`: reads every local file, and fails unless the store has the same content under
-/// the same name. Times, modes and files that exist only in the store don't matter.
+/// the same name. Times, modes and files that exist only in the store don't matter, except for an
+/// obsolete journal, which would roll its database back after a download.
 final class FolderCheck {
   /// The output of `--json`. The paths are relative to the folder.
   ///
   /// @param unreadable the number of local files and folders that could not be read
-  record Result(long matching, List<String> missing, List<String> different, long unreadable) {}
+  /// @param obsolete the stored journals that their databases no longer need
+  record Result(
+      long matching,
+      List<String> missing,
+      List<String> different,
+      long unreadable,
+      List<String> obsolete) {}
 
   private final Session session;
   private final ObjectName target;
   private final List<String> missing = new ArrayList<>();
   private final List<String> different = new ArrayList<>();
+  private final List<String> obsolete = new ArrayList<>();
   private long matching;
   private long unreadable;
 
@@ -52,12 +67,14 @@ final class FolderCheck {
         case FolderDiff.Step.Skipped(Path path, String why) -> skipped(path, why);
         case FolderDiff.Step.Reserved(Path path, String why) -> skipped(path, why);
         case FolderDiff.Step.Failed failed -> unreadable(failed.error());
-        case FolderDiff.Step.Pair pair -> pair.local().ifPresent(file -> check(pair, file));
+        case FolderDiff.Step.Pair pair ->
+            pair.local()
+                .ifPresentOrElse(file -> check(pair, file), () -> checkJournal(pair, tree.root()));
       }
     }
     long total = matching + missing.size() + different.size() + unreadable;
     session.answer(
-        new Result(matching, missing, different, unreadable),
+        new Result(matching, missing, different, unreadable, obsolete),
         "%d of %s stored with the same content"
             .formatted(matching, Printable.count(total, "file")));
     if (total == 0) {
@@ -67,6 +84,36 @@ final class FolderCheck {
               + ": no files to check: check the path, the filters and the drive");
     } else if (matching < total) {
       session.status(ExitStatus.FAILED);
+    }
+    for (String path : obsolete) {
+      session.report(
+          ErrorCode.PRECONDITION_FAILED,
+          "%s%s: this journal is obsolete and can corrupt its database after a download: delete it with 'millrace rm'"
+              .formatted(target, Printable.of(path)));
+    }
+  }
+
+  /// Checks a file that exists only in the store. A journal that is newer than its database is from
+  /// a crashed run, and is still needed.
+  private void checkJournal(FolderDiff.Step.Pair pair, Path root) {
+    Listed stored = pair.stored().orElseThrow();
+    Optional<String> name = FileRoles.databaseOf(pair.path());
+    if (name.isEmpty()
+        || stored.sizeBytes() == 0
+        || pair.path().endsWith("-shm")
+        || !KeyFolder.isPath(name.get())
+        || LocalNames.forbidden(root, name.get()).isPresent()) {
+      return;
+    }
+    Path database = PathNames.parse(root, name.get());
+    Instant written = stored.file().modified().orElse(Instant.ofEpochMilli(stored.storedMillis()));
+    try {
+      if (Files.isRegularFile(database)
+          && !Files.getLastModifiedTime(database).toInstant().isBefore(written)) {
+        obsolete.add(pair.path());
+      }
+    } catch (IOException e) {
+      unreadable(LocalErrors.reading(database, e));
     }
   }
 

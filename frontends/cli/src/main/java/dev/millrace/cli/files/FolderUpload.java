@@ -15,6 +15,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// Stores a folder. It compares the folder with the bucket's listing, both in the order of keys,
@@ -48,6 +49,11 @@ final class FolderUpload {
   ///
   /// @return whether there was anything to store
   boolean run(LocalTree tree, BucketName bucket, String prefix) {
+    return run(tree, bucket, prefix, _ -> {});
+  }
+
+  /// Like [#run(LocalTree, BucketName, String)], and passes each local file to `found`.
+  boolean run(LocalTree tree, BucketName bucket, String prefix, Consumer<LocalFile> found) {
     boolean any = false;
     FolderDiff sides =
         new FolderDiff(
@@ -70,6 +76,7 @@ final class FolderUpload {
             if (pair.local().isPresent()) {
               any = true;
               LocalFile file = pair.local().get();
+              found.accept(file);
               key(file, prefix + pair.path())
                   .ifPresent(key ->
                       parallel.start(

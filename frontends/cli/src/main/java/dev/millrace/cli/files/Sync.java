@@ -29,8 +29,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -55,25 +57,53 @@ final class Sync {
   }
 
   /// Copies from the local folder to the store.
-  void up(Path source, SymlinkMode links, ObjectName target) {
+  ///
+  /// @param allowMissingDrive whether to delete the files of a drive that is no longer mounted
+  void up(Path source, SymlinkMode links, ObjectName target, boolean allowMissingDrive) {
     requireFolder(source);
     LocalTree first = tree(source, links);
+    var drives = new KnownDrives(session);
+    Set<String> missingDrives = new TreeSet<>();
     try (TransferReport report =
         TransferReport.ofSync(session, TransferReport.Direction.UPLOAD, settings.dryRun())) {
       var _ =
           new FolderUpload(session, new Uploads(session, false), report, settings)
-              .run(first, target.bucket(), target.path());
+              .run(
+                  first,
+                  target.bucket(),
+                  target.path(),
+                  file -> drives.see(Objects.requireNonNullElse(file.path().getParent(), source)));
       if (mayDelete(report.failures())) {
         try (Parallel parallel = new Parallel(session.stop())) {
           compareStored(
               tree(source, links),
               target,
               _ -> {},
-              extra -> parallel.start(0, () -> remove(target, extra, report)));
+              extra -> {
+                String path = extra.key().value().substring(target.path().length());
+                Optional<String> drive =
+                    drives.missingDrive(PathNames.parse(source, FileRoles.folder(path)));
+                drive.ifPresent(missingDrives::add);
+                if (drive.isEmpty() || allowMissingDrive) {
+                  parallel.start(0, () -> remove(target, extra, report));
+                }
+              });
           parallel.finish();
         }
       }
       report.summarise();
+    } finally {
+      if (!settings.dryRun()) {
+        drives.save(allowMissingDrive ? missingDrives : Set.of());
+      }
+    }
+    if (!allowMissingDrive) {
+      for (String drive : missingDrives) {
+        session.report(
+            ErrorCode.PRECONDITION_FAILED,
+            drive
+                + ": no drive is mounted here any more, so its stored files were not deleted: reconnect the drive, or add --allow-missing-drive to delete them");
+      }
     }
   }
 

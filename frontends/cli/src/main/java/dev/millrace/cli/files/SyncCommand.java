@@ -28,6 +28,9 @@ public final class SyncCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .flag("Delete files from the target that don't exist in the source", "--delete")
+        .flag(
+            "With --delete, also delete the stored files of a drive that is no longer mounted",
+            "--allow-missing-drive")
         .flag("Show what would happen without changing anything", "-n", "--dry-run")
         .flag(
             "Compare each local file with the stored checksum, even if its size and modification time match. To verify the stored data itself, use 'millrace scrub'",
@@ -105,7 +108,8 @@ public final class SyncCommand implements Command {
       } else if (arguments.flag("--check")) {
         new Sync(session, settings, false).check(local, links, stored);
       } else {
-        new Sync(session, settings, delete).up(local, links, stored);
+        new Sync(session, settings, delete)
+            .up(local, links, stored, arguments.flag("--allow-missing-drive"));
       }
     } else if (watch) {
       throw new UsageException(
@@ -114,7 +118,9 @@ public final class SyncCommand implements Command {
       arguments.refuse(
           List.of("--check"),
           "%s checks a local folder: give an existing local folder first, then mr://BUCKET/FOLDER");
-      arguments.refuse(List.of("--links"), "%s only applies to uploads: remove the option");
+      arguments.refuse(
+          List.of("--links", "--allow-missing-drive"),
+          "%s only applies to uploads: remove the option");
       new Sync(session, settings, delete)
           .down(ObjectName.parse(source).asFolder(), session.outputPath(target));
     }
@@ -128,6 +134,15 @@ public final class SyncCommand implements Command {
     } else if (!arguments.flag("--delete")) {
       arguments.refuse(
           List.of("--max-delete"), "%s applies only with --delete: add it, or remove the option");
+    }
+    if (!arguments.flag("--delete")) {
+      arguments.refuse(
+          List.of("--allow-missing-drive"),
+          "%s applies only with --delete: add it, or remove the option");
+    } else if (arguments.flag("--watch")) {
+      arguments.refuse(
+          List.of("--allow-missing-drive"),
+          "%s can't be used with --watch: use --confirm-missing when the watcher reports missing files");
     }
     if (arguments.flag("--check")) {
       arguments.refuse(

@@ -379,10 +379,17 @@ final class WatchUploads {
 
     private void conflict(String etag) {
       history.put(path, entry(Stage.STORED, etag, 0));
+      // With --delete, deleting the local file would also delete the replacement.
+      String remedy =
+          options.delete() && current.isPresent()
+              ? "overwrite the local file with 'millrace get'"
+              : "delete the local file";
       String why =
-          "%s: not uploaded again, because its stored copy was %s: delete the local file, or upload it with 'millrace put'"
+          "%s: not uploaded again, because its stored copy was %s: to accept that change, %s; to undo it, upload the local file with 'millrace put'"
               .formatted(
-                  PathNames.shown(file.path()), current.isPresent() ? "replaced" : "removed");
+                  PathNames.shown(file.path()),
+                  current.isPresent() ? "replaced" : "removed",
+                  remedy);
       if (!files.isInConflict(path)) {
         session.remark(why);
       }

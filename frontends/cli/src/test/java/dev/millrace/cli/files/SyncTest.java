@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SyncTest {
   @TempDir Path folder;
@@ -181,6 +183,48 @@ final class SyncTest {
     assertThat(shell.run("sync", "--delete", "missing", "mr://lab/p").status()).isEqualTo(1);
     assertThat(shell.run("sync", "--delete", "dir/a", "mr://lab/p").status()).isEqualTo(1);
     assertThat(shell.keys("lab")).hasSize(3);
+  }
+
+  /// Tests can't mount anything, so this one adds the mount point to the list in the home.
+  @ParameterizedTest
+  @ValueSource(strings = {"dir", "dir/sub"})
+  void theFilesOfAnUnmountedDriveAreDeletedOnlyOnRequest(String mountPoint) throws IOException {
+    shell.run("sync", "dir", "mr://lab");
+    shell.write("home/watch/drives", folder.resolve(mountPoint).toRealPath() + "\n");
+    for (String path : List.of("a", "sub/b.log", "sub/c", "sub")) {
+      Files.delete(folder.resolve("dir/" + path));
+    }
+
+    Outcome refused = shell.run("sync", "--delete", "dir", "mr://lab");
+    assertThat(refused.status()).isOne();
+    assertThat(refused.err()).containsOnlyOnce("reconnect the drive");
+    assertThat(shell.keys("lab")).contains("sub/b.log", "sub/c");
+    assertThat(shell.keys("lab").contains("a")).isEqualTo(mountPoint.equals("dir"));
+
+    shell.run("sync", "--delete", "--allow-missing-drive", "--dry-run", "dir", "mr://lab");
+    assertThat(shell.run("sync", "--delete", "dir", "mr://lab").status()).isOne();
+    assertThat(shell.run("sync", "--delete", "--allow-missing-drive", "dir", "mr://lab").status())
+        .isZero();
+    assertThat(shell.keys("lab")).isEmpty();
+    assertThat(folder.resolve("home/watch/drives")).isEmptyFile();
+  }
+
+  /// `/dev/shm` is a file system of its own.
+  @Test
+  void aDriveIsRememberedAndCanStillBeEmptiedWhileItIsMounted() throws IOException {
+    Path drive = Files.createTempDirectory(Path.of("/dev/shm"), "sync");
+    try {
+      Files.writeString(drive.resolve("a"), "1");
+      shell.run("sync", drive.toString(), "mr://lab");
+      assertThat(Files.readAllLines(folder.resolve("home/watch/drives")))
+          .containsExactly(Path.of("/dev/shm").toRealPath().toString());
+      Files.delete(drive.resolve("a"));
+      assertThat(shell.run("sync", "--delete", drive.toString(), "mr://lab").status()).isZero();
+      assertThat(shell.keys("lab")).isEmpty();
+    } finally {
+      Files.deleteIfExists(drive.resolve("a"));
+      Files.delete(drive);
+    }
   }
 
   @Test

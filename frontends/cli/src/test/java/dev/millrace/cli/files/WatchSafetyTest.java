@@ -253,6 +253,41 @@ final class WatchSafetyTest {
   }
 
   @Test
+  void withDeleteTheAdviceAboutACorrectionKeepsIt() throws IOException {
+    watch.delete = true;
+    watch.write("a", "wrong");
+    watch.steps(3);
+    watch.shell.store("lab", "in/a", "right");
+    watch.restart();
+    watch.steps(4);
+    assertThat(watch.err()).contains("'millrace get'").doesNotContain("delete the local file");
+
+    assertThat(watch.shell.run("get", "lab/in/a", "-o", "dir/a").status()).isZero();
+    watch.steps(4);
+    assertThat(watch.stored("a")).isEqualTo("right");
+    assertThat(watch.problems()).isEmpty();
+  }
+
+  @Test
+  void theCheckFailsOnAnObsoleteJournalButNotOnThatOfACrashedRun() throws IOException {
+    String[] check = {"sync", "--check", "dir", "mr://lab/in"};
+    for (String name : List.of("r.db", "r.db-shm", "r.db-wal", "gone.db-wal")) {
+      watch.write(name, name);
+    }
+    watch.shell.run("sync", "dir", "mr://lab/in");
+    watch.remove("r.db-shm", "r.db-wal", "gone.db-wal");
+    assertThat(watch.shell.run(check).status()).isZero();
+
+    watch.write("r.db", "all rows");
+    watch.shell.run("sync", "dir", "mr://lab/in");
+    Shell.Outcome outcome = watch.shell.run(check);
+    assertThat(outcome.status()).isOne();
+    assertThat(outcome.err()).hasLineCount(1).contains("mr://lab/in/r.db-wal", "millrace rm");
+    watch.shell.run("rm", "mr://lab/in/r.db-wal");
+    assertThat(watch.shell.run(check).status()).isZero();
+  }
+
+  @Test
   void aCorrectionIsRecognizedWithoutAHistory() throws IOException {
     watch.write("a", "1");
     watch.shell.run("sync", "dir", "mr://lab/in");
