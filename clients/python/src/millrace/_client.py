@@ -362,7 +362,7 @@ class Client:
         """
         program = _given(environmentArchive=environment and _programs.environment(self._http, environment))
         limits = _limits(memory, seconds, cores, scratch, processes, max_output)
-        options = {"limits": limits, **_set(overwrite=no_clobber and "never")}
+        options: dict[str, Any] = {"limits": limits, **_set(overwrite=no_clobber and "never")}
         settings: dict[str, Any] = {"program": program, "options": options}
         if output is not None:
             place = Name.parse(output).child("")

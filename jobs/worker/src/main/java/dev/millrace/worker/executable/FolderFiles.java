@@ -8,7 +8,6 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.program.RunNotes;
 import dev.millrace.sandbox.CommandWrapper;
-import dev.millrace.sandbox.PythonSite;
 import dev.millrace.worker.executable.TarReader.Entry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
