@@ -38,7 +38,7 @@ final class FolderFiles implements ProgramRun.Sink {
 
   /// The command gets the folder's real path: `/out` in a sandbox is a link, which it can't
   /// replace. Times, owners and what else has no place in a key is left out, so that the archive is
-  /// small. `MILLRACE_LOG_PIPE` is for [PythonSite].
+  /// small. `MILLRACE_LOG_PIPE` is for `PythonSite`.
   ///
   /// Files next to the folder, such as `../results`, are reported as discarded. Their folder is
   /// also `TMPDIR`, so a file doesn't count if it has a typical temporary name, or if the command
