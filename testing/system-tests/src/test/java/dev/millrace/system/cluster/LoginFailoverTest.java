@@ -38,7 +38,7 @@ final class LoginFailoverTest {
           0,
           """
           echo 'correct horse' | $MILLRACE users add anna --password-stdin
-          $MILLRACE users token anna --label instrument --only anna/in/ --rights list,read,write |
+          $MILLRACE users token anna --label instrument --only anna/in/ --rights read,write |
             MILLRACE_HOME=pc $MILLRACE login %s --token-stdin --fingerprint %s
           """
               .formatted(named.url(), named.fingerprint()));
