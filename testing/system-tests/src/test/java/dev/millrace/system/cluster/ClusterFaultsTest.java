@@ -105,7 +105,8 @@ final class ClusterFaultsTest {
     cluster.ok("put", file.toString(), "lab/planned");
 
     assertThat(cluster.ok("get", "lab/planned", "-o", copy.toString(), "--stats"))
-        .contains(" from node ", "hedges: ");
+        .containsPattern(" from (\\S+'s )?node ")
+        .contains("hedges: ");
     assertThat(Files.mismatch(copy, file)).isEqualTo(-1);
   }
 
