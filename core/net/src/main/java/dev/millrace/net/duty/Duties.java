@@ -165,7 +165,10 @@ public final class Duties {
   private void runAlone(Duty duty, String subject, Runnable step, BooleanSupplier closed) {
     if (states.claim(duty, subject)) {
       try {
-        run(duty, subject, step, closed);
+        // Closing interrupts the subject's previous step, and so frees the claim for this one.
+        if (!closed.getAsBoolean()) {
+          run(duty, subject, step, closed);
+        }
       } finally {
         states.release(duty, subject);
       }
