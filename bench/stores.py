@@ -63,8 +63,6 @@ class Store:
     """One or three nodes with a bucket, until `cluster` is closed. All requests go to the first node."""
 
     name = ""
-    # Seconds of load before a row is measured, unless the command line says more for Millrace.
-    warm_up = 1
 
     def __init__(self, cluster: Cluster, nodes: int, programs: pathlib.Path, lines: Lines | None = None) -> None:
         self.cluster = cluster
