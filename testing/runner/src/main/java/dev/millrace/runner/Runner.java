@@ -130,8 +130,9 @@ final class Runner {
 
   private void run(List<TestClass> classes, Forks forks) throws Exception {
     // Many tests wait, so there is one slot more than processors.
-    int slots = Math.min(Runtime.getRuntime().availableProcessors() + 1, MAX_SLOTS);
-    var schedule = new Schedule(classes, Integer.getInteger("check.jobs", slots));
+    int cores = Runtime.getRuntime().availableProcessors();
+    int slots = Math.min(cores + 1, MAX_SLOTS);
+    var schedule = new Schedule(classes, Integer.getInteger("check.jobs", slots), cores);
     var running = new ExecutorCompletionService<Result>(Thread::startVirtualThread);
     for (int count = 1; count <= classes.size(); count++) {
       for (TestClass test : schedule.start()) {

@@ -7,17 +7,21 @@ import java.util.List;
 
 /// Decides which class starts next. Not thread-safe.
 ///
-/// A class takes one slot, and one that starts a cluster takes two. Two clusters never run at once,
-/// because they would starve each other into elections. Together they are the longest path through
-/// a run, so they go first.
+/// A class takes one slot, or two if it starts a cluster. Clusters that share too few cores starve
+/// each other into elections, so only one runs for every four cores. Cluster classes make up the
+/// longest path through a run, so they start first.
 final class Schedule {
+  private static final int CORES_PER_CLUSTER = 4;
+
   private final List<TestClass> waiting;
   private final int slots;
+  private final int maxClusters;
   private final List<TestClass> running = new ArrayList<>();
 
-  Schedule(List<TestClass> classes, int slots) {
+  Schedule(List<TestClass> classes, int slots, int cores) {
     this.waiting = new ArrayList<>(classes);
     this.slots = slots;
+    this.maxClusters = Math.max(1, cores / CORES_PER_CLUSTER);
     waiting.sort(Comparator.comparing(test -> !test.startsCluster()));
   }
 
@@ -26,7 +30,7 @@ final class Schedule {
     List<TestClass> started = new ArrayList<>();
     for (Iterator<TestClass> all = waiting.iterator(); all.hasNext() && used() < slots; ) {
       TestClass test = all.next();
-      if (!test.startsCluster() || running.stream().noneMatch(TestClass::startsCluster)) {
+      if (!test.startsCluster() || clusters() < maxClusters) {
         all.remove();
         running.add(test);
         started.add(test);
@@ -37,6 +41,10 @@ final class Schedule {
 
   void ended(String className) {
     running.removeIf(test -> test.name().equals(className));
+  }
+
+  private long clusters() {
+    return running.stream().filter(TestClass::startsCluster).count();
   }
 
   private int used() {

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which classes run, and in which order.
 final class SelectionTest {
@@ -110,22 +110,23 @@ final class SelectionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3, 8})
-  void everyClassRunsOnceAndNeverTwoClusters(int slots) {
+  @CsvSource({"1, 16, 1", "3, 2, 1", "8, 7, 1", "8, 8, 2", "8, 16, 4"})
+  void everyClassRunsOnceWithOneClusterForFourCores(int slots, int cores, int clusters) {
     var random = new SplittableRandom(Long.getLong("millrace.seed", 1));
     List<TestClass> all =
         TestClass.group(
             IntStream.range(0, 200)
                 .mapToObj(i -> test("A" + i, "", random.nextInt(4) == 0 ? "cluster" : "slow"))
                 .toList());
-    var schedule = new Schedule(all, slots);
+    var schedule = new Schedule(all, slots, cores);
     List<TestClass> running = new ArrayList<>(schedule.start());
+    assertThat(running).filteredOn(TestClass::startsCluster).hasSize(clusters);
     List<TestClass> ended = new ArrayList<>();
     while (!running.isEmpty()) {
       assertThat(running)
           .hasSizeLessThanOrEqualTo(slots)
           .filteredOn(TestClass::startsCluster)
-          .hasSizeLessThan(2);
+          .hasSizeLessThanOrEqualTo(clusters);
       ended.add(running.remove(random.nextInt(running.size())));
       schedule.ended(ended.getLast().name());
       running.addAll(schedule.start());
