@@ -18,7 +18,6 @@ import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
 import dev.millrace.model.task.TaskAttempt.Outcome;
 import dev.millrace.system.cluster.Probe.Phase;
-import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.LoopDisk;
 import dev.millrace.testkit.Await;
@@ -57,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("full")
-@Tag("data")
 @Tag("needs:loop")
 @Tag("needs:root")
 @Tag("needs:sandbox")
@@ -65,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("optimized")
 final class ClusterJobsTest {
-  private static final String INPUT = "mr://lab/silesia/nci";
+  private static final String INPUT = "mr://lab/texts/large";
   private static final int NODES = 5;
   private static final List<Phase> PHASES = List.of(Phase.WRITTEN, Phase.REDUCING, Phase.READING);
   private static final Duration STOPPED =
@@ -91,8 +89,8 @@ final class ClusterJobsTest {
   @BeforeAll
   void start(@TempDir Path work) throws Exception {
     cli = Cli.of(work.resolve("home"), work);
-    Corpus.unpack(work.resolve("corpus"), "silesia");
-    input = work.resolve("corpus/silesia/nci");
+    input = GeneratedText.write(work.resolve("texts/large"), 33_553_445);
+    GeneratedText.write(work.resolve("texts/small"), 10_192_446);
     Probe.install("probe", IntStream.rangeClosed(1, NODES).mapToObj(this::home).toList());
     Probe.install("rare", List.of(home(2), home(4)));
     local =
@@ -102,7 +100,7 @@ final class ClusterJobsTest {
             List.of("local", "5", "--machines", "5", "--masters", "3", "--set", "compute.slots=2"));
     cluster = Cluster.ofLocal(local, cli);
     cluster.ok("mb", "lab");
-    cluster.ok("put", "corpus/silesia/nci", "corpus/silesia/dickens", "lab/silesia/");
+    cluster.ok("put", "texts/large", "texts/small", "lab/texts/");
   }
 
   @BeforeEach
@@ -126,7 +124,7 @@ final class ClusterJobsTest {
   void answersEqualThoseOfTheStandardTools() throws Exception {
     shell(
         """
-        set -e; export LC_ALL=C; file=corpus/silesia/dickens; stored=mr://lab/silesia/dickens
+        set -e; export LC_ALL=C; file=texts/small; stored=mr://lab/texts/small
         cmp <($MILLRACE run count -w $stored) <(echo "$(wc -w <$file) $stored")
         cmp <($MILLRACE run sort $stored) <(sort $file)
         cmp <($MILLRACE run --exec 'grep -c the' --reduce 'awk "{s += \\$1} END {print s}"' $stored) \\
@@ -190,7 +188,7 @@ final class ClusterJobsTest {
         "--reduce",
         "sleep 3.21; uniq -c",
         "--by-key",
-        "mr://lab/silesia/dickens",
+        "mr://lab/texts/small",
         "-o",
         "mr://lab/words");
     Callable<List<Long>> reducing =
@@ -207,7 +205,7 @@ final class ClusterJobsTest {
     kill(Await.until("a reducer", reducing, pids -> !pids.isEmpty()).getLast());
     cluster.ok("job", job, "--wait");
     shell(
-        "export LC_ALL=C; cmp <($MILLRACE cat lab/words) <(<corpus/silesia/dickens %s | sort | uniq -c)"
+        "export LC_ALL=C; cmp <($MILLRACE cat lab/words) <(<texts/small %s | sort | uniq -c)"
             .formatted(map));
   }
 
@@ -363,7 +361,7 @@ final class ClusterJobsTest {
     shell(
         "for _ in $(seq "
             + Integer.getInteger("millrace.cluster.texts", 4)
-            + "); do cat corpus/silesia/dickens; done >text");
+            + "); do cat texts/small; done >text");
     cluster.ok("put", "text", "lab/text");
     cluster.ok(
         "run", "--detach", "compress", "--level", "3", "mr://lab/text", "-o", "mr://lab/zst");

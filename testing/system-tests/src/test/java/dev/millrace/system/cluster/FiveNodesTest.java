@@ -7,7 +7,6 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.NodeStatus;
-import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.Await;
 import java.io.IOException;
@@ -27,14 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `millrace local 5` keeps real files while nodes and disks fail, come and go.
 ///
-/// `-Dmillrace.cluster.files=FOLDER` stores that folder instead of the corpus' logs.
+/// `-Dmillrace.cluster.files=FOLDER` stores that folder instead of generated files.
 /// `-Dmillrace.cluster.storage-kills=N` kills a storage node under load N more times.
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @Tag("full")
-@Tag("data")
-@Tag("needs:zip")
-@Tag("needs:xz")
-@Tag("needs:bzip2")
 @Tag("cluster")
 final class FiveNodesTest {
   private static final List<String> LOCAL =
@@ -46,10 +41,16 @@ final class FiveNodesTest {
   private Path files;
 
   @BeforeEach
-  void unpack() throws IOException {
+  void generate() throws IOException {
     cli = Cli.of(work.resolve("home"), work);
-    Corpus.unpack(work.resolve("corpus"), "logs/elastic-logs.tar.xz");
-    files = work.resolve(System.getProperty("millrace.cluster.files", "corpus"));
+    Files.createFile(Files.createDirectory(work.resolve("texts")).resolve("empty"));
+    // The sizes grow from 100 bytes, which the catalog stores inline, to 2 MB. They add up to 14
+    // MB.
+    for (int i = 0; i < 64; i++) {
+      GeneratedText.write(
+          work.resolve("texts/" + i % 3 + "/" + i), (int) (100 * Math.pow(1.17, i)));
+    }
+    files = work.resolve(System.getProperty("millrace.cluster.files", "texts"));
   }
 
   @Test
