@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /// Real texts, logs, tables and binaries from other people, with known figures about them.
 ///
 /// The folders `corpus` and `vitals` must be in the folder of the property `millrace.data`, which
-/// `./check --data FOLDER` sets. A test that uses them has the tag `data`.
+/// `./check --data FOLDER` sets. A test that uses them has the tag `data`. `testing/data/files.txt`
+/// lists their sources.
 public final class Corpus {
   static final String PROPERTY = "millrace.data";
 
@@ -20,7 +21,7 @@ public final class Corpus {
 
   private Corpus() {}
 
-  /// The figures of a file in SOURCES.md.
+  /// What `wc` prints for a file.
   record Known(String file, long lines, long words, long bytes) {}
 
   /// -1 stands for an unknown figure.
@@ -87,11 +88,6 @@ public final class Corpus {
         Stream.of("100.hea", "100.dat", "208.hea", "208.dat")
             .map(folder("vitals").resolve("mitdb")::resolve);
     return Stream.concat(vitals("bidmc", "_Numerics.csv").stream(), records).toList();
-  }
-
-  /// The page with the figures about the files of a folder.
-  static String sources(String name) throws IOException {
-    return Files.readString(folder(name).resolve("SOURCES.md"));
   }
 
   private static List<Path> filesOf(Path folder) throws IOException {

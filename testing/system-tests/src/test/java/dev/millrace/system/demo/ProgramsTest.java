@@ -2,13 +2,12 @@ package dev.millrace.system.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.system.process.Digests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -107,7 +106,7 @@ final class ProgramsTest extends AbstractLabTest {
 
   @Test
   void theRequestsOfAWebServer() throws Exception {
-    store("logs/elastic-logs.tar.xz", "logs/elastic/apache_access.log", "log");
+    store("logs", "logs/elastic/apache_access.log", "log");
 
     assertThat(
             Lab.counts(
@@ -146,7 +145,7 @@ final class ProgramsTest extends AbstractLabTest {
 
   @Test
   void theBlocksOfADistributedFileSystem() throws Exception {
-    store("logs/loghub-logs.tar.xz", "logs/loghub/HDFS_2k.log", "hdfs");
+    store("logs", "logs/loghub/HDFS_2k.log", "hdfs");
 
     assertThat(lab.instructions("grep -c ' WARN ' mr://lab/hdfs")).isEqualTo("80\n");
     assertThat(lab.instructions("grep -o 'blk_-\\?[0-9]\\+' mr://lab/hdfs", "sort -u", "count -l"))
@@ -236,11 +235,8 @@ final class ProgramsTest extends AbstractLabTest {
     Corpus.unpack(files, "silesia");
     lab.store("", List.of(files.resolve("silesia")));
     StringBuilder known = new StringBuilder();
-    Matcher rows =
-        Pattern.compile("\\| (\\w+) \\|.*\\| ([0-9a-f]{64}) \\|").matcher(Corpus.sources("corpus"));
-    while (rows.find()) {
-      known.append(rows.group(2)).append("  mr://lab/silesia/").append(rows.group(1)).append('\n');
-    }
+    Digests.ofTree(files)
+        .forEach((name, digest) -> known.append(digest + "  mr://lab/" + name + "\n"));
 
     assertThat(known.toString().lines()).hasSize(7);
     assertThat(lab.instructions("checksum sha256 mr://lab/").lines())
