@@ -99,37 +99,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [slow, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    # The tests need root, mounts, namespaces and the packages of Debian 12.
-    container:
-      image: debian:12
-      options: --privileged --init
-    steps:
-      - name: Install git and Maven
-        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates curl bzip2 git maven
-      - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0 # A test builds the last release from the history.
-          persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          check-latest: true
-          cache: maven
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-      - name: Run the checks
-        run: |
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          ./check --install --strict ${{ matrix.part == 'slow' && '--lint --slow --no-quick' || format('--slice {0}', matrix.part) }}
-      - if: failure()
-        uses: actions/upload-artifact@v7
-        with:
-          name: test-reports-${{ matrix.part }}
-          path: |
-            target/check
-            testing/system-tests/target/cluster-logs
+    uses: ./.github/workflows/check.yml
+    with:
+      part: ${{ matrix.part }}
+      options: ${{ matrix.part == 'slow' && '--lint --slow --no-quick' || format('--slice {0}', matrix.part) }}

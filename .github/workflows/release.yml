@@ -8,7 +8,15 @@ permissions:
   contents: read
 
 jobs:
+  release-tier:
+    uses: ./.github/workflows/check.yml
+    with:
+      part: release
+      options: --release
+      minutes: 240
+
   packages:
+    needs: release-tier
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
@@ -36,6 +44,7 @@ jobs:
           if-no-files-found: error
 
   wheel:
+    needs: release-tier
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     steps:
