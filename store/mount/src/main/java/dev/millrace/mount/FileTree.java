@@ -90,11 +90,6 @@ public interface FileTree {
     return 0;
   }
 
-  /// The room for files at one path, in a tree whose folders have limits of their own.
-  default long freeBytesAt(String path) {
-    return freeBytes();
-  }
-
   /// One `open` of a file.
   interface Handle extends AutoCloseable {
     /// Fills `target`, unless the file ends before.

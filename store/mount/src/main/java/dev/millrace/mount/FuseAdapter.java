@@ -3,8 +3,6 @@ package dev.millrace.mount;
 import static dev.millrace.mount.Errno.EBADF;
 import static dev.millrace.mount.Errno.EINVAL;
 import static dev.millrace.mount.Errno.EIO;
-import static dev.millrace.mount.Errno.ENOSPC;
-import static dev.millrace.mount.Errno.ENOTSUP;
 import static dev.millrace.mount.Errno.EPERM;
 import static dev.millrace.mount.Errno.ESTALE;
 
@@ -50,16 +48,12 @@ final class FuseAdapter implements FuseOperations {
   /// The flag of `renameat2` that the kernel has checked already.
   private static final int RENAME_NOREPLACE = 1;
 
-  private static final int FALLOC_FL_KEEP_SIZE = 0x01;
-  private static final int FALLOC_FL_PUNCH_HOLE = 0x02;
-  private static final int FALLOC_FL_ZERO_RANGE = 0x10;
-
   private static final int UNCHANGED = -1;
   private static final int STATFS_BLOCK_BYTES = 4096;
 
   private final FileTree tree;
   private final boolean writable;
-  private final Inodes inodes;
+  private final InodeNumbers inodes;
   private final org.cryptomator.jfuse.api.Errno numbers;
   private final Consumer<MillraceException> failures;
   private final Owner owner;
@@ -75,7 +69,7 @@ final class FuseAdapter implements FuseOperations {
     this.tree = tree;
     this.writable = writable;
     this.owner = owner;
-    this.inodes = tree instanceof Inodes own ? own : new InodeNumbers(tree);
+    this.inodes = new InodeNumbers(tree);
     this.numbers = numbers;
     this.failures = failures;
   }
@@ -276,35 +270,8 @@ final class FuseAdapter implements FuseOperations {
         : run(path, () -> handle(file).resize(sizeBytes));
   }
 
-  /// Checks the room for the spool, and reserves none. The kernel lets no write run meanwhile.
   int fallocate(String path, int mode, long offset, long length, long handle) {
-    return run(
-        path,
-        () -> {
-          Handle file = handle(handle);
-          long sizeBytes = file.stat().sizeBytes();
-          long end = offset + length;
-          int action = mode & ~FALLOC_FL_KEEP_SIZE;
-          if (action != FALLOC_FL_PUNCH_HOLE
-              && end - sizeBytes > tree.freeBytesAt(path.equals(NO_PATH) ? "" : inner(path))) {
-            throw ENOSPC.refusal();
-          }
-          if (action == FALLOC_FL_PUNCH_HOLE || action == FALLOC_FL_ZERO_RANGE) {
-            writeZeros(file, offset, Math.min(end, sizeBytes));
-          } else if (action != 0) {
-            throw ENOTSUP.refusal();
-          }
-          if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > sizeBytes) {
-            file.resize(end);
-          }
-        });
-  }
-
-  private static void writeZeros(Handle file, long from, long end) {
-    ByteBuffer zeros = ByteBuffer.allocate(BlockCache.BLOCK_BYTES);
-    for (long at = from; at < end; at += zeros.capacity()) {
-      file.write(zeros.clear().limit((int) Math.min(zeros.capacity(), end - at)), at);
-    }
+    return run(path, () -> Allocation.apply(handle(handle), mode, offset, length, tree::freeBytes));
   }
 
   @Override
@@ -401,7 +368,7 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          long blocks = tree.freeBytesAt(inner(path)) / STATFS_BLOCK_BYTES;
+          long blocks = tree.freeBytes() / STATFS_BLOCK_BYTES;
           facts.setBsize(STATFS_BLOCK_BYTES);
           facts.setFrsize(STATFS_BLOCK_BYTES);
           facts.setBlocks(blocks);

@@ -35,6 +35,20 @@ final class FuseLibrary {
 
   /// @throws MillraceException UNSUPPORTED
   static FuseBuilder builder() {
+    Path library = usableLibrary();
+    try {
+      FuseBuilder builder = Fuse.builder();
+      builder.setLibraryPath(library.toString());
+      return builder;
+    } catch (UnsupportedOperationException e) {
+      throw missing("this kind of processor is not supported", "use x86-64 or AArch64");
+    }
+  }
+
+  /// Returns the path of libfuse, after checking that this user can mount.
+  ///
+  /// @throws MillraceException UNSUPPORTED
+  static Path usableLibrary() {
     if (!System.getProperty("os.name", "").equals("Linux")) {
       throw missing("this system is not Linux", "use 'millrace sync'");
     }
@@ -50,14 +64,7 @@ final class FuseLibrary {
             .noneMatch(folder -> Files.isExecutable(Path.of(folder, "fusermount3")))) {
       throw missing("fusermount3 is not installed", INSTALL);
     }
-    Path library = library();
-    try {
-      FuseBuilder builder = Fuse.builder();
-      builder.setLibraryPath(library.toString());
-      return builder;
-    } catch (UnsupportedOperationException e) {
-      throw missing("this kind of processor is not supported", "use x86-64 or AArch64");
-    }
+    return library();
   }
 
   private static Path library() {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// A name's *slot* is a hash of the name and of its folder's number. The slot is also its number,
 /// unless the name was renamed or removed. So only changes need memory, and the files in a renamed
 /// folder keep their numbers.
-final class InodeNumbers implements Inodes {
+final class InodeNumbers {
   private static final int MAX_CHANGES = 100_000;
   private static final long ROOT = 1;
 
@@ -26,8 +26,7 @@ final class InodeNumbers implements Inodes {
   }
 
   /// A hard link has the number of its source until one of the two changes.
-  @Override
-  public long of(String path) {
+  long of(String path) {
     long own = own(path);
     Optional<String> source = linkSources.get(own);
     if (source.isPresent() && areAlike(source.get(), path)) {
@@ -45,20 +44,17 @@ final class InodeNumbers implements Inodes {
     }
   }
 
-  @Override
-  public void linked(String from, String to) {
+  void linked(String from, String to) {
     linkSources.put(own(to), linkSources.get(own(from)).orElse(from));
   }
 
-  @Override
-  public void renamed(String from, String to) {
+  void renamed(String from, String to) {
     bySlot.put(slot(to), own(from));
     removed(from);
   }
 
   /// The next file with this name gets another number.
-  @Override
-  public void removed(String path) {
+  void removed(String path) {
     bySlot.put(slot(path), lastFresh.incrementAndGet());
   }
 

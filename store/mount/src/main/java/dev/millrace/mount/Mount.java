@@ -32,11 +32,7 @@ public final class Mount implements AutoCloseable {
     COMMANDS("ro,kernel_cache,attr_timeout=60,entry_timeout=60"),
     /// Like [#COMMANDS], for folders whose files are replaced between two commands. The kernel must
     /// not serve one command the names or contents that it cached for another.
-    COMMANDS_UNCACHED("ro,attr_timeout=0,entry_timeout=0"),
-
-    /// Commands keep their temporary files, with the same rule for the folder above. The kernel
-    /// takes the names of a hard link for two files, so it must keep no attributes.
-    SCRATCH("rw,default_permissions,attr_timeout=0,entry_timeout=60");
+    COMMANDS_UNCACHED("ro,attr_timeout=0,entry_timeout=0");
 
     private final String options;
 
@@ -76,7 +72,7 @@ public final class Mount implements AutoCloseable {
       Consumer<MillraceException> failures) {
     FuseBuilder builder = FuseLibrary.builder();
     point.prepare();
-    boolean writable = use == Use.WRITING || use == Use.SCRATCH;
+    boolean writable = use == Use.WRITING;
     FuseAdapter adapter = new FuseAdapter(tree, writable, owner.get(), builder.errno(), failures);
     Process guard = point.startGuard();
     try {

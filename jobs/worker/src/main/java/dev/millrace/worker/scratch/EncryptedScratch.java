@@ -1,95 +1,152 @@
 package dev.millrace.worker.scratch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
 import dev.millrace.base.Text;
-import dev.millrace.mount.Mount;
+import dev.millrace.mount.BlockCache;
+import dev.millrace.mount.InodeMount;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.mount.Owner;
 import dev.millrace.sandbox.DiskScratch;
 import dev.millrace.sandbox.Folders;
 import dev.millrace.sandbox.RunAs;
-import dev.millrace.worker.view.LazyMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Gives commands scratch folders on a disk, through one FUSE mount. Each run has a key that exists
 /// only in memory, so what a killed process or a power cut leaves can't be read. It changes nothing
 /// on the machine before its first use. Thread-safe. See decision 118.
 public final class EncryptedScratch implements DiskScratch {
+  private static final Logger LOG = LoggerFactory.getLogger(EncryptedScratch.class);
+
   /// The names of all files may take one part in this many of the heap.
-  private static final int HEAP_PARTS = 8;
+  private static final int NAME_PARTS = 6;
+
+  /// The contents of small files may take one part in this many of the heap.
+  private static final int CONTENT_PARTS = 16;
 
   private static final int NAME_BYTES = 16;
+  private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
+
+  /// How long a mount that was refused is not tried again.
+  private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private final ScratchDisk disk;
   private final Clock clock;
-  private final ScratchTrees trees = new ScratchTrees();
-  private final Semaphore heap =
-      new Semaphore(
-          Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_PARTS, 0, Integer.MAX_VALUE));
+  private final BlockCache cache = new BlockCache(CACHE_BYTES);
+  private final ScratchSpace.Heap heap =
+      new ScratchSpace.Heap(partOfHeap(NAME_PARTS), partOfHeap(CONTENT_PARTS));
 
   @GuardedBy("this")
-  private @Nullable LazyMount mount;
+  private @Nullable InodeMount mount;
+
+  @GuardedBy("this")
+  private long nextTryNanos;
 
   public EncryptedScratch(ScratchDisk disk, Clock clock) {
     this.disk = disk;
     this.clock = clock;
+    this.nextTryNanos = clock.nanoTime();
+  }
+
+  private static Semaphore partOfHeap(int parts) {
+    return new Semaphore(
+        Math.clamp(Runtime.getRuntime().maxMemory() / parts, 0, Integer.MAX_VALUE));
   }
 
   @Override
   public Optional<Folder> open(Path mountPoint, long sizeBytes) {
-    if (!mount(mountPoint).ensure()) {
-      return Optional.empty();
-    }
-    SecureRandom random = new SecureRandom();
+    return mount(mountPoint).map(made -> show(made, newTree(sizeBytes, Upload.Source.NONE)));
+  }
+
+  /// Creates an empty tree that isn't visible yet. The caller closes it.
+  ///
+  /// @throws MillraceException IO_ERROR
+  public ScratchTree newTree(long sizeBytes, Upload.Source uploads) {
+    var space = new ScratchSpace(disk, files(), heap, sizeBytes);
+    return new ScratchTree(space, cache, uploads, clock);
+  }
+
+  /// Makes a tree visible as a folder, or returns nothing if FUSE doesn't work. Removing the folder
+  /// closes the tree.
+  public Optional<Folder> show(Path mountPoint, ScratchTree tree) {
+    return mount(mountPoint).map(made -> show(made, tree));
+  }
+
+  private static Folder show(InodeMount mount, ScratchTree tree) {
+    String name = randomName();
+    return new Folder(
+        mount.show(name, tree),
+        tree::failure,
+        () -> {
+          mount.hide(name);
+          tree.close();
+        });
+  }
+
+  private static String randomName() {
     byte[] bytes = new byte[NAME_BYTES];
-    random.nextBytes(bytes);
-    String name = Text.hex(bytes);
-    var tree = new ScratchTree(new ScratchSpace(disk, files(name, random), heap, sizeBytes), clock);
-    trees.add(name, tree);
-    return Optional.of(
-        new Folder(mountPoint.resolve(name), tree::failure, () -> trees.discard(name)));
+    new SecureRandom().nextBytes(bytes);
+    return Text.hex(bytes);
   }
 
   /// The folder above is not created: it may be on a disk that is not mounted.
-  private EncryptedFiles files(String name, SecureRandom random) {
+  private EncryptedFiles files() {
     try {
       if (!Files.isDirectory(Objects.requireNonNull(disk.folder().getParent()))) {
         throw new NoSuchFileException(String.valueOf(disk.folder().getParent()));
       }
-      return new EncryptedFiles(disk.folder().resolve(name), random);
+      return new EncryptedFiles(disk.folder().resolve(randomName()), new SecureRandom());
     } catch (IOException e) {
       throw disk.failed(e);
     }
   }
 
-  private synchronized LazyMount mount(Path point) {
-    if (mount == null) {
-      Supplier<Owner> owner =
-          () ->
-              ProcessUser.isRoot()
-                  ? new Owner(RunAs.OUTSIDE, RunAs.OUTSIDE)
-                  : Owner.ofThisProcess();
-      mount = new LazyMount(trees, new MountPoint(point), Mount.Use.SCRATCH, owner);
+  private synchronized Optional<InodeMount> mount(Path point) {
+    if ((mount == null || !mount.mounted()) && clock.nanoTime() - nextTryNanos >= 0) {
+      unmount();
+      try {
+        mount = InodeMount.start(new MountPoint(point), EncryptedScratch::owner, this::logBug);
+      } catch (MillraceException e) {
+        LOG.warn("event=fuse-unavailable reason=\"{}\"", e.getMessage());
+        nextTryNanos = clock.nanoTime() + RETRY_AFTER.toNanos();
+      }
     }
-    return mount;
+    return Optional.ofNullable(mount);
+  }
+
+  private static Owner owner() {
+    return ProcessUser.isRoot() ? new Owner(RunAs.OUTSIDE, RunAs.OUTSIDE) : Owner.ofThisProcess();
+  }
+
+  private void logBug(Throwable bug) {
+    LOG.error("event=view-failed reason=\"{}\"", bug, bug);
+  }
+
+  @GuardedBy("this")
+  private void unmount() {
+    if (mount != null) {
+      mount.close();
+      mount = null;
+    }
   }
 
   @Override
   public synchronized void clear(Path mountPoint) {
-    if (mount != null) {
-      mount.close();
-    }
+    unmount();
     new MountPoint(mountPoint).removeDeadMount();
     Folders.remove(disk.folder());
   }

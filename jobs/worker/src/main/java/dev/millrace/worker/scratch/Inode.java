@@ -5,33 +5,70 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// A file or a folder in scratch, without its names and its bytes. Its [ScratchTree] guards it.
+/// A file, link or folder of a [ScratchTree], whose lock guards the fields that aren't volatile.
 final class Inode {
-  final long number;
+  final int number;
   final Entry.Kind kind;
   final Map<String, Inode> children;
+
+  /// The bytes of a file. They have their own lock.
+  final FileContent content;
+
+  /// The stored entry that this inode began as.
+  @Nullable TreeEntry origin;
+
+  /// Whether [#children] or [#target] must still be read from [#origin].
+  boolean unloaded;
+
+  /// Whether [#mode] and [#modified] must still be read from [#origin].
+  boolean undescribed;
+
+  /// The folder and the name that the inode got last. The root is its own folder.
+  Inode folder = this;
+
+  String name = "";
 
   /// Where a symbolic link leads.
   String target = "";
 
+  boolean readOnly;
+
+  /// Whether this is a mount point or a folder above one, which can't be removed or renamed.
+  boolean fixed;
+
   int mode;
-  long sizeBytes;
-  Instant modified;
+  volatile Instant modified;
   int links;
   int handles;
 
-  Inode(long number, Entry.Kind kind, int mode, Instant modified) {
+  /// How many times the kernel has been given this inode and hasn't forgotten it.
+  long references;
+
+  Inode(int number, Entry.Kind kind, int mode, Instant modified, FileContent content) {
     this.number = number;
     this.kind = kind;
     this.children = kind == Entry.Kind.FOLDER ? new TreeMap<>() : Map.of();
     this.mode = mode;
     this.modified = modified;
+    this.content = content;
   }
 
   Entry entry() {
-    long size =
-        kind == Entry.Kind.LINK ? target.getBytes(StandardCharsets.UTF_8).length : sizeBytes;
-    return new Entry(kind, size, modified, mode, Math.max(1, links));
+    long sizeBytes =
+        kind == Entry.Kind.LINK && !unloaded
+            ? target.getBytes(StandardCharsets.UTF_8).length
+            : content.sizeBytes();
+    return new Entry(kind, sizeBytes, modified, mode, links);
+  }
+
+  /// One of the inode's absolute paths. It may be out of date if the file had hard links.
+  String path() {
+    StringBuilder path = new StringBuilder();
+    for (Inode at = this; at.folder != at; at = at.folder) {
+      path.insert(0, at.name).insert(0, '/');
+    }
+    return path.toString();
   }
 }

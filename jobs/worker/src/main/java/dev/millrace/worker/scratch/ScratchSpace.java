@@ -2,6 +2,7 @@ package dev.millrace.worker.scratch;
 
 import static dev.millrace.base.EncryptedBlocks.BLOCK_BYTES;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.mount.Errno;
@@ -9,20 +10,39 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /// Keeps the scratch of one run within its limits: its size, the free space of the disk, and the
-/// worker's heap. Not thread-safe.
+/// worker's heap. Thread-safe.
 final class ScratchSpace implements AutoCloseable {
+  /// The bytes of the heap that all runs of a worker share.
+  ///
+  /// @param names for the names of files. A run that needs more fails
+  /// @param contents for the bytes of small files. Files that don't fit are written to the disk
+  record Heap(Semaphore names, Semaphore contents) {}
+
   private final ScratchDisk disk;
+  private final Heap heap;
+
+  @GuardedBy("this")
   private final EncryptedFiles files;
-  private final Semaphore heap;
+
+  @GuardedBy("this")
   private long freeBlocks;
-  private int heapBytes;
+
+  @GuardedBy("this")
+  private int nameBytes;
+
+  @GuardedBy("this")
+  private int contentBytes;
+
+  @GuardedBy("this")
   private boolean closed;
+
+  @GuardedBy("this")
   private Optional<MillraceException> failure = Optional.empty();
 
-  /// @param heap the bytes that all runs of the worker share for the names of their files
-  ScratchSpace(ScratchDisk disk, EncryptedFiles files, Semaphore heap, long sizeBytes) {
+  ScratchSpace(ScratchDisk disk, EncryptedFiles files, Heap heap, long sizeBytes) {
     this.disk = disk;
     this.files = files;
     this.heap = heap;
@@ -33,91 +53,116 @@ final class ScratchSpace implements AutoCloseable {
     return Math.ceilDiv(bytes, BLOCK_BYTES);
   }
 
-  long freeBytes() {
+  synchronized long freeBytes() {
     return Math.min(freeBlocks * BLOCK_BYTES, disk.freeBytes());
   }
 
-  void takeHeap(int bytes) {
+  synchronized void takeHeap(int bytes) {
     requireOpen();
-    if (!heap.tryAcquire(bytes)) {
+    if (!heap.names().tryAcquire(bytes)) {
       throw fail(
           Errno.ENOSPC,
           new MillraceException(
               ErrorCode.LIMIT_HIT,
-              "scratch on disk: the commands of this worker have too many files in /tmp: write fewer, or give the node a larger heap"));
+              "scratch on disk: the commands of this worker have too many files in /tmp and their other folders: write fewer, or give the node a larger heap"));
     }
-    heapBytes += bytes;
+    nameBytes += bytes;
   }
 
-  void releaseHeap(int bytes) {
+  synchronized void releaseHeap(int bytes) {
     requireOpen();
-    heapBytes -= bytes;
-    heap.release(bytes);
+    nameBytes -= bytes;
+    heap.names().release(bytes);
   }
 
-  /// Fills `target`, unless the file ends before.
-  void read(Inode file, ByteBuffer target, long offset) {
-    target.limit(target.position() + Math.clamp(file.sizeBytes - offset, 0, target.remaining()));
-    onDisk(() -> files.read(file.number, target, offset));
+  synchronized boolean tryTakeMemory(int bytes) {
+    requireOpen();
+    boolean taken = heap.contents().tryAcquire(bytes);
+    contentBytes += taken ? bytes : 0;
+    return taken;
   }
 
-  void write(Inode file, ByteBuffer source, long offset) {
-    if (disk.freeBytes() < source.remaining()) {
-      throw fail(Errno.ENOSPC, disk.full());
-    }
-    resize(file, Math.max(file.sizeBytes, offset + source.remaining()));
-    onDisk(() -> files.write(file.number, source, offset));
+  synchronized void releaseMemory(int bytes) {
+    requireOpen();
+    contentBytes -= bytes;
+    heap.contents().release(bytes);
   }
 
-  /// A hole counts in full, so that a write to a mapped file, which can't report a failure, fits.
-  void resize(Inode file, long sizeBytes) {
-    long more = blocks(sizeBytes) - blocks(file.sizeBytes);
+  /// Counts the change in a file's size, or fails with ENOSPC. A hole counts in full, so that a
+  /// write to a mapped file, which can't report a failure, always fits.
+  synchronized void account(long oldBytes, long newBytes) {
+    long more = blocks(newBytes) - blocks(oldBytes);
     if (more > freeBlocks) {
       throw Errno.ENOSPC.refusal();
     }
-    if (sizeBytes < file.sizeBytes) {
-      onDisk(() -> files.truncate(file.number, sizeBytes));
-    }
     freeBlocks -= more;
-    file.sizeBytes = sizeBytes;
+  }
+
+  /// Fills `target` from a file on the disk.
+  synchronized void read(int file, ByteBuffer target, long offset) {
+    onDisk(encrypted -> encrypted.read(file, target, offset));
+  }
+
+  synchronized void write(int file, ByteBuffer source, long offset) {
+    requireOpen();
+    if (disk.freeBytes() < source.remaining()) {
+      throw fail(Errno.ENOSPC, disk.full());
+    }
+    onDisk(encrypted -> encrypted.write(file, source, offset));
+  }
+
+  synchronized void truncate(int file, long sizeBytes) {
+    onDisk(encrypted -> encrypted.truncate(file, sizeBytes));
   }
 
   private interface DiskCall {
-    void run() throws IOException;
+    void run(EncryptedFiles encrypted) throws IOException;
   }
 
+  @GuardedBy("this")
   private void onDisk(DiskCall call) {
     requireOpen();
     try {
-      call.run();
+      call.run(files);
     } catch (IOException e) {
       throw fail(Errno.EIO, disk.failed(e));
     }
   }
 
+  /// Runs a call that may use the store. Its failure is remembered, and the program gets EIO.
+  <T> T withStore(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (MillraceException e) {
+      throw fail(Errno.EIO, e);
+    }
+  }
+
   /// The kernel sends the last calls for a file after its process has ended.
+  @GuardedBy("this")
   private void requireOpen() {
     if (closed) {
       throw Errno.ESTALE.refusal();
     }
   }
 
-  private Errno.Refusal fail(Errno number, MillraceException why) {
+  private synchronized Errno.Refusal fail(Errno number, MillraceException why) {
     failure = failure.or(() -> Optional.of(why));
     return number.refusal();
   }
 
   /// The first failure that the worker caused. The command only got an error number, and may have
   /// ignored it.
-  Optional<MillraceException> failure() {
+  synchronized Optional<MillraceException> failure() {
     return failure;
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (!closed) {
       closed = true;
-      heap.release(heapBytes);
+      heap.names().release(nameBytes);
+      heap.contents().release(contentBytes);
       files.close();
     }
   }

@@ -1,273 +1,536 @@
 package dev.millrace.worker.scratch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.Entry;
 import dev.millrace.mount.Errno;
 import dev.millrace.mount.FileTree;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import dev.millrace.mount.InodeTree;
+import dev.millrace.program.StoredFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The scratch folder of one run. Names and attributes are in memory, and only the bytes of files
-/// are on the disk. The first name of each path is that of the folder itself. Thread-safe.
-final class ScratchTree implements FileTree, AutoCloseable {
+/// The writable folders of one run. Names and attributes are in memory. Stored files and folders
+/// can be attached before the run starts; a stored folder is listed when it is first used.
+///
+/// Thread-safe. The tree's lock is never held while a [FileContent] is read or changed, so a slow
+/// transfer delays only the programs that use that file.
+public final class ScratchTree implements InodeTree, AutoCloseable {
   /// The heap for an inode and an entry in a folder, without their texts.
-  private static final int ENTRY_BYTES = 256;
+  private static final int ENTRY_BYTES = 384;
 
   private static final int HANDLE_BYTES = 128;
-  private static final int NAME_BYTES = 255;
-  private static final int ALL_RIGHTS = 0777;
+  private static final int ALL_PERMISSIONS = 0777;
 
-  /// What the bytes of a name that is not UTF-8 arrive as. Two such names could not be told apart.
-  private static final char REPLACEMENT = 0xFFFD;
+  /// The mode of `/tmp`. Ruby, for one, refuses a folder that all can write without the sticky bit.
+  private static final int TEMPORARY_MODE = 01777;
 
-  /// The names that libfuse gives to open files that were removed.
-  private static final Pattern HIDDEN = Pattern.compile("\\.fuse_hidden[0-9a-f]{16}");
+  private static final int FOLDER_MODE = 0755;
+  private static final int OWNER_SHIFT = 6;
 
   private final ScratchSpace space;
+  private final BlockCache cache;
+  private final Upload.Source uploads;
   private final Clock clock;
-  private final Inode root;
-  private long lastNumber = ScratchTrees.ROOT_NUMBER;
 
-  ScratchTree(ScratchSpace space, Clock clock) {
+  @GuardedBy("this")
+  private final Map<Integer, Inode> inodes = new HashMap<>();
+
+  @GuardedBy("this")
+  private int lastNumber;
+
+  ScratchTree(ScratchSpace space, BlockCache cache, Upload.Source uploads, Clock clock) {
     this.space = space;
+    this.cache = cache;
+    this.uploads = uploads;
     this.clock = clock;
-    this.root = newInode(Entry.Kind.FOLDER, ALL_RIGHTS);
+    newInode(Entry.Kind.FOLDER, TEMPORARY_MODE, now()).links = 1;
   }
 
-  private Inode newInode(Entry.Kind kind, int mode) {
-    return new Inode(++lastNumber, kind, mode, now());
+  private synchronized Inode newInode(Entry.Kind kind, int mode, Instant modified) {
+    if (lastNumber == Integer.MAX_VALUE) {
+      throw Errno.ENOSPC.refusal();
+    }
+    int number = ++lastNumber;
+    Inode inode = new Inode(number, kind, mode, modified, new FileContent(space, number));
+    inodes.put(number, inode);
+    return inode;
+  }
+
+  private Inode newInode(TreeEntry stored, boolean readOnly) {
+    Inode inode = newInode(stored.kind(), 0, Instant.EPOCH);
+    inode.origin = stored;
+    inode.readOnly = readOnly;
+    inode.undescribed = true;
+    inode.unloaded = inode.kind != Entry.Kind.FILE;
+    if (inode.kind != Entry.Kind.FOLDER) {
+      inode.content.startAs(stored);
+    }
+    return inode;
+  }
+
+  private synchronized Inode described(Inode inode) {
+    if (inode.undescribed) {
+      Entry stored = space.withStore(Objects.requireNonNull(inode.origin)::entry);
+      inode.mode = stored.mode();
+      inode.modified = stored.modified();
+      inode.undescribed = false;
+    }
+    return inode;
   }
 
   private Instant now() {
     return Instant.ofEpochMilli(clock.currentMillis());
   }
 
-  private Inode find(String path) {
-    Inode found = root;
-    String[] names = path.split("/", -1);
-    for (int i = 1; i < names.length; i++) {
-      Inode child = found.children.get(names[i]);
-      if (child == null) {
-        throw Errno.ENOENT.refusal();
+  /// Shows a stored file or folder at an absolute path, in place of whatever is there. As with a
+  /// mount point, programs can't remove or rename it. Attach outer paths before inner ones.
+  public synchronized void attach(String path, TreeEntry stored, boolean writable) {
+    attach(path, newInode(stored, !writable));
+  }
+
+  /// Like [#attach], for an empty folder.
+  public synchronized void attachEmpty(String path) {
+    attach(path, newInode(Entry.Kind.FOLDER, TEMPORARY_MODE, now()));
+  }
+
+  @GuardedBy("this")
+  private void attach(String path, Inode inode) {
+    List<String> names = names(path);
+    Inode folder = inode(ROOT);
+    for (String name : names.subList(0, names.size() - 1)) {
+      Inode inner = children(folder).get(name);
+      folder = inner == null ? addFolder(folder, name) : inner;
+      if (folder.kind != Entry.Kind.FOLDER) {
+        throw MillraceException.invalid(
+            "mount point '%s': '%s' is a file or a link, not a folder: choose another path"
+                .formatted(Text.printable(path), Text.printable(folder.path())));
       }
-      found = child;
+      folder.fixed = true;
     }
-    return found;
+    inode.fixed = true;
+    add(folder, names.getLast(), inode);
   }
 
-  private Inode parent(String path) {
-    return find(path.substring(0, Math.max(0, path.lastIndexOf('/'))));
+  /// Creates the missing folders of an absolute path. It stops at a link or a file.
+  public synchronized void makeFolders(String path) {
+    Inode folder = inode(ROOT);
+    for (String name : names(path)) {
+      Inode inner = children(folder).get(name);
+      folder = inner == null ? addFolder(folder, name) : inner;
+      if (folder.kind != Entry.Kind.FOLDER) {
+        return;
+      }
+    }
   }
 
-  private static String name(String path) {
-    return path.substring(path.lastIndexOf('/') + 1);
+  @GuardedBy("this")
+  private Inode addFolder(Inode parent, String name) {
+    Inode folder = newInode(Entry.Kind.FOLDER, FOLDER_MODE, now());
+    folder.readOnly = parent.readOnly;
+    add(parent, name, folder);
+    return folder;
+  }
+
+  private static List<String> names(String path) {
+    return Stream.of(path.split("/")).filter(name -> !name.isEmpty()).toList();
+  }
+
+  /// The root folder, for reading the tree without its mount.
+  public synchronized TreeEntry root() {
+    return new Contents(inode(ROOT));
+  }
+
+  @GuardedBy("this")
+  private Inode inode(int number) {
+    Inode inode = inodes.get(number);
+    if (inode == null) {
+      throw Errno.ESTALE.refusal();
+    }
+    return described(inode);
+  }
+
+  @GuardedBy("this")
+  private Map<String, Inode> children(Inode folder) {
+    if (folder.unloaded) {
+      var stored = space.withStore(Objects.requireNonNull(folder.origin)::children);
+      folder.unloaded = false;
+      stored.forEach((name, entry) -> add(folder, name, newInode(entry, folder.readOnly)));
+    }
+    return folder.children;
   }
 
   private static int heapBytes(String name, Inode inode) {
-    return ENTRY_BYTES + Character.BYTES * (name.length() + inode.target.length());
+    int targetLength = inode.origin == null ? inode.target.length() : 0;
+    return ENTRY_BYTES + Character.BYTES * (name.length() + targetLength);
   }
 
-  /// Gives an inode a further name, in place of what has that name.
-  private void link(String path, Inode inode) {
-    String name = name(path);
-    if (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES) {
-      throw Errno.ENAMETOOLONG.refusal();
-    }
-    if (name.indexOf(REPLACEMENT) >= 0) {
-      throw Errno.EILSEQ.refusal();
-    }
-    Inode folder = parent(path);
-    if (folder.children.containsKey(name)) {
-      remove(path);
-    }
+  /// Gives an inode a further name, and returns the inode that had this name before.
+  @GuardedBy("this")
+  private @Nullable Inode add(Inode folder, String name, Inode inode) {
     space.takeHeap(heapBytes(name, inode));
-    inode.links++;
+    Inode replaced = children(folder).containsKey(name) ? unlink(folder, name) : null;
     folder.children.put(name, inode);
-    folder.modified = now();
+    inode.links++;
+    inode.folder = folder;
+    inode.name = name;
+    return replaced;
   }
 
-  private void unlink(Inode folder, String name) {
+  @GuardedBy("this")
+  private Inode unlink(Inode folder, String name) {
     Inode inode = Objects.requireNonNull(folder.children.remove(name));
-    folder.modified = now();
     space.releaseHeap(heapBytes(name, inode));
     inode.links--;
-    freeIfUnused(inode);
+    dropIfForgotten(inode);
+    return inode;
   }
 
-  private void freeIfUnused(Inode inode) {
-    if (inode.links == 0 && inode.handles == 0) {
-      space.resize(inode, 0);
+  @GuardedBy("this")
+  private void dropIfForgotten(Inode inode) {
+    if (inode.links == 0 && inode.references <= 0) {
+      inodes.remove(inode.number);
     }
   }
 
-  synchronized long number(String path) {
-    return find(path).number;
+  private void freeIfUnused(@Nullable Inode inode) {
+    if (inode != null && isUnused(inode)) {
+      inode.content.resize(0);
+    }
+  }
+
+  private synchronized boolean isUnused(Inode inode) {
+    return inode.links == 0 && inode.handles == 0;
+  }
+
+  private Node referenced(Inode inode) {
+    described(inode).references++;
+    return node(inode);
+  }
+
+  private static Node node(Inode inode) {
+    return new Node(inode.number, inode.entry());
   }
 
   @Override
-  public synchronized Entry stat(String path) {
-    return find(path).entry();
+  public synchronized Optional<Node> lookUp(int folder, String name) {
+    return Optional.ofNullable(children(inode(folder)).get(name)).map(this::referenced);
   }
 
   @Override
-  public synchronized Map<String, Entry.Kind> list(String folder) {
-    Map<String, Entry.Kind> names = new LinkedHashMap<>();
-    find(folder).children.forEach((name, inode) -> names.put(name, inode.kind));
-    names.keySet().removeIf(HIDDEN.asMatchPredicate());
+  public synchronized void forget(int number, long references) {
+    Inode inode = inodes.get(number);
+    if (inode != null) {
+      inode.references -= references;
+      dropIfForgotten(inode);
+    }
+  }
+
+  @Override
+  public synchronized Entry stat(int inode) {
+    return inode(inode).entry();
+  }
+
+  @Override
+  public synchronized Map<String, Node> list(int number) {
+    Inode folder = inode(number);
+    Map<String, Node> names = new LinkedHashMap<>();
+    names.put(".", node(folder));
+    names.put("..", node(folder.folder));
+    children(folder).forEach((name, inode) -> names.put(name, node(inode)));
     return names;
   }
 
   @Override
-  public synchronized byte[] readLink(String path) {
-    return find(path).target.getBytes(StandardCharsets.UTF_8);
+  public synchronized byte[] readLink(int inode) {
+    return target(inode(inode));
   }
 
-  @Override
-  public synchronized Handle openToRead(String path) {
-    Inode file = find(path);
-    space.takeHeap(HANDLE_BYTES);
-    file.handles++;
-    return new OpenFile(file);
-  }
-
-  @Override
-  public synchronized Handle openToWrite(String path, boolean emptied) {
-    if (emptied) {
-      truncate(path, 0);
+  private synchronized byte[] target(Inode link) {
+    if (link.unloaded) {
+      TreeEntry stored = Objects.requireNonNull(link.origin);
+      link.target =
+          space.withStore(() -> {
+            var bytes = new ByteArrayOutputStream();
+            stored.transferTo(0, stored.sizeBytes(), bytes);
+            return bytes.toString(UTF_8);
+          });
+      link.unloaded = false;
     }
-    return openToRead(path);
+    return link.target.getBytes(UTF_8);
   }
 
   @Override
-  public synchronized Handle create(String path, int mode) {
-    make(path, Entry.Kind.FILE, mode);
-    return openToRead(path);
+  public synchronized void requireAccess(int number, int permissions) {
+    Inode inode = (permissions & WRITE) == 0 ? inode(number) : changeable(number);
+    if ((inode.mode >> OWNER_SHIFT & permissions) != permissions) {
+      throw Errno.EACCES.refusal();
+    }
+  }
+
+  private synchronized Inode changeable(int number) {
+    Inode inode = inode(number);
+    if (inode.readOnly) {
+      throw Errno.EROFS.refusal();
+    }
+    if (inode.kind == Entry.Kind.FOLDER) {
+      var _ = children(inode); // A folder that isn't loaded counts as unchanged.
+    }
+    return inode;
+  }
+
+  /// Returns a folder in which the program may add or remove names, and updates its time.
+  @GuardedBy("this")
+  private Inode changeFolder(int number) {
+    requireAccess(number, WRITE | EXECUTE);
+    Inode folder = inode(number);
+    folder.modified = now();
+    return folder;
   }
 
   @Override
-  public synchronized void make(String path, Entry.Kind kind, int mode) {
-    link(path, newInode(kind, mode));
+  public FileTree.Handle open(int number, boolean emptied) {
+    if (emptied) {
+      resize(number, 0);
+    }
+    synchronized (this) {
+      Inode file = inode(number);
+      space.takeHeap(HANDLE_BYTES);
+      file.handles++;
+      if (emptied) {
+        file.origin = null;
+      } else if (file.origin != null) {
+        file.origin.opened();
+      }
+      return new OpenFile(this, file, space, cache);
+    }
+  }
+
+  /// Ends one use of a file. After the last one, its upload ends, or its bytes are freed.
+  void closed(Inode file) {
+    boolean last;
+    synchronized (this) {
+      space.releaseHeap(HANDLE_BYTES);
+      last = --file.handles == 0;
+    }
+    if (last) {
+      freeIfUnused(file);
+      var _ = space.withStore(file.content::inStore);
+    }
+  }
+
+  void change(Inode file, Consumer<FileContent> change) {
+    file.modified =
+        space.withStore(() -> {
+          change.accept(file.content);
+          return now();
+        });
+  }
+
+  Optional<Upload> beginUpload(Inode file) {
+    String path;
+    synchronized (this) {
+      if (file.links == 0) {
+        return Optional.empty();
+      }
+      path = file.path();
+    }
+    return uploads.begin(path);
   }
 
   @Override
-  public synchronized void makeLink(String path, String target) {
-    Inode inode = newInode(Entry.Kind.LINK, ALL_RIGHTS);
+  public void resize(int number, long sizeBytes) {
+    Inode file;
+    synchronized (this) {
+      file = changeable(number);
+      if (sizeBytes > 0 && file.origin != null) {
+        file.origin.opened();
+      }
+    }
+    change(file, content -> content.resize(sizeBytes));
+  }
+
+  @Override
+  public synchronized Node make(int folder, String name, Entry.Kind kind, int mode) {
+    Inode parent = changeFolder(folder);
+    Inode inode = newInode(kind, mode, now());
+    add(parent, name, inode);
+    return referenced(inode);
+  }
+
+  @Override
+  public synchronized Node makeLink(int folder, String name, String target) {
+    Inode parent = changeFolder(folder);
+    Inode inode = newInode(Entry.Kind.LINK, ALL_PERMISSIONS, now());
     inode.target = target;
-    link(path, inode);
+    add(parent, name, inode);
+    return referenced(inode);
+  }
+
+  /// A file in a read-only or single-file bind would be on another mount in a container, so it
+  /// can't be linked. Tools such as `cp -l` and Python's `shutil` then copy it.
+  @Override
+  public synchronized Node link(int number, int folder, String name) {
+    Inode inode = inode(number);
+    Inode parent = changeFolder(folder);
+    if (inode.readOnly || inode.fixed) {
+      throw Errno.EXDEV.refusal();
+    }
+    add(parent, name, inode);
+    return referenced(inode);
   }
 
   @Override
-  public synchronized void duplicate(String from, String to) {
-    link(to, find(from));
+  public void remove(int folder, String name) {
+    Inode removed;
+    synchronized (this) {
+      requireAccess(folder, WRITE | EXECUTE);
+      requireRemovable(existing(folder, name));
+      removed = unlink(changeFolder(folder), name);
+    }
+    freeIfUnused(removed);
   }
 
   @Override
-  public synchronized void truncate(String path, long sizeBytes) {
-    setSize(find(path), sizeBytes);
+  public void rename(int folder, String name, int toFolder, String toName) {
+    Inode replaced;
+    synchronized (this) {
+      requireAccess(folder, WRITE | EXECUTE);
+      Inode inode = existing(folder, name);
+      if (inode.fixed) {
+        throw Errno.EBUSY.refusal();
+      }
+      Inode other = children(inode(toFolder)).get(toName);
+      if (other != null) {
+        requireRemovable(other);
+      }
+      replaced = add(changeFolder(toFolder), toName, inode);
+      unlink(changeFolder(folder), name);
+    }
+    freeIfUnused(replaced);
   }
 
-  private synchronized void setSize(Inode file, long sizeBytes) {
-    space.resize(file, sizeBytes);
-    file.modified = now();
+  @GuardedBy("this")
+  private Inode existing(int folder, String name) {
+    Inode inode = children(inode(folder)).get(name);
+    if (inode == null) {
+      throw Errno.ENOENT.refusal();
+    }
+    return inode;
   }
 
-  @Override
-  public synchronized void setMode(String path, int mode) {
-    find(path).mode = mode;
-  }
-
-  @Override
-  public synchronized void setModified(String path, Instant modified) {
-    find(path).modified = modified;
-  }
-
-  /// Removes a file or an empty folder.
-  @Override
-  public synchronized void remove(String path) {
-    Inode inode = find(path);
-    if (!inode.children.keySet().stream().allMatch(HIDDEN.asMatchPredicate())) {
+  @GuardedBy("this")
+  private void requireRemovable(Inode inode) {
+    if (inode.fixed) {
+      throw Errno.EBUSY.refusal();
+    }
+    if (inode.kind == Entry.Kind.FOLDER && !children(inode).isEmpty()) {
       throw Errno.ENOTEMPTY.refusal();
     }
-    List.copyOf(inode.children.keySet()).forEach(hidden -> unlink(inode, hidden));
-    unlink(parent(path), name(path));
   }
 
   @Override
-  public synchronized void rename(String from, String to) {
-    link(to, find(from));
-    unlink(parent(from), name(from));
+  public synchronized void setMode(int inode, int mode) {
+    changeable(inode).mode = mode;
   }
 
   @Override
-  public synchronized long freeBytes() {
+  public synchronized void setModified(int inode, Optional<Instant> modified) {
+    changeable(inode).modified = modified.orElseGet(this::now);
+  }
+
+  @Override
+  public long freeBytes() {
     return space.freeBytes();
   }
 
-  synchronized Optional<MillraceException> failure() {
+  /// The first failure of the disk or the store. The program only got an error number for it, and
+  /// the methods of this class throw an [Errno.Refusal].
+  public Optional<MillraceException> failure() {
     return space.failure();
   }
 
+  /// Frees the scratch space. Uploads belong to their [Upload.Source].
   @Override
-  public synchronized void close() {
+  public void close() {
     space.close();
   }
 
-  private final class OpenFile implements Handle {
-    private final Inode file;
+  /// An inode as the worker reads it, before or after the run.
+  private final class Contents implements TreeEntry {
+    private final Inode inode;
 
-    OpenFile(Inode file) {
-      this.file = file;
+    Contents(Inode inode) {
+      this.inode = inode;
     }
 
     @Override
-    public void read(ByteBuffer target, long offset) {
+    public Entry entry() {
       synchronized (ScratchTree.this) {
-        space.read(file, target, offset);
+        return described(inode).entry();
       }
     }
 
     @Override
-    public void write(ByteBuffer source, long offset) {
+    public Entry.Kind kind() {
+      return inode.kind;
+    }
+
+    @Override
+    public Map<String, TreeEntry> children() {
+      Map<String, TreeEntry> found = new LinkedHashMap<>();
       synchronized (ScratchTree.this) {
-        space.write(file, source, offset);
-        file.modified = now();
+        ScratchTree.this.children(inode).forEach((name, it) -> found.put(name, new Contents(it)));
+      }
+      return found;
+    }
+
+    @Override
+    public Optional<TreeEntry> child(String name) {
+      synchronized (ScratchTree.this) {
+        return Optional.ofNullable(ScratchTree.this.children(inode).get(name)).map(Contents::new);
       }
     }
 
     @Override
-    public void append(ByteBuffer source) {
+    public Optional<StoredFile> source() {
+      if (inode.kind == Entry.Kind.FILE) {
+        return inode.content.inStore();
+      }
       synchronized (ScratchTree.this) {
-        write(source, file.sizeBytes);
+        boolean unchanged = inode.unloaded || inode.kind == Entry.Kind.LINK;
+        return Optional.ofNullable(unchanged ? inode.origin : null);
       }
     }
 
     @Override
-    public Entry stat() {
-      synchronized (ScratchTree.this) {
-        return file.entry();
+    public void transferTo(long offset, long length, OutputStream sink) {
+      if (inode.kind != Entry.Kind.LINK) {
+        inode.content.transferTo(offset, length, sink);
+        return;
       }
-    }
-
-    @Override
-    public void close() {
-      synchronized (ScratchTree.this) {
-        space.releaseHeap(HANDLE_BYTES);
-        file.handles--;
-        freeIfUnused(file);
+      try {
+        sink.write(target(inode), (int) offset, (int) length);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-    }
-
-    @Override
-    public void resize(long sizeBytes) {
-      setSize(file, sizeBytes);
     }
   }
 }

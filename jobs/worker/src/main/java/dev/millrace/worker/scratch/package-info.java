@@ -1,4 +1,10 @@
-/// The `/tmp` of commands that need more of it than they have memory: encrypted files on a disk.
+/// Writable folders for commands: the `/tmp` of those that need more of it than they have memory,
+/// and the whole folder tree of a step.
+///
+/// Start with [dev.millrace.worker.scratch.EncryptedScratch], which keeps one FUSE mount for the
+/// worker and gives each run a [dev.millrace.worker.scratch.ScratchTree] in it. A tree has its
+/// names in memory, and may begin with stored files, which it reads only on demand. `FileContent`
+/// decides where the bytes of a file are kept. They never reach the worker's disk unencrypted.
 @NullMarked
 package dev.millrace.worker.scratch;
 

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A FUSE mount of a worker that is made when a command first needs it. Thread-safe.
-public final class LazyMount implements AutoCloseable {
+final class LazyMount implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LazyMount.class);
 
   /// How long a mount that was refused is not tried again.
@@ -38,10 +38,6 @@ public final class LazyMount implements AutoCloseable {
   @GuardedBy("this")
   private long nextTryNanos = Clock.system().nanoTime();
 
-  public LazyMount(FileTree tree, MountPoint point, Mount.Use use, Supplier<Owner> owner) {
-    this(tree, point, use, owner, _ -> {});
-  }
-
   /// @param outcomes receives the reason for each failed mount, and empty for each successful one
   LazyMount(
       FileTree tree,
@@ -57,7 +53,7 @@ public final class LazyMount implements AutoCloseable {
   }
 
   /// Mounts unless it is mounted. Returns false when FUSE does not work.
-  public synchronized boolean ensure() {
+  synchronized boolean ensure() {
     return mounted() || (Clock.system().nanoTime() - nextTryNanos >= 0 && mount().isEmpty());
   }
 

@@ -90,7 +90,7 @@ final class EncryptedScratchTest {
   void aFullDiskFailsTheRunEvenIfTheProgramIgnoresIt() {
     HEAD_ROOM.set(folder.toFile().getTotalSpace());
     try {
-      assertThatThrownBy(() -> run(ON_DISK, "echo x > a || true"))
+      assertThatThrownBy(() -> run(ON_DISK, "seq 100000 > a || true"))
           .hasMessageContainingAll("reserved for the store", "compute.scratch-folder");
     } finally {
       HEAD_ROOM.set(0);

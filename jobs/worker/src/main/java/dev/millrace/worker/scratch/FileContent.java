@@ -1,0 +1,267 @@
+package dev.millrace.worker.scratch;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.BlockOutput;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.program.StoredFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The bytes of one file in a [ScratchTree]. They are in exactly one of four places. Thread-safe.
+///
+/// ```
+///              grows              is only appended to             is closed or read
+///     memory ────────▶ disk ────────────────────────▶ uploading ───────────────────▶ store
+///        ▲              ▲                                                              │
+///        └──────────────┴────────────────────── is changed ────────────────────────────┘
+/// ```
+///
+/// A new file starts in memory, and a stored file in the store. A file that has been copied back
+/// from the store is not uploaded early again, so no access pattern copies it over and over.
+final class FileContent {
+  /// The largest file that stays in memory. This saves creating a file on the disk.
+  private static final int MEMORY_BYTES = (int) (64 * ByteUnits.KIB);
+
+  /// The size at which a file that has only been appended to starts to be uploaded.
+  static final long UPLOAD_AFTER_BYTES = 8 * ByteUnits.MIB;
+
+  private static final int COPY_BYTES = (int) (128 * ByteUnits.KIB);
+  private static final byte[] EMPTY = {};
+
+  private final ScratchSpace space;
+  private final int number;
+
+  /// It is only changed under the lock, but `stat` must not wait for a slow write.
+  private volatile long sizeBytes;
+
+  /// The bytes in memory, followed by zeros. Null when they are somewhere else.
+  @GuardedBy("this")
+  private byte @Nullable [] memory = EMPTY;
+
+  @GuardedBy("this")
+  private @Nullable StoredFile stored;
+
+  /// The upload is under way while [#stored] is null.
+  @GuardedBy("this")
+  private @Nullable Upload upload;
+
+  @GuardedBy("this")
+  private boolean onlyAppended = true;
+
+  /// @param number unique among the files of `space`
+  FileContent(ScratchSpace space, int number) {
+    this.space = space;
+    this.number = number;
+  }
+
+  synchronized void startAs(StoredFile file) {
+    memory = null;
+    stored = file;
+    sizeBytes = file.sizeBytes();
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /// The bytes, if they are in the store. This ends an upload that is under way.
+  synchronized Optional<StoredFile> inStore() {
+    if (upload != null && stored == null) {
+      stored = upload.finish();
+    }
+    return Optional.ofNullable(stored);
+  }
+
+  /// Fills `target`, unless the file ends before. If the bytes are in the store, it returns them
+  /// instead, so that the caller can fetch them without the lock.
+  synchronized Optional<StoredFile> read(ByteBuffer target, long offset) {
+    Optional<StoredFile> remote = inStore();
+    int length = Math.clamp(sizeBytes - offset, 0, target.remaining());
+    if (remote.isEmpty() && length > 0) {
+      if (memory != null) {
+        target.put(memory, (int) offset, length);
+      } else {
+        space.read(number, target.limit(target.position() + length), offset);
+      }
+    }
+    return remote;
+  }
+
+  /// @param uploads begins an upload for this file, if it may have one
+  synchronized void write(ByteBuffer source, long offset, Supplier<Optional<Upload>> uploads) {
+    long end = offset + source.remaining();
+    onlyAppended &= offset == sizeBytes && stored == null;
+    if (onlyAppended && sizeBytes < UPLOAD_AFTER_BYTES && end >= UPLOAD_AFTER_BYTES) {
+      uploads.get().ifPresent(this::beginUpload);
+    }
+    if (onlyAppended && upload != null) {
+      send(source, upload.stream());
+      sizeBytes = end;
+      return;
+    }
+    copyFromStore(sizeBytes);
+    writeLocally(source, offset);
+  }
+
+  private synchronized void beginUpload(Upload begun) {
+    transferTo(0, sizeBytes, begun.stream());
+    long sentBytes = sizeBytes;
+    resizeLocally(0);
+    memory = null;
+    upload = begun;
+    sizeBytes = sentBytes;
+  }
+
+  synchronized void resize(long newBytes) {
+    if (newBytes == 0) {
+      clear();
+    } else if (newBytes != sizeBytes) {
+      onlyAppended = false;
+      copyFromStore(Math.min(newBytes, sizeBytes));
+      resizeLocally(newBytes);
+    }
+  }
+
+  @GuardedBy("this")
+  private void clear() {
+    if (stored == null && upload == null) {
+      resizeLocally(0);
+    } else if (upload != null) {
+      upload.discard();
+    }
+    stored = null;
+    upload = null;
+    memory = EMPTY;
+    sizeBytes = 0;
+    onlyAppended = true;
+  }
+
+  /// Replaces stored bytes with a local copy of their beginning. A failure changes nothing.
+  @GuardedBy("this")
+  private void copyFromStore(long lengthBytes) {
+    StoredFile source = inStore().orElse(null);
+    if (source == null) {
+      return;
+    }
+    memory = EMPTY;
+    sizeBytes = 0;
+    try {
+      resizeLocally(lengthBytes);
+      if (lengthBytes > 0) {
+        source.transferTo(0, lengthBytes, new LocalCopy(memory));
+      }
+    } catch (RuntimeException e) {
+      try {
+        resizeLocally(0);
+      } finally {
+        startAs(source);
+      }
+      throw e;
+    }
+    stored = null;
+    if (upload != null) {
+      upload.discard();
+      upload = null;
+    }
+  }
+
+  /// Fills the local copy, possibly on another thread, while the caller holds the lock.
+  private final class LocalCopy extends BlockOutput {
+    private final byte @Nullable [] inMemory;
+    private long position;
+
+    LocalCopy(byte @Nullable [] inMemory) {
+      this.inMemory = inMemory;
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) {
+      if (inMemory != null) {
+        System.arraycopy(source, offset, inMemory, (int) position, length);
+      } else {
+        space.write(number, ByteBuffer.wrap(source, offset, length), position);
+      }
+      position += length;
+    }
+  }
+
+  @GuardedBy("this")
+  private void writeLocally(ByteBuffer source, long offset) {
+    resizeLocally(Math.max(sizeBytes, offset + source.remaining()));
+    if (memory != null) {
+      source.get(memory, (int) offset, source.remaining());
+    } else {
+      space.write(number, source, offset);
+    }
+  }
+
+  @GuardedBy("this")
+  private void resizeLocally(long newBytes) {
+    space.account(sizeBytes, newBytes);
+    byte[] held = memory;
+    if (held == null) {
+      if (newBytes < sizeBytes) {
+        space.truncate(number, newBytes);
+      }
+    } else if (newBytes == 0) {
+      space.releaseMemory(held.length);
+      memory = EMPTY;
+    } else if (newBytes <= held.length) {
+      Arrays.fill(held, (int) newBytes, (int) Math.max(newBytes, sizeBytes), (byte) 0);
+    } else {
+      grow(held, newBytes);
+    }
+    sizeBytes = newBytes;
+  }
+
+  @GuardedBy("this")
+  private void grow(byte[] held, long newBytes) {
+    int capacity = Math.clamp(Math.max(newBytes, 2L * held.length), 0, MEMORY_BYTES);
+    if (newBytes <= capacity && space.tryTakeMemory(capacity - held.length)) {
+      memory = Arrays.copyOf(held, capacity);
+      return;
+    }
+    if (sizeBytes > 0) {
+      space.write(number, ByteBuffer.wrap(held, 0, (int) sizeBytes), 0);
+    }
+    space.releaseMemory(held.length);
+    memory = null;
+  }
+
+  /// Writes a range of the bytes, wherever they are.
+  synchronized void transferTo(long offset, long length, OutputStream sink) {
+    ByteBuffer block = ByteBuffer.allocate((int) Math.min(COPY_BYTES, length));
+    for (long done = 0; done < length; done += block.capacity()) {
+      block.clear().limit((int) Math.min(block.capacity(), length - done));
+      Optional<StoredFile> remote = read(block, offset + done);
+      if (remote.isPresent()) {
+        remote.get().transferTo(offset + done, length - done, sink);
+        return;
+      }
+      send(block.flip(), sink);
+    }
+  }
+
+  private static void send(ByteBuffer source, OutputStream sink) {
+    try {
+      if (source.hasArray()) {
+        sink.write(source.array(), source.arrayOffset() + source.position(), source.remaining());
+        return;
+      }
+      byte[] block = new byte[Math.min(source.remaining(), MEMORY_BYTES)];
+      while (source.hasRemaining()) {
+        int length = Math.min(block.length, source.remaining());
+        source.get(block, 0, length);
+        sink.write(block, 0, length);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

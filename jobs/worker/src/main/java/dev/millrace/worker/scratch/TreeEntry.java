@@ -1,0 +1,45 @@
+package dev.millrace.worker.scratch;
+
+import dev.millrace.mount.Entry;
+import dev.millrace.program.StoredFile;
+import java.util.Map;
+import java.util.Optional;
+
+/// A file, link or folder that can be read without a mount. It describes both what a [ScratchTree]
+/// starts with and what a command leaves in it. The bytes of a link are its target. Thread-safe.
+public interface TreeEntry extends StoredFile {
+  /// The attributes. For a stored folder, finding them takes a request.
+  Entry entry();
+
+  default Entry.Kind kind() {
+    return entry().kind();
+  }
+
+  /// The contents of a folder, by name.
+  Map<String, ? extends TreeEntry> children();
+
+  default Optional<TreeEntry> child(String name) {
+    return Optional.ofNullable(children().get(name));
+  }
+
+  /// Finds an entry below this folder, without following links.
+  default Optional<TreeEntry> find(String path) {
+    Optional<TreeEntry> found = Optional.of(this);
+    for (String name : path.split("/", -1)) {
+      found = name.isEmpty() ? found : found.flatMap(folder -> folder.child(name));
+    }
+    return found;
+  }
+
+  /// The stored entry or finished [Upload] that has exactly the same bytes. For a folder, it is the
+  /// stored folder, as long as nothing in it can have changed.
+  Optional<StoredFile> source();
+
+  /// Notes that a program has opened this file and can see its bytes.
+  default void opened() {}
+
+  @Override
+  default long sizeBytes() {
+    return entry().sizeBytes();
+  }
+}

@@ -1,0 +1,115 @@
+package dev.millrace.mount;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import dev.millrace.base.MillraceException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+import java.util.Set;
+
+/// The open `/dev/fuse` of one mount. libfuse only mounts it. Thread-safe.
+@SuppressWarnings("restricted") // the launcher allows native access
+final class FuseDevice implements AutoCloseable {
+  /// The layout of the memory in which [#receive] gets `errno`.
+  static final MemoryLayout CALL_STATE = Linker.Option.captureStateLayout();
+
+  private static final long ERRNO_OFFSET =
+      CALL_STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+
+  /// ENOENT (the request was withdrawn), EINTR and EAGAIN.
+  private static final Set<Integer> TRANSIENT_ERRORS = Set.of(2, 4, 11);
+
+  private static final FunctionDescriptor TRANSFER =
+      FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
+  private static final MethodHandle READ =
+      function("read", TRANSFER, Linker.Option.captureCallState("errno"));
+  private static final MethodHandle WRITE = function("write", TRANSFER);
+  private static final MethodHandle CLOSE = function("close", FunctionDescriptor.ofVoid(JAVA_INT));
+
+  private final int descriptor;
+
+  private FuseDevice(int descriptor) {
+    this.descriptor = descriptor;
+  }
+
+  private static MethodHandle function(
+      String name, FunctionDescriptor type, Linker.Option... options) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
+  }
+
+  /// @throws MillraceException UNSUPPORTED
+  static FuseDevice mount(Path library, MountPoint point, String options) {
+    int descriptor;
+    try (Arena arena = Arena.ofConfined()) {
+      MethodHandle open =
+          Linker.nativeLinker()
+              .downcallHandle(
+                  SymbolLookup.libraryLookup(library, Arena.global())
+                      .findOrThrow("fuse_open_channel"),
+                  FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+      descriptor =
+          (int)
+              open.invokeExact(
+                  arena.allocateFrom(point.path().toString()), arena.allocateFrom(options));
+    } catch (Throwable e) {
+      throw FuseLibrary.missing(
+          library + " is unusable (" + e + ")", "install libfuse 3.3 or later");
+    }
+    if (descriptor < 0) {
+      throw FuseLibrary.missing(
+          "the mount on " + point + " was refused",
+          "use a folder that you own; a container or service also needs permission to mount");
+    }
+    return new FuseDevice(descriptor);
+  }
+
+  static int pageBytes() {
+    try {
+      return (int) function("getpagesize", FunctionDescriptor.of(JAVA_INT)).invokeExact();
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: getpagesize", e);
+    }
+  }
+
+  /// Waits for the next request, and returns its length, or -1 when the mount has ended.
+  int receive(MemorySegment request, MemorySegment callState) {
+    try {
+      while (true) {
+        long length = (long) READ.invokeExact(callState, descriptor, request, request.byteSize());
+        if (length >= 0 || !TRANSIENT_ERRORS.contains(callState.get(JAVA_INT, ERRNO_OFFSET))) {
+          return (int) length;
+        }
+      }
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: read", e);
+    }
+  }
+
+  /// Sends a response. The kernel rejects it if the request was withdrawn, which needs no action.
+  void send(MemorySegment response, int length) {
+    try {
+      var _ = (long) WRITE.invokeExact(descriptor, response, (long) length);
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: write", e);
+    }
+  }
+
+  /// No thread may use the device any more.
+  @Override
+  public void close() {
+    try {
+      CLOSE.invokeExact(descriptor);
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: close", e);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package dev.millrace.mount;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Instant;
+
+/// Reads and writes the structures of the FUSE kernel protocol, which `linux/fuse.h` declares. Each
+/// method is named after its structure, and works at the buffer's position.
+final class FuseMessages {
+  static final int TYPE_BITS = 0170000;
+
+  /// Only the kernel changes a tree, so its cache never becomes stale.
+  private static final long CACHE_SECONDS = 86_400;
+
+  /// Many programs size their buffers by `st_blksize`, and each write is a request.
+  private static final int PREFERRED_IO_BYTES = 128 * 1024;
+
+  private static final int SECTOR_BYTES = 512;
+  private static final int STATFS_BLOCK_BYTES = 4096;
+  private static final int STATFS_PADDING_BYTES = 28;
+  private static final int DIRENT_HEAD_BYTES = 24;
+  private static final int TYPE_SHIFT = 12;
+
+  private FuseMessages() {}
+
+  /// The bits of `st_mode` for a kind of file.
+  static int type(Entry.Kind kind) {
+    return switch (kind) {
+      case FILE -> 0100000;
+      case FOLDER -> 0040000;
+      case LINK -> 0120000;
+      case PIPE -> 0010000;
+      case SOCKET -> 0140000;
+    };
+  }
+
+  /// Reads a string that ends with a zero byte. Fails with EILSEQ unless it is UTF-8.
+  static String text(ByteBuffer in) {
+    int start = in.position();
+    int end = start;
+    while (in.get(end) != 0) {
+      end++;
+    }
+    in.position(end + 1);
+    try {
+      return UTF_8.newDecoder().decode(in.slice(start, end - start)).toString();
+    } catch (CharacterCodingException _) {
+      throw Errno.EILSEQ.refusal();
+    }
+  }
+
+  static String fileName(ByteBuffer in) {
+    int start = in.position();
+    String name = text(in);
+    if (in.position() - start - 1 > FuseAdapter.NAME_BYTES) {
+      throw Errno.ENAMETOOLONG.refusal();
+    }
+    return name;
+  }
+
+  /// @param nodeId 0 tells the kernel to remember that the name does not exist
+  static void entryOut(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+    out.putLong(nodeId).putLong(0).putLong(CACHE_SECONDS).putLong(CACHE_SECONDS).putLong(0);
+    attr(out, nodeId, entry, owner);
+  }
+
+  static void attrOut(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+    out.putLong(CACHE_SECONDS).putLong(0);
+    attr(out, nodeId, entry, owner);
+  }
+
+  private static void attr(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+    Instant time = entry.modified();
+    out.putLong(nodeId).putLong(entry.sizeBytes());
+    out.putLong(Math.ceilDiv(entry.sizeBytes(), SECTOR_BYTES));
+    out.putLong(time.getEpochSecond())
+        .putLong(time.getEpochSecond())
+        .putLong(time.getEpochSecond());
+    out.putInt(time.getNano()).putInt(time.getNano()).putInt(time.getNano());
+    out.putInt(type(entry.kind()) | entry.mode()).putInt(entry.links());
+    out.putInt(owner.user()).putInt(owner.group()).putInt(0).putInt(PREFERRED_IO_BYTES).putInt(0);
+  }
+
+  /// Returns false, and writes nothing, if the entry doesn't fit.
+  ///
+  /// @param nextOffset the offset at which the listing continues after this entry
+  static boolean dirent(
+      ByteBuffer out, long nodeId, long nextOffset, String name, Entry.Kind kind) {
+    byte[] bytes = name.getBytes(UTF_8);
+    int padding = Math.floorMod(-bytes.length, Long.BYTES);
+    if (out.remaining() < DIRENT_HEAD_BYTES + bytes.length + padding) {
+      return false;
+    }
+    out.putLong(nodeId).putLong(nextOffset).putInt(bytes.length).putInt(type(kind) >> TYPE_SHIFT);
+    out.put(bytes).put(new byte[padding]);
+    return true;
+  }
+
+  static void statfsOut(ByteBuffer out, long freeBytes) {
+    long blocks = freeBytes / STATFS_BLOCK_BYTES;
+    out.putLong(blocks).putLong(blocks).putLong(blocks).putLong(0).putLong(0);
+    out.putInt(STATFS_BLOCK_BYTES).putInt(FuseAdapter.NAME_BYTES).putInt(STATFS_BLOCK_BYTES);
+    out.put(new byte[STATFS_PADDING_BYTES]);
+  }
+}

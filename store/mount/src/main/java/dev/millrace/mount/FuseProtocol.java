@@ -1,0 +1,403 @@
+package dev.millrace.mount;
+
+import static dev.millrace.mount.FuseMessages.fileName;
+
+import dev.millrace.mount.FileTree.Handle;
+import dev.millrace.mount.InodeTree.Node;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/// Serves the requests of the FUSE kernel protocol from the trees of an [InodeMount]. Thread-safe.
+///
+/// The upper half of a node id is the number of a tree, and the lower half is an inode in that
+/// tree. Locks, named pipes and sockets need no code, because the kernel implements them itself.
+/// Other requests get ENOSYS, after which the kernel stops sending them: `fsync` and `close` then
+/// succeed at once, and extended attributes are unsupported.
+final class FuseProtocol {
+  private static final int MAX_WRITE_BYTES = 1 << 20;
+  private static final int PAGE_BYTES = 4096;
+
+  /// The size of a buffer that holds any request or response.
+  static final int BUFFER_BYTES = MAX_WRITE_BYTES + PAGE_BYTES;
+
+  private static final int LOOKUP = 1;
+  private static final int FORGET = 2;
+  private static final int GETATTR = 3;
+  private static final int SETATTR = 4;
+  private static final int READLINK = 5;
+  private static final int SYMLINK = 6;
+  private static final int MKNOD = 8;
+  private static final int MKDIR = 9;
+  private static final int UNLINK = 10;
+  private static final int RMDIR = 11;
+  private static final int RENAME = 12;
+  private static final int LINK = 13;
+  private static final int OPEN = 14;
+  private static final int READ = 15;
+  private static final int WRITE = 16;
+  private static final int STATFS = 17;
+  private static final int RELEASE = 18;
+  private static final int INIT = 26;
+  private static final int OPENDIR = 27;
+  private static final int READDIR = 28;
+  private static final int RELEASEDIR = 29;
+  private static final int ACCESS = 34;
+  private static final int CREATE = 35;
+  private static final int INTERRUPT = 36;
+  private static final int BATCH_FORGET = 42;
+  private static final int FALLOCATE = 43;
+  private static final int RENAME2 = 45;
+
+  private static final int IN_HEADER_BYTES = 40;
+  private static final int OUT_HEADER_BYTES = 16;
+  private static final int WRITE_IN_BYTES = 40;
+  private static final int INIT_OUT_UNUSED_BYTES = 34;
+
+  private static final int MAJOR_VERSION = 7;
+  private static final int MINOR_VERSION = 31;
+
+  /// From this version of the protocol (Linux 6.6) on, a direct write invalidates the page cache.
+  private static final int COHERENT_DIRECT_WRITES = 39;
+
+  /// ASYNC_READ, ATOMIC_O_TRUNC, BIG_WRITES, PARALLEL_DIROPS, MAX_PAGES and CACHE_SYMLINKS.
+  private static final int WANTED_FEATURES = 1 | 1 << 3 | 1 << 5 | 1 << 18 | 1 << 22 | 1 << 23;
+
+  private static final short MAX_BACKGROUND = 32;
+
+  private static final int FATTR_MODE = 1;
+  private static final int FATTR_UID = 2;
+  private static final int FATTR_GID = 4;
+  private static final int FATTR_SIZE = 8;
+  private static final int FATTR_MTIME = 32;
+  private static final int FATTR_FH = 64;
+  private static final int FATTR_MTIME_NOW = 256;
+  private static final int FOPEN_DIRECT_IO = 1;
+  private static final int FOPEN_KEEP_CACHE = 2;
+  private static final int O_ACCMODE = 3;
+  private static final int O_RDONLY = 0;
+  private static final int O_WRONLY = 1;
+  private static final int O_TRUNC = 01000;
+  private static final int FMODE_EXEC = 040;
+  private static final int RENAME_NOREPLACE = 1;
+
+  /// The permission bits and the sticky bit. Set-user-id and set-group-id bits are dropped.
+  private static final int MODE_BITS = 01777;
+
+  private static final Entry MOUNT_ROOT = new Entry(Entry.Kind.FOLDER, 0, Instant.EPOCH, 0555, 1);
+
+  private final Owner owner;
+  private final Consumer<Throwable> bugs;
+  private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
+  private final Map<Integer, InodeTree> trees = new ConcurrentHashMap<>();
+  private final Map<Long, Handle> files = new ConcurrentHashMap<>();
+
+  /// The listings of open folders. Each stays the same until the program rewinds it.
+  private final Map<Long, List<Map.Entry<String, Node>>> listings = new ConcurrentHashMap<>();
+
+  private final AtomicInteger lastTree = new AtomicInteger();
+  private final AtomicLong lastHandle = new AtomicLong();
+  private volatile boolean directWrites;
+
+  FuseProtocol(Owner owner, Consumer<Throwable> bugs) {
+    this.owner = owner;
+    this.bugs = bugs;
+  }
+
+  void add(String name, InodeTree tree) {
+    int number = lastTree.incrementAndGet();
+    trees.put(number, tree);
+    numbers.put(name, number);
+  }
+
+  void remove(String name) {
+    Optional.ofNullable(numbers.remove(name)).ifPresent(trees::remove);
+  }
+
+  /// Replaces the request in `buffer` with its response, and returns the length of the response. It
+  /// is 0 for requests that have none.
+  int handle(ByteBuffer buffer) {
+    int opcode = buffer.getInt(4);
+    var request = new Request(buffer);
+    int error = 0;
+    try {
+      request.run(opcode);
+    } catch (Errno.Refusal e) {
+      error = e.errno().number();
+    } catch (RuntimeException | Error e) {
+      bugs.accept(e);
+      error = Errno.EIO.number();
+    }
+    if (opcode == FORGET || opcode == BATCH_FORGET || opcode == INTERRUPT) {
+      return 0;
+    }
+    int length = error == 0 ? request.out.position() : OUT_HEADER_BYTES;
+    buffer.putInt(0, length).putInt(4, -error); // Both headers have the request's id next.
+    return length;
+  }
+
+  private static int treeNumber(long nodeId) {
+    return (int) (nodeId >>> Integer.SIZE);
+  }
+
+  private static long nodeId(int tree, int inode) {
+    return (long) tree << Integer.SIZE | inode;
+  }
+
+  /// One request. The response overwrites it, so all arguments must be read first.
+  private final class Request {
+    private final ByteBuffer in;
+    private final ByteBuffer out;
+    private final long nodeId;
+    private final int inode;
+
+    Request(ByteBuffer buffer) {
+      this.nodeId = buffer.getLong(16);
+      this.inode = (int) nodeId;
+      this.in = buffer.position(IN_HEADER_BYTES);
+      this.out = buffer.duplicate().order(buffer.order()).clear().position(OUT_HEADER_BYTES);
+    }
+
+    void run(int opcode) {
+      switch (opcode) {
+        case INIT -> init();
+        case LOOKUP -> lookUp(fileName(in));
+        case FORGET -> forget(nodeId, in.getLong());
+        case BATCH_FORGET -> forgetMany();
+        case GETATTR -> attributes();
+        case SETATTR -> setAttributes();
+        case ACCESS -> access(in.getInt());
+        case STATFS -> FuseMessages.statfsOut(out, inMountRoot() ? 0 : tree().freeBytes());
+        case READLINK -> out.put(tree().readLink(inode));
+        case SYMLINK -> entry(tree().makeLink(inode, fileName(in), FuseMessages.text(in)));
+        case MKNOD -> makeSpecial();
+        case MKDIR -> entry(make(Entry.Kind.FOLDER, intAt(0), 8));
+        case CREATE -> create();
+        case LINK -> entry(tree().link(inSameTree(in.getLong()), inode, fileName(in)));
+        case UNLINK, RMDIR -> tree().remove(inode, fileName(in));
+        case RENAME -> rename(0, 8);
+        case RENAME2 -> rename(intAt(8), 16);
+        case OPEN -> open(in.getInt());
+        case READ -> read();
+        case WRITE -> write();
+        case FALLOCATE ->
+            Allocation.apply(file(), intAt(24), longAt(8), longAt(16), tree()::freeBytes);
+        case RELEASE -> Optional.ofNullable(files.remove(longAt(0))).ifPresent(Handle::close);
+        case OPENDIR -> openFolder();
+        case READDIR -> list();
+        case RELEASEDIR -> listings.remove(longAt(0));
+        default -> throw Errno.ENOSYS.refusal();
+      }
+    }
+
+    /// Reads a field of the request's structure.
+    private int intAt(int offset) {
+      return in.getInt(IN_HEADER_BYTES + offset);
+    }
+
+    private long longAt(int offset) {
+      return in.getLong(IN_HEADER_BYTES + offset);
+    }
+
+    private boolean inMountRoot() {
+      return treeNumber(nodeId) == 0;
+    }
+
+    private InodeTree tree() {
+      InodeTree tree = trees.get(treeNumber(nodeId));
+      if (tree == null) {
+        throw (inMountRoot() ? Errno.EACCES : Errno.ESTALE).refusal();
+      }
+      return tree;
+    }
+
+    private int inSameTree(long otherNodeId) {
+      if (treeNumber(otherNodeId) != treeNumber(nodeId)) {
+        throw Errno.EXDEV.refusal();
+      }
+      return (int) otherNodeId;
+    }
+
+    private Handle file() {
+      Handle file = files.get(longAt(0));
+      if (file == null) {
+        throw Errno.EBADF.refusal();
+      }
+      return file;
+    }
+
+    private void init() {
+      int minor = intAt(4);
+      int readAheadBytes = intAt(8);
+      int features = intAt(12) & WANTED_FEATURES;
+      directWrites = minor >= COHERENT_DIRECT_WRITES;
+      out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAheadBytes).putInt(features);
+      out.putShort(MAX_BACKGROUND).putShort(MAX_BACKGROUND).putInt(MAX_WRITE_BYTES).putInt(1);
+      // The kernel counts in its own pages, which may be larger than 4 KiB.
+      out.putShort((short) (MAX_WRITE_BYTES / FuseDevice.pageBytes()));
+      out.put(new byte[INIT_OUT_UNUSED_BYTES]);
+    }
+
+    private void lookUp(String name) {
+      if (!inMountRoot()) {
+        tree()
+            .lookUp(inode, name)
+            .ifPresentOrElse(this::entry, () -> FuseMessages.entryOut(out, 0, MOUNT_ROOT, owner));
+        return;
+      }
+      int number = numbers.getOrDefault(name, 0);
+      InodeTree tree = trees.get(number);
+      if (tree == null) {
+        throw Errno.ENOENT.refusal();
+      }
+      FuseMessages.entryOut(out, nodeId(number, InodeTree.ROOT), tree.stat(InodeTree.ROOT), owner);
+    }
+
+    private void entry(Node node) {
+      FuseMessages.entryOut(out, nodeId(treeNumber(nodeId), node.number()), node.entry(), owner);
+    }
+
+    private void forget(long forgotten, long references) {
+      InodeTree tree = trees.get(treeNumber(forgotten));
+      if (tree != null) {
+        tree.forget((int) forgotten, references);
+      }
+    }
+
+    private void forgetMany() {
+      in.position(IN_HEADER_BYTES + Long.BYTES);
+      for (int left = intAt(0); left > 0; left--) {
+        forget(in.getLong(), in.getLong());
+      }
+    }
+
+    private void attributes() {
+      FuseMessages.attrOut(out, nodeId, inMountRoot() ? MOUNT_ROOT : tree().stat(inode), owner);
+    }
+
+    /// The offsets are those of `struct fuse_setattr_in`.
+    private void setAttributes() {
+      InodeTree tree = tree();
+      int given = intAt(0);
+      if (((given & FATTR_UID) != 0 && intAt(76) != owner.user())
+          || ((given & FATTR_GID) != 0 && intAt(80) != owner.group())) {
+        throw Errno.EPERM.refusal();
+      }
+      if ((given & FATTR_SIZE) != 0) {
+        if ((given & FATTR_FH) == 0) {
+          tree.requireAccess(inode, InodeTree.WRITE);
+        }
+        tree.resize(inode, longAt(16));
+      }
+      if ((given & FATTR_MODE) != 0) {
+        tree.setMode(inode, intAt(68) & MODE_BITS);
+      }
+      if ((given & FATTR_MTIME_NOW) != 0) {
+        tree.setModified(inode, Optional.empty());
+      } else if ((given & FATTR_MTIME) != 0) {
+        // The store keeps times as nanoseconds in 64 bits. Local file systems clamp them too.
+        long limit = Long.MAX_VALUE / 1_000_000_000 - 1;
+        long seconds = Math.clamp(longAt(40), -limit, limit);
+        tree.setModified(inode, Optional.of(Instant.ofEpochSecond(seconds, intAt(60))));
+      }
+      attributes();
+    }
+
+    private void access(int permissions) {
+      if (!inMountRoot()) {
+        tree().requireAccess(inode, permissions);
+      }
+    }
+
+    /// @param nameOffset the size of the structure before the name
+    private Node make(Entry.Kind kind, int mode, int nameOffset) {
+      in.position(IN_HEADER_BYTES + nameOffset);
+      return tree().make(inode, fileName(in), kind, mode & MODE_BITS);
+    }
+
+    private void makeSpecial() {
+      int mode = intAt(0);
+      for (Entry.Kind kind : List.of(Entry.Kind.FILE, Entry.Kind.PIPE, Entry.Kind.SOCKET)) {
+        if (FuseMessages.type(kind) == (mode & FuseMessages.TYPE_BITS)) {
+          entry(make(kind, mode, 16));
+          return;
+        }
+      }
+      throw Errno.EPERM.refusal();
+    }
+
+    private void create() {
+      int flags = intAt(0);
+      Node node = make(Entry.Kind.FILE, intAt(4), 16);
+      Handle file = tree().open(node.number(), false);
+      entry(node);
+      opened(file, flags);
+    }
+
+    private void rename(int flags, int nameOffset) {
+      if ((flags & ~RENAME_NOREPLACE) != 0) {
+        throw Errno.EINVAL.refusal();
+      }
+      in.position(IN_HEADER_BYTES + nameOffset);
+      tree().rename(inode, fileName(in), inSameTree(longAt(0)), fileName(in));
+    }
+
+    private void open(int flags) {
+      boolean emptied = (flags & O_TRUNC) != 0;
+      boolean reads = (flags & O_ACCMODE) != O_WRONLY && (flags & FMODE_EXEC) == 0;
+      boolean writes = (flags & O_ACCMODE) != O_RDONLY || emptied;
+      tree().requireAccess(inode, (reads ? InodeTree.READ : 0) | (writes ? InodeTree.WRITE : 0));
+      opened(tree().open(inode, emptied), flags);
+    }
+
+    /// A file that is open only for writing can't be mapped, so it can bypass the page cache.
+    private void opened(Handle file, int flags) {
+      long number = lastHandle.incrementAndGet();
+      files.put(number, file);
+      boolean direct = directWrites && (flags & O_ACCMODE) == O_WRONLY;
+      int caching = (flags & O_TRUNC) == 0 ? FOPEN_KEEP_CACHE : 0;
+      out.putLong(number).putInt(caching | (direct ? FOPEN_DIRECT_IO : 0)).putInt(0);
+    }
+
+    private void read() {
+      ByteBuffer target = out.slice(OUT_HEADER_BYTES, intAt(16));
+      file().read(target, longAt(8));
+      out.position(OUT_HEADER_BYTES + target.position());
+    }
+
+    private void write() {
+      int length = intAt(16);
+      file().write(in.slice(IN_HEADER_BYTES + WRITE_IN_BYTES, length), longAt(8));
+      out.putInt(length).putInt(0);
+    }
+
+    private void openFolder() {
+      access(InodeTree.READ);
+      out.putLong(lastHandle.incrementAndGet()).putLong(0);
+    }
+
+    private void list() {
+      long handle = longAt(0);
+      long offset = longAt(8);
+      out.limit(OUT_HEADER_BYTES + intAt(16));
+      List<Map.Entry<String, Node>> names = listings.get(handle);
+      if (names == null || offset == 0) {
+        names = inMountRoot() ? List.of() : List.copyOf(tree().list(inode).entrySet());
+        listings.put(handle, names);
+      }
+      for (int i = Math.clamp(offset, 0, names.size()); i < names.size(); i++) {
+        Node node = names.get(i).getValue();
+        long id = nodeId(treeNumber(nodeId), node.number());
+        if (!FuseMessages.dirent(out, id, i + 1L, names.get(i).getKey(), node.entry().kind())) {
+          return;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package dev.millrace.mount;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.ProcessUser;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// A FUSE mount that shows any number of [InodeTree]s, each as one folder. Its root lists nothing,
+/// so a sandbox that gets one folder can't reach another. Thread-safe.
+///
+/// Unlike [Mount], it speaks the kernel's protocol itself, so that the kernel can cache names and
+/// attributes. See decision 256. As with [Mount], the process must not touch its own mount.
+public final class InodeMount implements AutoCloseable {
+  /// Each thread has a buffer of a little over 1 MiB outside the heap.
+  private static final int MAX_THREADS = 64;
+
+  private static final int MAX_IDLE_THREADS = 8;
+
+  private final MountPoint point;
+  private final FuseDevice device;
+  private final FuseProtocol protocol;
+  private final Process guard;
+  private final AtomicInteger threads = new AtomicInteger();
+  private final AtomicInteger idleThreads = new AtomicInteger();
+
+  private InodeMount(MountPoint point, FuseDevice device, FuseProtocol protocol, Process guard) {
+    this.point = point;
+    this.device = device;
+    this.protocol = protocol;
+    this.guard = guard;
+  }
+
+  /// Mounts, and creates the folder if it is missing. Under root, programs run as another user, so
+  /// the folder above the mount must keep all other users out.
+  ///
+  /// @param owner the owner of all files, which is asked for only where FUSE exists
+  /// @param bugs receives unexpected exceptions of the trees, on any thread
+  /// @throws MillraceException UNSUPPORTED when FUSE does not work here; PRECONDITION_FAILED and
+  ///   IO_ERROR for the folder
+  public static InodeMount start(
+      MountPoint point, Supplier<Owner> owner, Consumer<Throwable> bugs) {
+    Path library = FuseLibrary.usableLibrary();
+    point.prepare();
+    var protocol = new FuseProtocol(owner.get(), bugs);
+    String options =
+        "rw,nosuid,nodev,fsname=millrace,subtype="
+            + MountPoint.SUBTYPE
+            + (ProcessUser.isRoot() ? ",allow_other" : "");
+    Process guard = point.startGuard();
+    try {
+      var mount = new InodeMount(point, FuseDevice.mount(library, point, options), protocol, guard);
+      mount.addThread();
+      return mount;
+    } catch (MillraceException e) {
+      guard.destroyForcibly();
+      throw e;
+    }
+  }
+
+  /// Shows a tree until it is hidden, and returns its folder.
+  ///
+  /// @param name must never have been used before, because the kernel caches it
+  public Path show(String name, InodeTree tree) {
+    protocol.add(name, tree);
+    return point.path().resolve(name);
+  }
+
+  /// Removes a tree. The kernel's remaining requests for it fail.
+  public void hide(String name) {
+    protocol.remove(name);
+  }
+
+  /// Whether the folder is still mounted. Someone else may unmount it.
+  public boolean mounted() {
+    return point.mounted();
+  }
+
+  private void addThread() {
+    threads.incrementAndGet();
+    idleThreads.incrementAndGet();
+    Thread.ofPlatform()
+        .daemon()
+        .inheritInheritableThreadLocals(false)
+        .name("millrace-fuse")
+        .start(this::serve);
+  }
+
+  /// A request may wait for the store, so a thread that takes one makes sure that another listens.
+  private void serve() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment callState = arena.allocate(FuseDevice.CALL_STATE);
+      MemorySegment memory = arena.allocate(FuseProtocol.BUFFER_BYTES, Long.BYTES);
+      ByteBuffer buffer = memory.asByteBuffer().order(ByteOrder.nativeOrder());
+      for (int length; (length = device.receive(memory, callState)) >= 0; ) {
+        if (idleThreads.decrementAndGet() == 0 && threads.get() < MAX_THREADS) {
+          addThread();
+        }
+        int responseLength = protocol.handle(buffer.clear().limit(length));
+        boolean surplus = idleThreads.getAndUpdate(InodeMount::oneMoreIdle) == MAX_IDLE_THREADS;
+        if (responseLength > 0) {
+          device.send(memory, responseLength);
+        }
+        if (surplus) {
+          return;
+        }
+      }
+    } finally {
+      if (threads.decrementAndGet() == 0) {
+        device.close();
+      }
+    }
+  }
+
+  private static int oneMoreIdle(int idle) {
+    return Math.min(idle + 1, MAX_IDLE_THREADS);
+  }
+
+  /// Unmounts. The threads end when no program uses the mount any more.
+  @Override
+  public void close() {
+    if (mounted()) {
+      point.unmount(guard);
+    } else {
+      guard.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.mount;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/// A writable folder tree that an [InodeMount] shows. Files are identified by inode numbers instead
+/// of paths, so hard links and open files that have been removed need no special handling.
+///
+/// The tree must change only through these methods while it is mounted, because the kernel caches
+/// its names, attributes and contents. The kernel has already checked the kinds of the inodes, and
+/// that a new name is free. Checking permissions is left to the tree.
+///
+/// Thread-safe. Every call ends by a deadline, and fails with an [Errno.Refusal].
+public interface InodeTree {
+  /// The inode number of the tree's root folder.
+  int ROOT = 1;
+
+  /// The permission bits for [#requireAccess], as in `access(2)`.
+  int READ = 4;
+
+  int WRITE = 2;
+  int EXECUTE = 1;
+
+  /// An inode's number and attributes.
+  record Node(int number, Entry entry) {}
+
+  /// Finds a name in a folder. Like [#make] and [#link], this gives the kernel one reference to the
+  /// inode, which stays valid until the kernel returns all of them with [#forget].
+  Optional<Node> lookUp(int folder, String name);
+
+  void forget(int inode, long references);
+
+  Entry stat(int inode);
+
+  /// The names in a folder, including `.` and `..`.
+  Map<String, Node> list(int folder);
+
+  byte[] readLink(int inode);
+
+  /// Fails unless the owner has these permissions, which combine [#READ], [#WRITE] and [#EXECUTE].
+  void requireAccess(int inode, int permissions);
+
+  /// Opens a file. With `emptied` it loses its contents, as with `O_TRUNC`.
+  FileTree.Handle open(int file, boolean emptied);
+
+  /// Creates a file, folder, named pipe or socket.
+  Node make(int folder, String name, Entry.Kind kind, int mode);
+
+  Node makeLink(int folder, String name, String target);
+
+  /// Creates a hard link.
+  Node link(int inode, int folder, String name);
+
+  /// Removes a file or an empty folder.
+  void remove(int folder, String name);
+
+  void rename(int folder, String name, int toFolder, String toName);
+
+  void resize(int file, long sizeBytes);
+
+  void setMode(int inode, int mode);
+
+  /// Sets the modification time, to the current time if `modified` is absent.
+  void setModified(int inode, Optional<Instant> modified);
+
+  long freeBytes();
+}
