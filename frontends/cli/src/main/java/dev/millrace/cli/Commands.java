@@ -150,7 +150,9 @@ final class Commands {
                       "explain", "BUCKET/KEY", "Show which job and inputs produced a result"),
                   new Summary("verify", "BUCKET/KEY", "Check a result by recomputing it"),
                   new Summary(
-                      "environments", "[add|rm …]", "Manage conda environments and venvs for jobs"),
+                      "environments",
+                      "[add|rm …]",
+                      "Manage container images, conda environments and venvs"),
                   new Summary(
                       "inputs", "[free]", "List or delete local files uploaded as job inputs"))),
           new Subject(

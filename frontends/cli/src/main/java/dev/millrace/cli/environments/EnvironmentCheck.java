@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.cli.images.Compression;
 import dev.millrace.cli.local.StopSignal;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -15,11 +15,8 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
-import org.apache.commons.compress.compressors.zstandard.ZstdCompressorInputStream;
 
 /// Looks at the files of an environment, and refuses one that no worker can run. Not thread-safe.
 final class EnvironmentCheck {
@@ -41,8 +38,8 @@ final class EnvironmentCheck {
   /// Checks a packed environment.
   static void archive(String word, Path file, StopSignal stop) throws IOException {
     EnvironmentCheck check = new EnvironmentCheck(word);
-    try (InputStream bytes = new BufferedInputStream(Files.newInputStream(file))) {
-      try (var tar = new TarArchiveInputStream(decompressed(bytes))) {
+    try (InputStream bytes = Files.newInputStream(file)) {
+      try (var tar = new TarArchiveInputStream(Compression.decompress(bytes))) {
         for (TarArchiveEntry entry; (entry = tar.getNextEntry()) != null; ) {
           stop.check();
           String name = entry.getName().replaceFirst("^\\./", "");
@@ -51,7 +48,7 @@ final class EnvironmentCheck {
         }
       } catch (IOException | IllegalArgumentException e) {
         throw check.refused(
-            "it is not a complete tar archive (uncompressed, gzip, zstd or bzip2): specify the environment's folder, or pack it with conda-pack");
+            "it is not a complete tar archive (uncompressed, gzip, zstd or bzip2): specify the environment's folder, pack it with conda-pack, or save an image with 'docker save'");
       }
     }
     check.finish();
@@ -73,19 +70,6 @@ final class EnvironmentCheck {
     if (entry.isSymbolicLink() && entry.getLinkName().matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
       links.add(name);
     }
-  }
-
-  private static InputStream decompressed(InputStream bytes) throws IOException {
-    bytes.mark(Integer.BYTES);
-    String head = Text.hex(bytes.readNBytes(Integer.BYTES));
-    bytes.reset();
-    if (head.startsWith("1f8b")) {
-      return new GZIPInputStream(bytes, EnvironmentPacker.BUFFER_BYTES);
-    }
-    if (head.startsWith("425a68")) {
-      return new BZip2CompressorInputStream(bytes, true);
-    }
-    return head.equals("28b52ffd") ? new ZstdCompressorInputStream(bytes) : bytes;
   }
 
   /// @param name the path in the environment

@@ -10,6 +10,7 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation.None;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ProgramFiles;
@@ -62,6 +63,25 @@ public final class EnvironmentNames {
           "environment '%s': no such environment: see 'millrace environments ls', or store it with 'millrace environments add'"
               .formatted(Text.printable(word)),
           e);
+    }
+  }
+
+  /// Returns the current version, if there is one. Call this before building or pulling an
+  /// environment, so that a wrong name is reported at once.
+  static Optional<ObjectInfo> current(String word, ObjectRef name, Session session) {
+    try {
+      return Optional.of(session.files().stat(name));
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.NO_SUCH_KEY) {
+        return Optional.empty();
+      }
+      throw e.code() != ErrorCode.NO_SUCH_BUCKET || word.contains("/")
+          ? e
+          : new MillraceException(
+              e.code(),
+              "environment '%s': your account has no bucket of its own: use BUCKET/KEY in place of the name"
+                  .formatted(word),
+              e);
     }
   }
 

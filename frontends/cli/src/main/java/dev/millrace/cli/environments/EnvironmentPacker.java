@@ -2,14 +2,13 @@ package dev.millrace.cli.environments;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Platform;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.images.Compression;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.ProgramFiles;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,8 +24,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
@@ -36,7 +33,6 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 /// Python compares them with those in its compiled files. The same folder gives the same bytes. See
 /// decision 164.
 final class EnvironmentPacker {
-  static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int PERMISSIONS = 0777;
 
   private final Path root;
@@ -69,7 +65,7 @@ final class EnvironmentPacker {
     if (!Files.isDirectory(root.resolve("bin")) && !Files.isDirectory(root.resolve("conda-meta"))) {
       check.finish(); // before a folder of data is read
     }
-    try (var tar = new TarArchiveOutputStream(new FastGzip(sink), UTF_8.name());
+    try (var tar = new TarArchiveOutputStream(Compression.gzip(sink), UTF_8.name());
         Stream<Path> walk = Files.walk(root);
         Progress progress = session.progress("pack", false)) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
@@ -144,12 +140,5 @@ final class EnvironmentPacker {
     var entry = new TarArchiveEntry(name, TarConstants.LF_SYMLINK);
     entry.setLinkName(target.toString());
     return entry;
-  }
-
-  private static final class FastGzip extends GZIPOutputStream {
-    FastGzip(OutputStream sink) throws IOException {
-      super(new BufferedOutputStream(sink, BUFFER_BYTES), BUFFER_BYTES);
-      def.setLevel(Deflater.BEST_SPEED);
-    }
   }
 }

@@ -1,35 +1,33 @@
 package dev.millrace.cli.environments;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.Digests;
 import dev.millrace.base.EncryptedTempFile;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.files.Uploads;
+import dev.millrace.cli.images.ImageImport;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
-import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.Table;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.image.ImageInfo;
+import dev.millrace.model.image.ImageReference;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,45 +35,59 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores, lists and removes the environments in which commands run.
 public final class EnvironmentsCommand implements Command {
+  /// `sha256:` and twelve digits.
+  private static final int SHORT_DIGEST_CHARS = 19;
+
+  private record Row(String name, Listed file, Optional<ImageInfo> image) {}
+
   @Override
   public void define(Syntax syntax) {
-    syntax.actions("ls [BUCKET/PREFIX/]", "add NAME SOURCE", "rm NAME");
+    syntax.actions(
+        "ls [BUCKET/PREFIX/]",
+        "add NAME SOURCE --image --reference --platform --user --password-stdin",
+        "rm NAME");
     syntax
+        .value("REFERENCE", "The image to use, if the archive holds several", "--image")
+        .values(
+            "REFERENCE",
+            "Record an additional reference for the image, by which workflows can find it",
+            "--reference")
+        .value(
+            "PLATFORM",
+            "The workers' platform: linux/amd64 or linux/arm64 (default: this machine's architecture)",
+            "--platform")
+        .value("NAME", "The user name for the registry", "--user")
+        .flag("Read the registry password from standard input", "--password-stdin")
         .actionWords(
-            "SOURCE is a conda environment folder, a venv folder, a conda-pack archive, or an environment.yml to build with micromamba. An environment with a plain NAME is private to you. To share it, use BUCKET/KEY as the name: anyone who can read that file can then use it")
+            "SOURCE is a conda environment folder, a venv folder, a conda-pack archive, an environment.yml to build with micromamba, docker://REFERENCE to pull a container image with skopeo, or an image archive in 'docker save' or OCI format. An environment with a plain NAME is private to you. To share it, use BUCKET/KEY as the name: anyone who can read that file can then use it")
         .example("millrace environments add lab environment.yml")
         .example("millrace environments add lab/envs/bio ~/miniforge3/envs/bio")
+        .example("millrace environments add debian docker://debian:12")
         .example("millrace environments ls");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
     switch (arguments.action()) {
-      case "add" -> add(arguments.word(1), arguments.word(2), session);
+      case "add" -> add(arguments, session);
       case "rm" -> remove(arguments.word(1), session);
       default -> list(arguments.optionalWord(1), session);
     }
   }
 
-  private static void add(String word, String source, Session session) {
+  private static void add(Arguments arguments, Session session) {
+    String word = arguments.word(1);
     ObjectRef name = EnvironmentNames.of(word, session);
-    Path path = session.path(source);
-    Optional<ObjectInfo> before = current(word, name, session);
+    Optional<ObjectInfo> before = EnvironmentNames.current(word, name, session);
     ObjectInfo stored;
-    try (var archive = EncryptedTempFile.create(EncryptedTempFile.systemFolder())) {
-      MessageDigest md5 = Digests.md5();
-      write(source, path, new DigestOutputStream(archive.output(), md5), session);
-      String etag = Text.hex(md5.digest());
-      stored =
-          before
-              .filter(it -> it.etag().equals(etag) && !session.files().isLost(it.ref()))
-              .orElseGet(() -> store(archive, name, session));
-    } catch (IOException e) {
-      throw LocalErrors.reading(path, e);
+    try (var upload = new EnvironmentUpload(session)) {
+      Optional<ImageInfo> image = write(arguments, upload.output(), session);
+      stored = upload.store(name, image, before, new Precondition.None());
     }
     boolean changed = !before.equals(Optional.of(stored));
     Map<String, @Nullable Object> fields = JsonViews.version(stored);
     fields.put("changed", changed);
+    fields.put("image", ImageInfo.in(stored.metadata()).map(JsonViews::image).orElse(null));
     session.answer(
         fields,
         "environment %1$s is %2$s, %3$s: use it with 'millrace run --environment %1$s'"
@@ -85,25 +97,71 @@ public final class EnvironmentsCommand implements Command {
                 ByteUnits.format(stored.sizeBytes())));
   }
 
-  /// Asks before the long work, so that a wrong name costs no time.
-  private static Optional<ObjectInfo> current(String word, ObjectRef name, Session session) {
+  /// Writes the archive to store, and returns its image information if it is a container image.
+  private static Optional<ImageInfo> write(
+      Arguments arguments, OutputStream archive, Session session) {
+    String source = arguments.word(2);
+    ImageImport.refuseSif(source);
+    var images =
+        new ImageImport(
+            session,
+            arguments.matching(
+                "--platform",
+                String.join("|", ImageImport.PLATFORMS),
+                "use " + String.join(" or ", ImageImport.PLATFORMS)));
+    List<String> references =
+        arguments.values("--reference").stream()
+            .map(text -> ImageReference.parse(text).toString())
+            .toList();
+    if (source.startsWith(ImageReference.SCHEME)) {
+      arguments.refuse(List.of("--image"), "%s works only with an archive: remove the option");
+      ImageInfo image =
+          images.pull(ImageReference.parse(source), login(arguments, session), archive);
+      return Optional.of(withReferences(image, references));
+    }
+    arguments.refuse(
+        List.of("--user", "--password-stdin"),
+        "%s works only with docker://REFERENCE: remove the option");
+    Path path = session.path(source);
+    if (!Files.exists(path)
+        && source.contains(":")
+        && ImageReference.tryParse(source).isPresent()) {
+      throw MillraceException.invalid(
+          "%1$s: no such file or folder: to pull an image, write docker://%1$s".formatted(source));
+    }
     try {
-      return Optional.of(session.files().stat(name));
-    } catch (MillraceException e) {
-      if (e.code() == ErrorCode.NO_SUCH_KEY) {
-        return Optional.empty();
+      if (images.isImage(path)) {
+        ImageInfo image = images.read(source, path, arguments.value("--image"), archive);
+        return Optional.of(withReferences(image, references));
       }
-      throw e.code() != ErrorCode.NO_SUCH_BUCKET || word.contains("/")
-          ? e
-          : new MillraceException(
-              e.code(),
-              "environment '%s': your account has no bucket of its own: use BUCKET/KEY in place of the name"
-                  .formatted(word),
-              e);
+      arguments.refuse(
+          List.of("--image", "--reference", "--platform"),
+          "%s works only with a container image: remove the option");
+      pack(source, path, archive, session);
+      return Optional.empty();
+    } catch (IOException e) {
+      throw LocalErrors.reading(path, e);
     }
   }
 
-  private static void write(String source, Path path, OutputStream archive, Session session)
+  private static Optional<ImageImport.Login> login(Arguments arguments, Session session) {
+    Optional<String> user = arguments.value("--user");
+    if (user.isEmpty()) {
+      arguments.refuse(List.of("--password-stdin"), "%s requires a user name: add --user NAME");
+    }
+    return user.map(name -> new ImageImport.Login(name, Passwords.read(arguments, session)));
+  }
+
+  private static ImageInfo withReferences(ImageInfo image, List<String> references) {
+    ImageInfo named = image.alsoKnownAs(List.of(), references);
+    if (!named.references().containsAll(references)) {
+      throw MillraceException.invalid(
+          "--reference: there are too many to record: add the image again under another name for the rest");
+    }
+    return named;
+  }
+
+  private static void pack(String source, Path path, OutputStream archive, Session session)
       throws IOException {
     if (Files.isDirectory(path)) {
       new EnvironmentPacker(source, path, session).pack(archive);
@@ -121,17 +179,6 @@ public final class EnvironmentsCommand implements Command {
       } finally {
         FolderTree.remove(work);
       }
-    }
-  }
-
-  private static ObjectInfo store(EncryptedTempFile archive, ObjectRef name, Session session) {
-    try (Progress progress = session.progress("store", false)) {
-      return new Uploads(session, false)
-          .stream(
-              archive.input(),
-              name.bucket(),
-              name.key(),
-              bytes -> progress.at(bytes, archive.sizeBytes(), ""));
     }
   }
 
@@ -153,30 +200,43 @@ public final class EnvironmentsCommand implements Command {
   private static void list(Optional<String> word, Session session) {
     ObjectName folder =
         word.map(ObjectName::parse).orElseGet(() -> EnvironmentNames.ownFolder(session));
-    Map<String, Listed> byName = new LinkedHashMap<>();
+    List<Row> rows = new ArrayList<>();
     StoredListing.all(session.files(), folder.bucket(), folder.path())
         .forEachRemaining(item -> {
           String name = item.name().substring(folder.path().length());
           if (!item.name().endsWith("/")) {
-            byName.put(
-                word.isEmpty() && !name.contains("/") ? name : folder.bucket() + "/" + item.name(),
-                item.listed().orElseThrow());
+            Listed file = item.listed().orElseThrow();
+            rows.add(
+                new Row(
+                    word.isEmpty() && !name.contains("/")
+                        ? name
+                        : folder.bucket() + "/" + item.name(),
+                    file,
+                    StoredImages.describe(session.files(), file.in(folder.bucket()))));
           }
         });
     session.list(
-        byName.entrySet().stream(),
-        it -> {
-          Map<String, @Nullable Object> fields = JsonViews.listed(it.getValue());
+        rows.stream(),
+        row -> {
+          Map<String, @Nullable Object> fields = JsonViews.listed(row.file());
           fields.put("bucket", folder.bucket().value());
-          fields.put("name", it.getKey());
+          fields.put("name", row.name());
+          fields.put("image", row.image().map(JsonViews::image).orElse(null));
           return fields;
         },
-        new Table("NAME", ">SIZE", "STORED", "VERSION"),
-        it ->
+        new Table("NAME", ">SIZE", "STORED", "VERSION", "DIGEST", "IMAGE"),
+        row ->
             List.of(
-                it.getKey(),
-                ByteUnits.format(it.getValue().sizeBytes()),
-                session.time(it.getValue().createdMillis()),
-                it.getValue().version()));
+                row.name(),
+                ByteUnits.format(row.file().sizeBytes()),
+                session.time(row.file().createdMillis()),
+                row.file().version(),
+                row.image().map(EnvironmentsCommand::shortDigest).orElse(""),
+                row.image().map(image -> String.join(", ", image.references())).orElse("")));
+  }
+
+  private static String shortDigest(ImageInfo image) {
+    String digest = image.digests().isEmpty() ? image.id() : image.digests().getFirst();
+    return digest.substring(0, Math.min(digest.length(), SHORT_DIGEST_CHARS));
   }
 }

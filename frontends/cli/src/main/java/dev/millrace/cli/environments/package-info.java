@@ -1,4 +1,4 @@
-/// The command `environments`: packs conda environments and venvs, and stores them.
+/// The command `environments`: stores conda environments, venvs and container images.
 @NullMarked
 package dev.millrace.cli.environments;
 

@@ -77,9 +77,24 @@ public final class Uploads {
   /// Stores standard input, `source`, until its end.
   public ObjectInfo stream(
       InputStream source, BucketName bucket, ObjectKey key, LongConsumer progress) {
+    return stream(source, bucket, key, Map.of(), new Precondition.None(), progress);
+  }
+
+  /// Stores a stream with user metadata, provided that `condition` holds.
+  public ObjectInfo stream(
+      InputStream source,
+      BucketName bucket,
+      ObjectKey key,
+      Map<String, String> metadata,
+      Precondition condition,
+      LongConsumer progress) {
     StoppableInput input = new StoppableInput(source, stop);
     try {
-      return files.put(request(bucket, key, Optional.empty(), progress), input);
+      return files.put(
+          new PutRequest(
+                  bucket, key, metadata, condition, Optional.empty(), Optional.empty(), progress)
+              .requiringFull(requireFull),
+          input);
     } catch (MillraceException e) {
       throw input.failure.orElse(e);
     }

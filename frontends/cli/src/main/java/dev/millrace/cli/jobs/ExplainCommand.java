@@ -4,11 +4,14 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.environments.StoredImages;
 import dev.millrace.cli.show.Origin;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.image.ImageInfo;
 import java.time.ZoneId;
+import java.util.Optional;
 
 /// Shows where a job's answer comes from.
 public final class ExplainCommand implements Command {
@@ -23,13 +26,20 @@ public final class ExplainCommand implements Command {
   public void run(Arguments arguments, Session session) {
     Answer answer = Answer.find(arguments, session);
     if (session.json()) {
-      session.printJson(Origin.shape(answer.version(), answer.explain(session, Integer.MAX_VALUE)));
+      Explanation all = answer.explain(session, Integer.MAX_VALUE);
+      session.printJson(Origin.shape(answer.version(), all, image(all, session)));
       return;
     }
     Explanation from = answer.explain(session, Explanation.SHOWN_INPUTS);
     session.field("object", answer.version().bucket() + "/" + answer.version().key());
     session.field("version", answer.version().id().toString());
     Origin.lines(from).forEach(session::field);
+    image(from, session)
+        .ifPresent(image -> {
+          image.references().forEach(reference -> session.field("image", reference));
+          image.digests().forEach(digest -> session.field("manifest", digest));
+          session.field("image id", image.id());
+        });
     ZoneId zone = session.zone();
     JobInfo computed = from.computed();
     session.field("computed", Origin.times(computed, zone));
@@ -42,5 +52,15 @@ public final class ExplainCommand implements Command {
           "job " + ancestor.job() + (ancestor.whole() ? ", all of it" : ", unchanged inputs"));
     }
     Origin.inputs(from, session::field);
+  }
+
+  /// The container image in which the result was computed, if that version is still stored.
+  private static Optional<ImageInfo> image(Explanation from, Session session) {
+    return from.computed()
+        .spec()
+        .program()
+        .settings()
+        .environmentArchive()
+        .flatMap(archive -> StoredImages.describe(session.files(), archive));
   }
 }

@@ -17,6 +17,7 @@ import dev.millrace.model.Remaining;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.image.ImageInfo;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -202,5 +203,15 @@ public final class JsonViews {
   /// A moment in UTC, ISO 8601.
   public static String time(long millis) {
     return Instant.ofEpochMilli(millis).toString();
+  }
+
+  /// The identity and origin of a container image.
+  public static Map<String, Object> image(ImageInfo image) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", image.id());
+    fields.put("architecture", image.architecture());
+    fields.put("references", image.references());
+    fields.put("digests", image.digests());
+    return fields;
   }
 }

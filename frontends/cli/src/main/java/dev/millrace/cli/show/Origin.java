@@ -7,6 +7,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
+import dev.millrace.model.image.ImageInfo;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,9 +73,12 @@ public final class Origin {
   }
 
   /// An answer, and where it comes from, as JSON.
-  public static Map<String, @Nullable Object> shape(ObjectInfo answer, Explanation from) {
+  public static Map<String, @Nullable Object> shape(
+      ObjectInfo answer, Explanation from, Optional<ImageInfo> image) {
     Map<String, @Nullable Object> fields = JsonViews.version(answer);
-    fields.put("provenance", shape(from));
+    Map<String, @Nullable Object> provenance = shape(from);
+    image.ifPresent(it -> provenance.put("image", JsonViews.image(it)));
+    fields.put("provenance", provenance);
     return fields;
   }
 

@@ -1,0 +1,89 @@
+package dev.millrace.cli.environments;
+
+import dev.millrace.base.Digests;
+import dev.millrace.base.EncryptedTempFile;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.files.Uploads;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.image.ImageInfo;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.Map;
+import java.util.Optional;
+
+/// Collects an environment's archive in a temporary file, and then stores it unless the current
+/// version is the same. Not thread-safe.
+final class EnvironmentUpload implements AutoCloseable {
+  private final MessageDigest md5 = Digests.md5();
+  private final Session session;
+  private final EncryptedTempFile archive;
+
+  EnvironmentUpload(Session session) {
+    this.session = session;
+    try {
+      this.archive = EncryptedTempFile.create(EncryptedTempFile.systemFolder());
+    } catch (IOException e) {
+      throw LocalErrors.writing(EncryptedTempFile.systemFolder(), e);
+    }
+  }
+
+  /// The stream to which the archive is written.
+  OutputStream output() {
+    return new DigestOutputStream(archive.output(), md5);
+  }
+
+  /// Stores the archive. An image that is added again keeps its earlier references and digests.
+  ///
+  /// @param before the current version, which is returned if nothing has changed
+  ObjectInfo store(
+      ObjectRef name,
+      Optional<ImageInfo> image,
+      Optional<ObjectInfo> before,
+      Precondition condition) {
+    String etag = Text.hex(md5.digest());
+    Optional<ImageInfo> known =
+        before
+            .flatMap(it -> ImageInfo.in(it.metadata()))
+            .filter(it -> it.id().equals(image.map(ImageInfo::id).orElse("")));
+    Optional<ImageInfo> merged =
+        image.map(now ->
+            known.isEmpty()
+                ? now
+                : covers(known.get(), now)
+                    ? known.get()
+                    : now.alsoKnownAs(known.get().digests(), known.get().references()));
+    if (before.isPresent()
+        && before.get().etag().equals(etag)
+        && merged.equals(known)
+        && !session.files().isLost(before.get().ref())) {
+      return before.get();
+    }
+    try (Progress progress = session.progress("store", false)) {
+      return new Uploads(session, false)
+          .stream(
+              archive.input(),
+              name.bucket(),
+              name.key(),
+              merged.map(ImageInfo::metadata).orElse(Map.of()),
+              condition,
+              bytes -> progress.at(bytes, archive.sizeBytes(), ""));
+    }
+  }
+
+  private static boolean covers(ImageInfo known, ImageInfo added) {
+    return known.digests().containsAll(added.digests())
+        && known.references().containsAll(added.references());
+  }
+
+  @Override
+  public void close() {
+    archive.close();
+  }
+}

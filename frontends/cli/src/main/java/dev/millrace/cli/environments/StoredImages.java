@@ -1,0 +1,224 @@
+package dev.millrace.cli.environments;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Digests;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.images.ImageConfig;
+import dev.millrace.cli.images.ImageImport;
+import dev.millrace.client.Files;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.image.ImageInfo;
+import dev.millrace.model.image.ImageReference;
+import dev.millrace.model.image.ImageSettings;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/// Finds images among the caller's own environments by their references, and pulls missing ones.
+///
+/// Thread-safe. An instance always gives the same result for the same word, so all steps of a
+/// workflow use one version even if the image is updated meanwhile.
+public final class StoredImages {
+  private static final int MAX_NAME_CHARS = 100;
+  private static final int HASH_CHARS = 12;
+
+  /// A stored image.
+  ///
+  /// @param archive the exact version of its file
+  /// @param sizeBytes the compressed size
+  public record Image(ObjectRef archive, ImageInfo info, ImageConfig config, long sizeBytes) {
+    public ImageSettings settings() {
+      return config.settings();
+    }
+
+    /// One element of the array that `docker image inspect` prints.
+    public Map<String, Object> inspect() {
+      return config.inspect(info, sizeBytes);
+    }
+  }
+
+  private final Session session;
+  private final Files files;
+  private final Map<String, Image> pinned = new ConcurrentHashMap<>();
+  private final Map<ObjectRef, Optional<ObjectInfo>> versions = new ConcurrentHashMap<>();
+  private final Map<ImageReference, CompletableFuture<Image>> pulls = new ConcurrentHashMap<>();
+
+  public StoredImages(Session session) {
+    this.session = session;
+    this.files = session.files();
+  }
+
+  /// Returns the image information of a stored file. It is absent if the file is not an image, no
+  /// longer exists, or can't be read by the caller.
+  public static Optional<ImageInfo> describe(Files files, ObjectRef version) {
+    return stat(files, version).flatMap(file -> ImageInfo.in(file.metadata()));
+  }
+
+  private static Optional<ObjectInfo> stat(Files files, ObjectRef ref) {
+    try {
+      return Optional.of(files.stat(ref));
+    } catch (MillraceException e) {
+      return switch (e.code()) {
+        case NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION, ACCESS_DENIED -> Optional.empty();
+        default -> throw e;
+      };
+    }
+  }
+
+  /// Looks for an image without pulling it. If several environments match, the newest is used.
+  ///
+  /// @param word a reference, an image ID, `mr://BUCKET/KEY`, or the name of an environment
+  public Optional<Image> find(String word) {
+    return Optional.ofNullable(pinned.get(word))
+        .or(() -> search(word).map(file -> pin(word, load(file))));
+  }
+
+  /// Looks for an image as [#find] does, and otherwise pulls and stores it. Concurrent callers
+  /// share one pull, and its failure.
+  public Image findOrPull(String word) {
+    ImageImport.refuseSif(word);
+    return find(word)
+        .orElseGet(() -> {
+          if (word.startsWith(ObjectName.SCHEME) || word.startsWith("sha256:")) {
+            throw new MillraceException(
+                ErrorCode.NO_SUCH_KEY,
+                "image '%s': no such image: see 'millrace environments ls', or store it with 'millrace environments add'"
+                    .formatted(Text.printable(word)));
+          }
+          return pin(word, pullOnce(ImageReference.parse(word)));
+        });
+  }
+
+  private Image pin(String word, Image image) {
+    return pinned.computeIfAbsent(word, _ -> image);
+  }
+
+  private Optional<ObjectInfo> search(String word) {
+    if (word.startsWith(ObjectName.SCHEME)) {
+      return stat(files, EnvironmentNames.of(word, session)).filter(has(_ -> true));
+    }
+    ObjectName folder = EnvironmentNames.ownFolder(session);
+    List<ObjectInfo> all = new ArrayList<>();
+    try {
+      StoredListing.readable(files, folder.bucket(), folder.path())
+          .forEachRemaining(item ->
+              versions
+                  .computeIfAbsent(
+                      item.listed().orElseThrow().in(folder.bucket()), ref -> stat(files, ref))
+                  .ifPresent(all::add));
+    } catch (MillraceException e) {
+      if (!EnvironmentNames.isMissing(e)) {
+        throw e;
+      }
+    }
+    Optional<ImageReference> reference = ImageReference.tryParse(word);
+    return all.stream()
+        .filter(
+            has(image ->
+                image.id().equals(word)
+                    || image.id().equals("sha256:" + word)
+                    || reference.filter(image::matches).isPresent()))
+        .max(Comparator.comparingLong(ObjectInfo::sequence))
+        .or(() ->
+            all.stream()
+                .filter(has(_ -> true))
+                .filter(file -> file.key().value().equals(folder.path() + word))
+                .findFirst());
+  }
+
+  private static Predicate<ObjectInfo> has(Predicate<ImageInfo> test) {
+    return file -> ImageInfo.in(file.metadata()).filter(test).isPresent();
+  }
+
+  private Image load(ObjectInfo file) {
+    // Nearly every configuration fits in the shorter range.
+    for (long length : new long[] {ImageSettings.HEAD_BYTES, ImageConfig.HEAD_BYTES}) {
+      var head = new ByteArrayOutputStream();
+      var _ = files.get(file.ref(), new ByteRange.Between(0, length - 1), head);
+      Optional<ImageConfig> config =
+          ImageConfig.inArchive(new ByteArrayInputStream(head.toByteArray()));
+      Optional<ImageInfo> info = ImageInfo.in(file.metadata());
+      if (config.isPresent() && info.isPresent()) {
+        return new Image(file.ref(), info.get(), config.get(), file.sizeBytes());
+      }
+    }
+    throw MillraceException.invalid(
+        "environment '%s': it is not a valid image: store it again with 'millrace environments add'"
+            .formatted(Text.printable(file.bucket() + "/" + file.key())));
+  }
+
+  private Image pullOnce(ImageReference reference) {
+    var mine = new CompletableFuture<Image>();
+    CompletableFuture<Image> running = pulls.putIfAbsent(reference, mine);
+    if (running != null) {
+      try {
+        return running.join();
+      } catch (CompletionException e) {
+        throw e.getCause() instanceof MillraceException failure ? failure : e;
+      }
+    }
+    try {
+      Image image = load(pull(reference));
+      mine.complete(image);
+      return image;
+    } catch (RuntimeException | Error e) {
+      pulls.remove(reference, mine);
+      mine.completeExceptionally(e);
+      throw e;
+    }
+  }
+
+  private ObjectInfo pull(ImageReference reference) {
+    String word = nameFor(reference);
+    ObjectRef name = EnvironmentNames.of(word, session);
+    Optional<ObjectInfo> before = EnvironmentNames.current(word, name, session);
+    session.remark("pulling %s into the environment %s".formatted(reference, word));
+    try (var upload = new EnvironmentUpload(session)) {
+      ImageInfo image =
+          new ImageImport(session, Optional.empty())
+              .pull(reference, Optional.empty(), upload.output());
+      // Another process may be pulling it too. Replacing that version could break its jobs.
+      try {
+        return upload.store(
+            name,
+            Optional.of(image),
+            before,
+            before.isEmpty() ? new Precondition.Absent() : new Precondition.None());
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+          throw e;
+        }
+        return stat(files, name).filter(has(it -> it.matches(reference))).orElseThrow(() -> e);
+      }
+    }
+  }
+
+  /// A readable name such as `samtools-1.21-3fa2b1c49d07`, which differs for each reference.
+  private static String nameFor(ImageReference reference) {
+    String repository = reference.repository();
+    String readable =
+        repository.substring(repository.lastIndexOf('/') + 1)
+            + reference.tag().map(tag -> "-" + tag).orElse("");
+    String hash = Text.hex(Digests.sha256().digest(reference.toString().getBytes(UTF_8)));
+    return readable.substring(0, Math.min(readable.length(), MAX_NAME_CHARS))
+        + "-"
+        + hash.substring(0, HASH_CHARS);
+  }
+}

@@ -1,0 +1,232 @@
+package dev.millrace.cli.images;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.EncryptedTempFile;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.images.ImageIndex.Image;
+import dev.millrace.cli.images.TarScanner.Entry;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.model.image.ImageInfo;
+import dev.millrace.model.image.ImageReference;
+import dev.millrace.model.image.ImageSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads a container image from a registry, an archive or an OCI layout folder, and writes it in
+/// the form in which it is stored. Thread-safe.
+public final class ImageImport {
+  /// The platforms on which workers can run.
+  public static final List<String> PLATFORMS = List.of("linux/amd64", "linux/arm64");
+
+  /// The uncompressed size of an archive, which may hold several images.
+  private static final long MAX_ARCHIVE_BYTES = 2 * Flattener.MAX_BYTES;
+
+  /// A SIF file has this text after its launch script of 32 bytes.
+  private static final String SIF_MAGIC = "SIF_MAGIC";
+
+  private static final int SIF_MAGIC_OFFSET = 32;
+
+  /// An account at a registry.
+  public record Login(String user, String password) {
+    @Override
+    public String toString() {
+      return user;
+    }
+  }
+
+  private interface Work {
+    ImageInfo run() throws IOException;
+  }
+
+  private final Session session;
+  private final String platform;
+
+  /// Creates an importer for one platform.
+  ///
+  /// @param platform one of [#PLATFORMS]; by default, Linux on this machine's architecture
+  public ImageImport(Session session, Optional<String> platform) {
+    this.session = session;
+    this.platform =
+        platform.orElse("linux/" + ImageInfo.architectureOf(System.getProperty("os.arch")));
+  }
+
+  /// Refuses a source that can only be a SIF image, judging by its name.
+  public static void refuseSif(String source) {
+    if (source.matches("(?is)(library|shub|oras)://.*|(?!docker://).*\\.(sif|simg)")) {
+      throw named(source, Refusals.sif());
+    }
+  }
+
+  /// Whether a local file or folder is meant to be an image, as opposed to a conda environment or a
+  /// venv. A damaged image counts as an image.
+  public boolean isImage(Path path) throws IOException {
+    if (Files.isDirectory(path)) {
+      return Files.exists(path.resolve("oci-layout")) && !Files.exists(path.resolve("bin"));
+    }
+    if (isSif(path)) {
+      return true;
+    }
+    boolean hasManifest = false;
+    try (InputStream file = Files.newInputStream(path);
+        InputStream content = Compression.decompress(file)) {
+      var tar = new TarScanner(content);
+      for (Entry entry; (entry = tar.next()) != null; ) {
+        session.stop().check();
+        String name = entry.name().replaceFirst("^\\./", "");
+        if (name.startsWith("bin/")) {
+          return false;
+        }
+        if (name.equals(ImageSettings.ENTRY)
+            || name.matches("(blobs/sha256/|sha256:)?[0-9a-f]{64}(/.*|\\.json|\\.tar.*)?")) {
+          return true;
+        }
+        hasManifest |= name.equals("manifest.json") || name.equals("oci-layout");
+      }
+    } catch (IOException | MillraceException _) {
+      session.stop().check(); // Other failures recur, with a better message, when it is read.
+    }
+    return hasManifest;
+  }
+
+  private static boolean isSif(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] head = in.readNBytes(SIF_MAGIC_OFFSET + SIF_MAGIC.length());
+      return new String(head, ISO_8859_1).startsWith(SIF_MAGIC, SIF_MAGIC_OFFSET);
+    }
+  }
+
+  /// Downloads an image, and writes it to `sink`.
+  public ImageInfo pull(ImageReference reference, Optional<Login> login, OutputStream sink) {
+    Path temporary = EncryptedTempFile.systemFolder();
+    try {
+      // house: skopeo writes the registry's files there, and no stored bytes
+      Path work = Files.createTempDirectory(temporary, ".millrace-");
+      try {
+        return naming(
+            reference.toString(),
+            () -> flatten(new Skopeo(reference, login, work, session).pull(platform), sink));
+      } finally {
+        FolderTree.remove(work);
+      }
+    } catch (IOException e) {
+      throw LocalErrors.writing(temporary, e);
+    }
+  }
+
+  /// Reads an image from an archive or a folder, and writes it to `sink`.
+  ///
+  /// @param source the path as the user typed it
+  /// @param wanted the name or ID of the image, if the source holds several
+  public ImageInfo read(String source, Path path, Optional<String> wanted, OutputStream sink)
+      throws IOException {
+    return naming(
+        source,
+        () -> {
+          if (Files.isDirectory(path)) {
+            return flatten(ImageFiles.inFolder(path), wanted, sink);
+          }
+          if (isSif(path)) {
+            throw Refusals.sif();
+          }
+          Optional<ImageConfig> stored = ImageConfig.inArchive(Files.newInputStream(path));
+          return stored.isPresent()
+              ? copyStored(path, stored.get(), sink)
+              : readArchive(path, wanted, sink);
+        });
+  }
+
+  /// Accepts an image that was downloaded from a store, and so is flat already.
+  private ImageInfo copyStored(Path path, ImageConfig config, OutputStream sink)
+      throws IOException {
+    if (!config.platform().equals(platform)) {
+      throw ImageIndex.wrongPlatform(List.of(config.platform()), platform);
+    }
+    decompress(path, OutputStream.nullOutputStream()); // This verifies its checksum.
+    Files.copy(path, sink);
+    return config.info(List.of(), List.of());
+  }
+
+  private ImageInfo readArchive(Path path, Optional<String> wanted, OutputStream sink)
+      throws IOException {
+    try (InputStream head = Files.newInputStream(path);
+        FileChannel file = FileChannel.open(path)) {
+      if (Compression.of(head) == Compression.NONE) {
+        return flatten(ImageFiles.inArchive(file::read, file.size()), wanted, sink);
+      }
+    }
+    // The manifest usually comes last, and the layers must be read in its order.
+    try (var plain = EncryptedTempFile.create(EncryptedTempFile.systemFolder())) {
+      decompress(path, plain.output());
+      return flatten(ImageFiles.inArchive(plain::read, plain.sizeBytes()), wanted, sink);
+    }
+  }
+
+  private void decompress(Path path, OutputStream sink) {
+    byte[] buffer = new byte[Compression.BUFFER_BYTES];
+    try (InputStream file = Files.newInputStream(path);
+        InputStream content = Compression.decompress(file);
+        Progress progress = session.progress("decompress", false)) {
+      long bytes = 0;
+      for (int count; (count = content.readNBytes(buffer, 0, buffer.length)) > 0; ) {
+        session.stop().check();
+        bytes += count;
+        if (bytes > MAX_ARCHIVE_BYTES) {
+          throw Refusals.tooLarge("an archive of more than " + ByteUnits.format(MAX_ARCHIVE_BYTES));
+        }
+        try {
+          sink.write(buffer, 0, count);
+        } catch (IOException e) {
+          throw LocalErrors.writing(EncryptedTempFile.systemFolder(), e);
+        }
+        progress.at(bytes, -1, "");
+      }
+    } catch (IOException _) {
+      throw Refusals.damaged("the archive can't be decompressed");
+    }
+  }
+
+  private ImageInfo flatten(ImageFiles files, Optional<String> wanted, OutputStream sink)
+      throws IOException {
+    return flatten(new ImageIndex(files, platform, wanted).choose(), sink);
+  }
+
+  private ImageInfo flatten(Image image, OutputStream sink) {
+    try (Progress progress = session.progress("flatten", false)) {
+      Flattener.Listener listener =
+          (bytes, totalBytes) -> {
+            session.stop().check();
+            progress.at(bytes, totalBytes, "");
+          };
+      new Flattener(image.config(), image.layers(), listener).write(sink);
+      return image.info();
+    } catch (IOException e) {
+      throw LocalErrors.writing(EncryptedTempFile.systemFolder(), e);
+    }
+  }
+
+  /// Prefixes each refusal with the image's name.
+  private static ImageInfo naming(String source, Work work) throws IOException {
+    try {
+      return work.run();
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.INVALID_ARGUMENT ? named(source, e) : e;
+    }
+  }
+
+  private static MillraceException named(String source, MillraceException refusal) {
+    return MillraceException.invalid(Text.printable(source) + ": " + refusal.getMessage(), refusal);
+  }
+}

@@ -1,0 +1,237 @@
+package dev.millrace.cli.images;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.image.ImageInfo;
+import dev.millrace.model.image.ImageReference;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds the one image to store in an OCI layout or a `docker save` archive, either of which can
+/// hold several images and several platforms of each. Not thread-safe.
+final class ImageIndex {
+  private static final int MAX_MANIFESTS = 500;
+  private static final int MAX_NESTING = 4;
+  private static final int MAX_LISTED = 10;
+
+  /// An image whose layers have not been read yet.
+  record Image(ImageConfig config, List<Blob> layers, ImageInfo info) {}
+
+  private final ImageFiles files;
+  private final String platform;
+  private final Optional<String> wanted;
+  private final Set<String> allNames = new LinkedHashSet<>();
+  private final Set<String> otherPlatforms = new LinkedHashSet<>();
+
+  /// The suitable images by their IDs.
+  private final Map<String, ImageInfo> suitable = new LinkedHashMap<>();
+
+  private Optional<Image> first = Optional.empty();
+  private int manifests;
+
+  /// @param platform such as `linux/amd64`
+  /// @param wanted the name or ID of an image in the archive
+  ImageIndex(ImageFiles files, String platform, Optional<String> wanted) {
+    this.files = files;
+    this.platform = platform;
+    this.wanted = wanted;
+  }
+
+  Image choose() throws IOException {
+    // Docker 25 and later write both files, and only the index has the manifests' digests.
+    Optional<Blob> index = files.find("index.json");
+    if (index.isPresent()) {
+      for (JsonValue entry : JsonValue.parse(index.get().read()).get("manifests").items()) {
+        JsonValue annotations = entry.get("annotations");
+        List<String> names =
+            Stream.of("io.containerd.image.name", "org.opencontainers.image.ref.name")
+                .map(key -> annotations.get(key).text())
+                .filter(name -> !name.isEmpty())
+                .toList();
+        readOci(entry, names, List.of());
+      }
+    }
+    if (manifests == 0) {
+      readDockerSave();
+    }
+    if (suitable.size() == 1) {
+      Image image = first.orElseThrow();
+      return new Image(image.config(), image.layers(), suitable.values().iterator().next());
+    }
+    if (suitable.size() > 1) {
+      throw MillraceException.invalid(
+          "it holds several images (%s): choose one with --image".formatted(listed(allNames)));
+    }
+    if (wanted.isPresent() && !allNames.isEmpty()) {
+      throw MillraceException.invalid(
+          "it has no image %s for %s: choose one of %s with --image"
+              .formatted(Refusals.quoted(wanted.get()), platform, listed(allNames)));
+    }
+    if (!otherPlatforms.isEmpty()) {
+      throw wrongPlatform(otherPlatforms, platform);
+    }
+    throw Refusals.damaged("it holds no container image");
+  }
+
+  private void readDockerSave() throws IOException {
+    for (JsonValue entry : JsonValue.parse(files.require("manifest.json").read()).items()) {
+      countManifest();
+      String configName = entry.get("Config").text();
+      Blob config = files.require(configName);
+      String hex = configName.replaceFirst("(?s)^.*[/:]", "").replaceFirst("\\.json$", "");
+      List<Blob> layers = new ArrayList<>();
+      for (String name : entry.get("Layers").texts()) {
+        layers.add(files.require(name));
+      }
+      consider(
+          hex.matches("[0-9a-f]{64}") ? config.expecting("sha256:" + hex) : config,
+          () -> layers,
+          entry.get("RepoTags").texts(),
+          List.of());
+    }
+  }
+
+  /// @param parents the digests of the indexes through which this entry was reached
+  private void readOci(JsonValue entry, List<String> names, List<String> parents)
+      throws IOException {
+    countManifest();
+    if (parents.size() > MAX_NESTING) {
+      throw Refusals.damaged("its indexes are nested too deeply");
+    }
+    String digest = entry.get("digest").text();
+    List<String> digests = Stream.concat(parents.stream(), Stream.of(digest)).toList();
+    JsonValue json = JsonValue.parse(ociBlob(entry).read());
+    if (json.get("manifests").isMissing()) {
+      if (isImage(json)) {
+        consider(ociBlob(json.get("config")), () -> layers(json, this::ociBlob), names, digests);
+      }
+      return;
+    }
+    // `docker save` keeps the whole index, but only the platforms that were pulled.
+    List<JsonValue> present = new ArrayList<>();
+    for (JsonValue child : json.get("manifests").items()) {
+      if (files.find(ociName(child)).isPresent()) {
+        present.add(child);
+      }
+    }
+    for (JsonValue child : forPlatform(present, platform, otherPlatforms)) {
+      readOci(child, names, digests);
+    }
+  }
+
+  private Blob ociBlob(JsonValue descriptor) throws IOException {
+    return files.require(ociName(descriptor)).expecting(descriptor.get("digest").text());
+  }
+
+  private static String ociName(JsonValue descriptor) {
+    return "blobs/sha256/" + Blob.hexOf(descriptor.get("digest").text());
+  }
+
+  private interface Layers {
+    List<Blob> find() throws IOException;
+  }
+
+  /// Finds the file that an entry of a manifest describes.
+  interface BlobSource {
+    Blob find(JsonValue descriptor) throws IOException;
+  }
+
+  static List<Blob> layers(JsonValue manifest, BlobSource source) throws IOException {
+    List<Blob> layers = new ArrayList<>();
+    for (JsonValue layer : manifest.get("layers").items()) {
+      layers.add(source.find(layer));
+    }
+    return layers;
+  }
+
+  private void consider(Blob configFile, Layers layers, List<String> names, List<String> digests)
+      throws IOException {
+    ImageConfig config = ImageConfig.parse(configFile.read());
+    // An OCI name can be a bare tag such as `latest`, which is not a reference.
+    List<String> references =
+        names.stream()
+            .filter(name -> name.contains("/") || name.contains(":"))
+            .flatMap(name -> ImageReference.tryParse(name).stream())
+            .map(ImageReference::toString)
+            .toList();
+    ImageInfo info = config.info(digests, references);
+    if (!config.platform().equals(platform)) {
+      otherPlatforms.add(config.platform());
+      return;
+    }
+    allNames.add(names.isEmpty() ? info.id() : names.getFirst());
+    if (wanted.isPresent() && !isWanted(wanted.get(), names, info)) {
+      return;
+    }
+    if (first.isEmpty()) {
+      first = Optional.of(new Image(config, layers.find(), info));
+    }
+    suitable.merge(info.id(), info, (known, _) -> known.alsoKnownAs(digests, references));
+  }
+
+  private static boolean isWanted(String word, List<String> names, ImageInfo info) {
+    return names.contains(word)
+        || info.id().equals(word)
+        || ImageReference.tryParse(word).filter(info::matches).isPresent();
+  }
+
+  private void countManifest() {
+    if (++manifests > MAX_MANIFESTS) {
+      throw Refusals.tooLarge("more than " + MAX_MANIFESTS + " manifests");
+    }
+  }
+
+  /// Whether a manifest describes a container image, and not a signature or another artifact.
+  static boolean isImage(JsonValue manifest) {
+    String type = manifest.get("config").get("mediaType").text();
+    if (type.contains("sylabs.sif")) {
+      throw Refusals.sif();
+    }
+    return type.endsWith(".image.config.v1+json")
+        || type.endsWith(".container.image.v1+json")
+        || type.equals("application/octet-stream");
+  }
+
+  /// Returns the entries of a multi-platform index that may suit a platform. If there are several
+  /// variants, such as `amd64` and `amd64/v3`, only the one that runs on the most CPUs is returned.
+  ///
+  /// @param others receives the platforms of the other entries
+  static List<JsonValue> forPlatform(List<JsonValue> entries, String platform, Set<String> others) {
+    List<JsonValue> unlabelled = new ArrayList<>();
+    JsonValue best = null;
+    for (JsonValue entry : entries) {
+      String found = ImageConfig.platformOf(entry.get("platform"));
+      if (entry.get("platform").isMissing()) {
+        unlabelled.add(entry);
+      } else if (found.equals(platform)) {
+        best = best == null || variant(entry).compareTo(variant(best)) < 0 ? entry : best;
+      } else if (!found.startsWith("unknown/")) { // That marks a build attestation.
+        others.add(found);
+      }
+    }
+    return best == null ? unlabelled : List.of(best);
+  }
+
+  private static String variant(JsonValue entry) {
+    return entry.get("platform").get("variant").text();
+  }
+
+  static MillraceException wrongPlatform(Collection<String> found, String platform) {
+    return MillraceException.invalid(
+        "the image is for %1$s, not for %2$s: use an image for %2$s or, if the workers have another architecture than this machine, specify it with --platform"
+            .formatted(listed(found), platform));
+  }
+
+  private static String listed(Collection<String> words) {
+    return words.stream().limit(MAX_LISTED).map(Refusals::quoted).collect(Collectors.joining(", "))
+        + (words.size() > MAX_LISTED ? ", …" : "");
+  }
+}
