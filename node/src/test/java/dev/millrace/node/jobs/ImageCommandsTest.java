@@ -98,6 +98,7 @@ final class ImageCommandsTest {
         "1 | docker://127.0.0.1/Tool | invalid reference",
         "1 | docker://127.0.0.1/tool | requires skopeo, which is not installed",
         "1 | debian:12 | write docker://debian:12",
+        "1 | /dev/null | it is a pipe or a device",
         "1 | missing.tar | no such file",
         "2 | conda --reference a | works only with a container image",
         "2 | foreign.tar --user anna | works only with docker://"

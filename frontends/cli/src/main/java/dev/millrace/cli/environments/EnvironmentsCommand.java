@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,11 @@ public final class EnvironmentsCommand implements Command {
           "%1$s: no such file or folder: to pull an image, write docker://%1$s".formatted(source));
     }
     try {
+      if (Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+        throw MillraceException.invalid(
+            Printable.of(source)
+                + ": it is a pipe or a device, but it must be read more than once: save it to a file first");
+      }
       if (images.isImage(path)) {
         ImageInfo image = images.read(source, path, arguments.value("--image"), archive);
         return Optional.of(withReferences(image, references));

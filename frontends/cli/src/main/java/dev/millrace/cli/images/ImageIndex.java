@@ -1,6 +1,7 @@
 package dev.millrace.cli.images;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.image.ImageReference;
 import java.io.IOException;
@@ -21,6 +22,7 @@ final class ImageIndex {
   private static final int MAX_MANIFESTS = 500;
   private static final int MAX_NESTING = 4;
   private static final int MAX_LISTED = 10;
+  private static final int MAX_PLATFORM_CHARS = 40;
 
   /// An image whose layers have not been read yet.
   record Image(ImageConfig config, List<Blob> layers, ImageInfo info) {}
@@ -87,16 +89,20 @@ final class ImageIndex {
       String configName = entry.get("Config").text();
       Blob config = files.require(configName);
       String hex = configName.replaceFirst("(?s)^.*[/:]", "").replaceFirst("\\.json$", "");
-      List<Blob> layers = new ArrayList<>();
-      for (String name : entry.get("Layers").texts()) {
-        layers.add(files.require(name));
-      }
       consider(
           hex.matches("[0-9a-f]{64}") ? config.expecting("sha256:" + hex) : config,
-          () -> layers,
+          () -> requireAll(entry.get("Layers").texts()),
           entry.get("RepoTags").texts(),
           List.of());
     }
+  }
+
+  private List<Blob> requireAll(List<String> names) throws IOException {
+    List<Blob> blobs = new ArrayList<>();
+    for (String name : names) {
+      blobs.add(files.require(name));
+    }
+    return blobs;
   }
 
   /// @param parents the digests of the indexes through which this entry was reached
@@ -164,7 +170,7 @@ final class ImageIndex {
             .toList();
     ImageInfo info = config.info(digests, references);
     if (!config.platform().equals(platform)) {
-      otherPlatforms.add(config.platform());
+      otherPlatforms.add(Text.printable(config.platform(), MAX_PLATFORM_CHARS));
       return;
     }
     allNames.add(names.isEmpty() ? info.id() : names.getFirst());
@@ -213,8 +219,9 @@ final class ImageIndex {
         unlabelled.add(entry);
       } else if (found.equals(platform)) {
         best = best == null || variant(entry).compareTo(variant(best)) < 0 ? entry : best;
-      } else if (!found.startsWith("unknown/")) { // That marks a build attestation.
-        others.add(found);
+      } else if (!found.startsWith("unknown/") && others.size() <= MAX_LISTED) {
+        // An unknown platform marks a build attestation, which isn't worth listing.
+        others.add(Text.printable(found, MAX_PLATFORM_CHARS));
       }
     }
     return best == null ? unlabelled : List.of(best);
