@@ -39,6 +39,7 @@ import dev.millrace.worker.view.Views;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -63,6 +64,10 @@ final class Compute implements AutoCloseable {
 
   /// Asks the store about a version. Before there is a worker, there are no copies to ask about.
   private volatile Predicate<ObjectRef> stored = _ -> false;
+
+  /// The check before an image is kept for the next start. A cluster's worker can't wait for the
+  /// leader while it stops, so it relies on the periodic check after that start.
+  private volatile Predicate<ObjectRef> storedAtStop = _ -> true;
 
   Compute(Home home, NodeConfig config, IdSource ids, Clock clock) {
     this.home = home;
@@ -89,7 +94,10 @@ final class Compute implements AutoCloseable {
     shipped.clear();
     this.environments =
         new Environments(
-            sandbox, scratchDisk(home, config).headRoom(), Environments.MAX_IDLE_BYTES);
+            sandbox,
+            scratchDisk(home, config).headRoom(),
+            config.environmentCacheBytes(),
+            Optional.of(home.folder().resolve("kept-images")));
     this.plugins = Plugins.load(home.plugins(), Instructions.load());
   }
 
@@ -172,6 +180,7 @@ final class Compute implements AutoCloseable {
   /// @param closer stops both
   Local start(Catalog catalog, ContentStore content, Closer closer) {
     var data = new CatalogTaskData.Source(catalog, content, ids);
+    storedAtStop = data::isStored;
     LocalPrograms programs = programs();
     LocalWorker worker = closer.add(worker(data, programs));
     var workers = new LocalWorkers();
@@ -224,6 +233,7 @@ final class Compute implements AutoCloseable {
         views;
         waiting) {
       maintenance.close();
+      environments.keepImages(storedAtStop);
       shipped.clear();
     }
   }

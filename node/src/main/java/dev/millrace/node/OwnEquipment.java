@@ -7,6 +7,7 @@ import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
 import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.wire.task.ResultKey;
+import dev.millrace.worker.executable.Environments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,9 @@ final class OwnEquipment implements Supplier<Equipment> {
           report.properties().forEach(property -> holds.put(property.name(), property.holds()));
           holds.put(Equipment.COMPLETE, false);
           holds.put(Equipment.entryOf(report.level()), report.complete());
-          if (!report.level().hasNamespaces()) {
+          if (report.level().hasNamespaces()) {
+            holds.put(Equipment.entryOfImages(Environments.ARCHITECTURE), true);
+          } else {
             holds.put(Equipment.RELOCATION, true);
           }
         });

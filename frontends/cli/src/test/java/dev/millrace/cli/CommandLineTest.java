@@ -26,6 +26,12 @@ final class CommandLineTest {
   }
 
   @Test
+  void gpusAreSaidToBeUnsupported() {
+    assertThat(shell.run("run", "--gpus", "all", "--exec", "cat", "a").err())
+        .contains("option '--gpus': GPUs are not supported");
+  }
+
+  @Test
   void wrongUsageIsOneLineAndStatusTwo() {
     assertThat(shell.run("sta", "x").err())
         .isEqualTo("millrace: sta: no such command: did you mean 'stat'? (see 'millrace help')\n");

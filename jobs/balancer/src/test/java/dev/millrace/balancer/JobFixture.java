@@ -42,6 +42,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// A balancer with two slots over a catalog and content in memory.
@@ -137,13 +138,17 @@ public final class JobFixture implements AutoCloseable {
   }
 
   public ObjectRef put(String key, byte[] content) {
+    return put(key, content, Map.of());
+  }
+
+  ObjectRef put(String key, byte[] content, Map<String, String> metadata) {
     StoredVersion version =
         catalog.execute(
             new CatalogCommand.CommitVersion(
                 BUCKET,
                 new ObjectKey(key),
                 new VersionId(ids.timeOrdered()),
-                store.store(content),
+                store.store(content).withMetadata(metadata),
                 new Precondition.None()));
     return ObjectRef.of(version);
   }

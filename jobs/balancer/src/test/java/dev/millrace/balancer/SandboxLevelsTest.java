@@ -27,6 +27,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.SandboxSettings;
@@ -164,6 +165,40 @@ final class SandboxLevelsTest {
     assertThat(offer(Map.of(restricted, true)).canRun(task)).isFalse();
     assertThat(offer(Map.of(restricted, true, Equipment.RELOCATION, true)).canRun(task)).isTrue();
     assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
+  }
+
+  @Test
+  void anImageGoesOnlyToWorkersThatReportItsArchitecture() {
+    Program program =
+        command("cat").with(ProgramSettings.NONE.withEnvironmentArchive(Optional.of(image())));
+    var task =
+        new JobProgram(
+            JobId.parse("1".repeat(32)),
+            program,
+            Sha256.of(new byte[0]),
+            JobOptions.USUAL,
+            1,
+            Optional.of("arm64"));
+    assertThat(Stream.of("arm64", "amd64").map(Equipment::entryOfImages))
+        .map(entry -> offer(Map.of(Equipment.COMPLETE, true, entry, true)).canRun(task))
+        .containsExactly(true, false);
+    assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
+  }
+
+  @Test
+  void anImageIsRefusedIfNoWorkerCanRunIt() {
+    Program program =
+        command("cat").with(ProgramSettings.NONE.withEnvironmentArchive(Optional.of(image())));
+    var _ = workers.join(1, RESTRICTED).report();
+    assertThatThrownBy(() -> run(program, true)).hasMessageContaining("images need bubblewrap");
+    var _ = workers.join(2, FULL).report(); // It reports what release 0.6 does.
+    assertThatThrownBy(() -> run(program, true))
+        .hasMessageContaining("no worker can run arm64 images");
+  }
+
+  private ObjectRef image() {
+    return fixture.put(
+        "image", new byte[1], new ImageInfo("arm64", "", List.of(), List.of()).metadata());
   }
 
   private static WorkerOffer offer(Map<String, Boolean> sandbox) {

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 public final class BackgroundProcesses {
   private static final String HOLD_SECONDS = "2147483";
 
-  /// The command that keeps the sandbox alive until it is killed.
-  public static final String HOLD = "/bin/sleep " + HOLD_SECONDS;
+  /// The shell command that keeps the sandbox alive until it is killed.
+  public static final String HOLD = "${" + HostTools.VARIABLE + ":-/bin/}sleep " + HOLD_SECONDS;
 
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

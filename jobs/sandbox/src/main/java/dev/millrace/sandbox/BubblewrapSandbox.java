@@ -278,6 +278,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
       return foreign(request).orElseGet(() -> new PlainStart(resources(), shell()).start(request));
     }
     ProgramStart start = complete();
+    if (request.image().isPresent()) {
+      report().requireImages("image");
+    }
     return foreign(request).orElseGet(() -> start.start(request));
   }
 

@@ -31,6 +31,9 @@ final class BwrapOptions {
   static final List<String> FOR_INIT =
       List.of("--as-pid-1", "--perms", "0111", "--file", "6", INIT, "--mqueue", "/dev/mqueue");
 
+  /// Leaves out bubblewrap's own first process, which is briefly without the seccomp filter.
+  static final List<String> FOR_IMAGE = List.of("--as-pid-1");
+
   /// Makes bubblewrap wait for one byte on descriptor 3 before it starts the program.
   static final List<String> BLOCK = List.of("--block-fd", "3");
 
@@ -58,24 +61,29 @@ final class BwrapOptions {
     addUnless(lacking, options, "--disable-userns");
     add(options, "--unshare-uts --unshare-cgroup --die-with-parent --new-session --cap-drop ALL");
     add(options, "--hostname sandbox --uid " + RunAs.INSIDE + " --gid " + RunAs.INSIDE);
-    options.addAll(view.options());
-    view.installed().shown().forEach(file -> options.addAll(file.options()));
-    options.addAll(List.of("--ro-bind", shown.passwd().toString(), "/etc/passwd"));
-    options.addAll(List.of("--ro-bind", shown.group().toString(), "/etc/group"));
-    options.addAll(List.of("--ro-bind", shown.hosts().toString(), "/etc/hosts"));
-    options.addAll(List.of("--ro-bind", PythonSite.folder(shown).toString(), PythonSite.INSIDE));
+    Optional<ImageMounts> image = request.image().map(root -> new ImageMounts(root, request));
+    options.addAll(image.map(ImageMounts::root).orElseGet(() -> hostFiles(view, shown)));
     add(options, "--proc /proc --dev /dev");
     long scratch = request.limits().scratchBytes();
     addTemporary(lacking, options, "/dev/shm", request.limits().memoryBytes());
     onDisk.ifPresentOrElse(
         folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
         () -> addTemporary(lacking, options, "/tmp", scratch));
-    add(options, "--dir /tmp/out --symlink tmp/out /out");
+    if (request.image().map(ImageRoot::hasUsualFolders).orElse(true)) {
+      add(options, "--dir /tmp/out --symlink tmp/out /out");
+      options.addAll(List.of("--ro-bind", PythonSite.folder(shown).toString(), PythonSite.INSIDE));
+    }
     request.software().ifPresent(software -> show(options, software));
-    view.shared().stream()
-        .filter(folder -> request.software().stream().noneMatch(software -> software.hides(folder)))
-        .forEach(
-            folder -> options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
+    if (image.isPresent()) {
+      options.addAll(List.of("--ro-bind", HostTools.folder(shown).toString(), HostTools.INSIDE));
+      options.addAll(image.get().binds());
+    } else {
+      view.shared().stream()
+          .filter(
+              folder -> request.software().stream().noneMatch(software -> software.hides(folder)))
+          .forEach(
+              folder -> options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
+    }
     for (int i = 0; i < files.size(); i++) {
       options.addAll(
           List.of("--ro-bind", files.get(i).toString(), request.files().get(i).inside()));
@@ -87,8 +95,19 @@ final class BwrapOptions {
     add(options, "--remount-ro /dev --remount-ro /");
     addUnless(lacking, options, "--clearenv");
     environment(request).forEach((name, value) -> options.addAll(List.of("--setenv", name, value)));
-    add(options, "--chdir /tmp --seccomp " + FILTER_DESCRIPTOR);
+    String workingFolder = request.image().map(ImageRoot::workingFolder).orElse(ImageRoot.SCRATCH);
+    options.addAll(List.of("--chdir", workingFolder));
+    add(options, "--seccomp " + FILTER_DESCRIPTOR);
     add(options, "--json-status-fd " + STATUS_DESCRIPTOR);
+    return options;
+  }
+
+  private static List<String> hostFiles(HostView view, ShownFiles shown) {
+    List<String> options = new ArrayList<>(view.options());
+    view.installed().shown().forEach(file -> options.addAll(file.options()));
+    options.addAll(List.of("--ro-bind", shown.passwd().toString(), "/etc/passwd"));
+    options.addAll(List.of("--ro-bind", shown.group().toString(), "/etc/group"));
+    options.addAll(List.of("--ro-bind", shown.hosts().toString(), "/etc/hosts"));
     return options;
   }
 
@@ -100,8 +119,11 @@ final class BwrapOptions {
     options.addAll(List.of(software.host().toString(), EnvironmentFolder.INSIDE));
   }
 
-  /// All variables in the program's environment.
+  /// All variables of the first command in the sandbox.
   static Map<String, String> environment(SandboxRequest request) {
+    if (request.image().isPresent()) {
+      return ImageStart.variables(request);
+    }
     Map<String, String> environment = new TreeMap<>(SandboxRequest.standardEnvironment());
     environment.putAll(request.environment());
     return environment;

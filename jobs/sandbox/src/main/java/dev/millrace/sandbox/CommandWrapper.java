@@ -2,6 +2,7 @@ package dev.millrace.sandbox;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// The steps that follow a command whose result is its standard output: waiting for its
@@ -47,7 +48,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   /// The definitions that `init.sh` needs for these steps.
   static final String FOR_INIT =
-      LIST_FILES + "mark='" + MARK + "' hold='" + BackgroundProcesses.HOLD + "'\n";
+      LIST_FILES + "mark='" + MARK + "' hold=\"" + BackgroundProcesses.HOLD + "\"\n";
 
   public CommandWrapper {
     okStatuses = List.copyOf(okStatuses);
@@ -91,8 +92,15 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   /// Returns `request` with a shell around its command.
   SandboxRequest around(SandboxRequest request) {
-    List<String> words = new ArrayList<>(List.of("/usr/bin/sh", "-c", SCRIPT, "sh"));
+    Optional<ImageRoot> image = request.image();
+    List<String> words =
+        new ArrayList<>(image.isPresent() ? HostTools.command("sh") : List.of("/usr/bin/sh"));
+    words.addAll(List.of("-c", SCRIPT, "sh"));
     words.addAll(arguments());
+    if (image.isPresent()) {
+      words.addAll(image.get().supervisor());
+      return request.in(image.get().withSupervisor(words));
+    }
     words.addAll(request.command());
     return request.withCommand(words);
   }

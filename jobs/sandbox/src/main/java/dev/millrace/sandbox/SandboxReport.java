@@ -1,6 +1,8 @@
 package dev.millrace.sandbox;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +62,19 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
   /// Whether every property holds that its level claims. The caller decides who may use that level.
   public boolean complete() {
     return properties.stream().noneMatch(SandboxReport::refuses);
+  }
+
+  /// Checks that this level can run container images, which need a mount namespace.
+  ///
+  /// @param what the image's name in the message
+  /// @throws MillraceException SANDBOX_INCOMPLETE
+  public void requireImages(String what) {
+    if (!level.hasNamespaces()) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "%s: container images need bubblewrap, and this worker's sandbox level is '%s': see 'millrace doctor' for how to enable it, or use a conda environment"
+              .formatted(what, level.label()));
+    }
   }
 
   boolean holds(IsolationProperty trait) {

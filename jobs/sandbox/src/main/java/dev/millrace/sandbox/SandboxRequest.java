@@ -23,6 +23,8 @@ import java.util.regex.Pattern;
 ///   such as `/program/run.sh` in the command and its variables
 /// @param folders folders that the program can read but not change
 /// @param software the environment with its programs and libraries. It needs a sandbox
+/// @param image replaces the machine's files. The program is then looked up in the `PATH` of
+///   `environment`, and gets no standard variables
 public record SandboxRequest(
     List<String> command,
     Map<String, String> environment,
@@ -30,12 +32,14 @@ public record SandboxRequest(
     SandboxLimits limits,
     Trust trust,
     List<ReadOnlyFolder> folders,
-    Optional<EnvironmentFolder> software) {
+    Optional<EnvironmentFolder> software,
+    Optional<ImageRoot> image) {
   /// The largest size in bytes that Linux allows for one word of a command, or for one variable
   /// with its name (`MAX_ARG_STRLEN`, including a zero byte).
   public static final int MAX_WORD_BYTES = 128 * 1024 - 1;
 
   private static final int MAX_FILES = 256;
+  private static final long UNLIMITED_BYTES = 1L << 56;
 
   /// The most characters in command, environment and paths together. This is well below the
   /// kernel's limit.
@@ -67,13 +71,20 @@ public record SandboxRequest(
     }
     Check.that(
         software.isEmpty() || trust != Trust.UNSANDBOXED, "an environment without a sandbox");
+    Check.that(
+        image.isEmpty() || (software.isEmpty() && trust != Trust.UNSANDBOXED),
+        "an image with another environment, or without a sandbox");
+    Check.that(
+        image.stream().allMatch(root -> root.binds().isEmpty())
+            || (files.isEmpty() && folders.isEmpty()),
+        "binds together with other files or folders");
     long characters = 0;
     for (String word : command) {
       characters += checked("command", word);
     }
     for (Map.Entry<String, String> variable : environment.entrySet()) {
       String name = variable.getKey();
-      if (!VARIABLE.matcher(name).matches()) {
+      if (!isVariableName(name)) {
         throw refused(
             "variable '" + Text.printable(name) + "'",
             "not a valid name of a variable",
@@ -91,6 +102,18 @@ public record SandboxRequest(
           "with its environment it has " + characters + " characters",
           "give at most " + MAX_WORD_CHARACTERS + ", and the rest by standard input");
     }
+  }
+
+  /// Creates a request without an image.
+  public SandboxRequest(
+      List<String> command,
+      Map<String, String> environment,
+      List<ReadOnlyFile> files,
+      SandboxLimits limits,
+      Trust trust,
+      List<ReadOnlyFolder> folders,
+      Optional<EnvironmentFolder> software) {
+    this(command, environment, files, limits, trust, folders, software, Optional.empty());
   }
 
   /// Creates a request that is either strict or unsandboxed.
@@ -120,30 +143,45 @@ public record SandboxRequest(
   public SandboxRequest relaxed() {
     return unsandboxed()
         ? this
-        : new SandboxRequest(command, environment, files, limits, Trust.RELAXED, folders, software);
+        : new SandboxRequest(
+            command, environment, files, limits, Trust.RELAXED, folders, software, image);
   }
 
   public SandboxRequest with(List<ReadOnlyFolder> others) {
-    return new SandboxRequest(command, environment, files, limits, trust, others, software);
+    return new SandboxRequest(command, environment, files, limits, trust, others, software, image);
   }
 
   SandboxRequest withCommand(List<String> other) {
-    return new SandboxRequest(other, environment, files, limits, trust, folders, software);
+    return new SandboxRequest(other, environment, files, limits, trust, folders, software, image);
   }
 
   /// Returns this request with another command, and with only the standard variables.
   SandboxRequest withOnly(List<String> otherCommand) {
-    return new SandboxRequest(otherCommand, Map.of(), files, limits, trust, folders, software);
+    return new SandboxRequest(
+        otherCommand, Map.of(), files, limits, trust, folders, software, image);
   }
 
   public SandboxRequest in(EnvironmentFolder other) {
     return new SandboxRequest(
-        command, environment, files, limits, trust, folders, Optional.of(other));
+        command, environment, files, limits, trust, folders, Optional.of(other), image);
+  }
+
+  public SandboxRequest in(ImageRoot other) {
+    return new SandboxRequest(
+        command, environment, files, limits, trust, folders, software, Optional.of(other));
+  }
+
+  /// Whether a program can be given a variable with this name.
+  public static boolean isVariableName(String name) {
+    return VARIABLE.matcher(name).matches();
   }
 
   /// The size of the largest file that the program has room for: in its scratch, in shared memory,
-  /// or in the environment that it unpacks.
+  /// or in the environment that it unpacks. A writable bind enforces its own limit.
   long fileBytes() {
+    if (image.stream().flatMap(root -> root.binds().stream()).anyMatch(Bind::writable)) {
+      return UNLIMITED_BYTES;
+    }
     return software.filter(EnvironmentFolder::writable).isPresent()
         ? EnvironmentFolder.MAX_BYTES
         : Math.max(limits.scratchBytes(), limits.memoryBytes());

@@ -59,6 +59,9 @@ final class SandboxResources implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable ControlGroups groups;
 
+  @GuardedBy("this")
+  private boolean hasHostTools;
+
   private SandboxResources(Path folder, Clock clock, MachineFacts facts, DiskScratch disk)
       throws IOException {
     this.folder = folder;
@@ -253,6 +256,16 @@ final class SandboxResources implements AutoCloseable {
       shells = made;
     }
     return made;
+  }
+
+  /// Copies the [HostTools], unless an earlier call has.
+  ///
+  /// @throws MillraceException SANDBOX_INCOMPLETE
+  synchronized void copyHostTools() {
+    if (!hasHostTools) {
+      HostTools.copy(shown.orElseThrow(), facts, starter);
+      hasHostTools = true;
+    }
   }
 
   private synchronized void closeShells() {

@@ -82,17 +82,24 @@ final class SandboxedStart implements ProgramStart {
 
   @Override
   public Attempt start(SandboxRequest request) {
-    return start(request, StartScript.gated(shell(), request.command()), List.of(), List.of());
+    return startOnce(request, List.of(), List.of());
+  }
+
+  private Attempt startOnce(SandboxRequest request, List<String> moreOptions, List<Path> inputs) {
+    if (request.image().isEmpty()) {
+      return start(request, StartScript.gated(shell(), request.command()), moreOptions, inputs);
+    }
+    resources.copyHostTools();
+    return start(
+        request,
+        ImageStart.firstProcess(request),
+        Stream.concat(BwrapOptions.FOR_IMAGE.stream(), moreOptions.stream()).toList(),
+        inputs);
   }
 
   /// Starts a program in a sandbox that has its own range of [ProcessIds].
   Attempt startWithNewIds(SandboxRequest request) {
-    Attempt attempt =
-        start(
-            request,
-            StartScript.gated(shell(), request.command()),
-            BwrapOptions.BLOCK,
-            List.of(Path.of("/proc/self/fd/0")));
+    Attempt attempt = startOnce(request, BwrapOptions.BLOCK, List.of(Path.of("/proc/self/fd/0")));
     try {
       attempt.awaitNamespaces().ifPresent(ids::vary);
       attempt.stdin().write('\n');
@@ -117,11 +124,17 @@ final class SandboxedStart implements ProgramStart {
       handOver(pipe);
     }
     List<String> init = List.of(BwrapOptions.INIT, "-s");
+    Path program = shell();
+    if (request.image().isPresent()) {
+      resources.copyHostTools();
+      init = HostTools.commandWithLoader(BwrapOptions.INIT, "sh", "-s");
+      program = HostTools.loader(shown);
+    }
     return start(
         request.withOnly(init),
         init,
         BwrapOptions.FOR_INIT,
-        Stream.concat(pipes.stream(), Stream.of(shell())).toList());
+        Stream.concat(pipes.stream(), Stream.of(program)).toList());
   }
 
   private Attempt start(
@@ -136,8 +149,11 @@ final class SandboxedStart implements ProgramStart {
             shell.undo().add(() -> shown.release(open));
             files.add(open);
           }
+          boolean hasScratch = request.image().filter(ImageRoot::replacesScratch).isEmpty();
           Optional<DiskScratch.Folder> scratch =
-              resources.scratch().orElseThrow().open(request.limits());
+              !hasScratch
+                  ? Optional.empty()
+                  : resources.scratch().orElseThrow().open(request.limits());
           scratch.ifPresent(folder -> shell.undo().add(folder.remove()));
           List<String> options =
               weakened.apply(
@@ -155,7 +171,10 @@ final class SandboxedStart implements ProgramStart {
             PolledGroup.preferAsOomVictim(shell.process().pid());
             group =
                 PolledGroup.inNamespace(
-                    group, shell.process().toHandle(), request.limits(), scratch.isEmpty());
+                    group,
+                    shell.process().toHandle(),
+                    request.limits(),
+                    hasScratch && scratch.isEmpty());
           }
           shell.go(request, separated(options), inputs, wrapped(command));
           return resources.watch(

@@ -34,10 +34,9 @@ final class ShownFiles {
   /// The number of unused copies that are kept.
   static final int MAX_IDLE = 32;
 
-  private static final String PASSWD =
-      "user:x:" + RunAs.INSIDE + ":" + RunAs.INSIDE + "::/tmp:/bin/sh\n";
-  private static final String HOSTS = "127.0.0.1 localhost sandbox\n::1 localhost\n";
-  private static final String GROUP = "user:x:" + RunAs.INSIDE + ":\n";
+  static final String PASSWD = "user:x:" + RunAs.INSIDE + ":" + RunAs.INSIDE + "::/tmp:/bin/sh\n";
+  static final String HOSTS = "127.0.0.1 localhost sandbox\n::1 localhost\n";
+  static final String GROUP = "user:x:" + RunAs.INSIDE + ":\n";
 
   private final Path folder;
   private final boolean copies;
@@ -211,7 +210,8 @@ final class ShownFiles {
     return true;
   }
 
-  private void copy(Path host, Path copy, boolean executable) throws IOException {
+  /// Copies a regular file so that the programs can read it.
+  synchronized void copy(Path host, Path copy, boolean executable) throws IOException {
     Path fresh = folder.resolve("fresh");
     Files.deleteIfExists(fresh);
     Files.copy(host, fresh, LinkOption.NOFOLLOW_LINKS);

@@ -143,17 +143,24 @@ final class StartScript {
   }
 
   private static String export(Map<String, String> environment) {
-    return "export "
+    return (environment.isEmpty() ? ":" : "export ")
         + quoted(
             environment.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()));
   }
 
   /// The command with which `init.sh` makes one run.
   static String run(SandboxRequest request, Optional<CommandWrapper> wrapper) {
+    String prologue = export(BwrapOptions.environment(request));
+    List<String> command = request.command();
+    if (request.image().filter(image -> image.supervisor().isEmpty()).isPresent()) {
+      prologue = ImageStart.UNSET + "; " + export(request.environment());
+    } else if (request.image().isPresent()) {
+      command = ImageStart.supervised(request);
+    }
     return "begin; ("
-        + export(BwrapOptions.environment(request))
+        + prologue
         + "; run "
-        + quoted(request.command().stream())
+        + quoted(command.stream())
         + "); finish $? "
         + quoted(wrapper.stream().flatMap(steps -> steps.arguments().stream()))
         + "\n";

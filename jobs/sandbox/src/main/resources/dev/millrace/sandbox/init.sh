@@ -41,7 +41,8 @@ finish() {
     ! { read -r _ && read -r _; } < "/proc/sysvipc/$kind" || exit "$1"
   done
   if [ -n "$dirty" ]; then
-    find /tmp /dev/shm /dev/mqueue -mindepth 1 ! -path /tmp/out -delete < /dev/null
+    # shellcheck disable=SC2086 # in an image, the words that start a program of the machine
+    ${MILLRACE_TOOLS-}find /tmp /dev/shm /dev/mqueue -mindepth 1 ! -path /tmp/out -delete < /dev/null
   fi
   echo "$1"
 }

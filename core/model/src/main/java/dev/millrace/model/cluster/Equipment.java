@@ -40,6 +40,17 @@ public record Equipment(
     return level == SandboxLevel.FULL ? COMPLETE : "level " + level.label();
   }
 
+  /// The entry of `sandbox` that says whether the node can run container images of an architecture.
+  /// Nodes before release 0.7 have no such entry.
+  public static String entryOfImages(String architecture) {
+    return "runs " + architecture + " images";
+  }
+
+  /// Whether the node can run container images of an architecture.
+  public boolean runsImages(String architecture) {
+    return sandbox.getOrDefault(entryOfImages(architecture), false);
+  }
+
   /// The level at which the node runs commands. It is absent until its self-test has passed.
   public Optional<SandboxLevel> sandboxLevel() {
     return Stream.of(SandboxLevel.values())

@@ -74,6 +74,7 @@ public record WorkerOffer(
   private boolean canStartProcesses(JobProgram job) {
     return !foreign()
         && scratchBytes > 0
+        && job.imageArchitecture().map(equipment::runsImages).orElse(true)
         && (job.options().unsandboxed()
             || equipment
                 .sandboxLevel()

@@ -263,6 +263,11 @@ public final class Syntax {
           "option '%s' takes no value: omit '=' and what follows"
               .formatted(Text.printable(word.substring(0, value))));
     }
+    if (options.hasOption("--cores") && word.matches("--(gpus?|nv|rocm)(=.*)?")) {
+      return new UsageException(
+          "option '%s': GPUs are not supported: omit it to run on CPU cores"
+              .formatted(Text.printable(word)));
+    }
     List<String> names = options.getOptions().stream().map(Syntax::typed).toList();
     String meant =
         SpellingSuggestion.suggestion(value > 0 ? word.substring(0, value) : word, names);

@@ -22,6 +22,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
@@ -70,10 +71,17 @@ public final class JobAdmission {
   ///
   /// @param digest of the program
   /// @param contents of the inputs
+  /// @param imageArchitecture present if the environment is a container image
   public record Admitted(
-      JobSpec spec, Call call, Sha256 digest, InputLayout layout, InputContents contents) {
+      JobSpec spec,
+      Call call,
+      Sha256 digest,
+      InputLayout layout,
+      InputContents contents,
+      Optional<String> imageArchitecture) {
     public JobProgram program(JobId job) {
-      return new JobProgram(job, spec.program(), digest, spec.options(), layout.inputs());
+      return new JobProgram(
+          job, spec.program(), digest, spec.options(), layout.inputs(), imageArchitecture);
     }
 
     /// What the job has in common with jobs that can take over parts of its answer.
@@ -229,7 +237,11 @@ public final class JobAdmission {
             asked.options(),
             asked.owner());
     checkSize(asked, spec.inputs(), spec.labels());
-    return admitted(spec, asked.call(), asked.digest(), asked.found());
+    Admitted admitted = admitted(spec, asked.call(), asked.digest(), asked.found());
+    admitted
+        .imageArchitecture()
+        .ifPresent(image -> programs.requireImageWorker(image, spec.options()));
+    return admitted;
   }
 
   /// A job that was accepted before. It can't go on when its program gives other answers now, since
@@ -272,7 +284,15 @@ public final class JobAdmission {
         digest,
         new InputLayout(
             contents.sizes(), spec.labels(), spec.program().settings().companions().groupSize()),
-        contents);
+        contents,
+        spec.program().settings().environmentArchive().flatMap(this::imageArchitecture));
+  }
+
+  /// An environment that is gone fails on the worker, like any other.
+  private Optional<String> imageArchitecture(ObjectRef environment) {
+    return Failures.emptyOn(Failures.USER_ERRORS, () -> find(environment))
+        .flatMap(version -> ImageInfo.in(version.stored().metadata()))
+        .map(ImageInfo::architecture);
   }
 
   private <T> Stream<T> lookUp(List<ObjectRef> inputs, Function<ObjectRef, T> query) {

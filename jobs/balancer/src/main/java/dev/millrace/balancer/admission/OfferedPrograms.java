@@ -13,6 +13,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.ProgramShape;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Worker;
@@ -132,6 +133,37 @@ public final class OfferedPrograms implements AutoCloseable {
               refusal.get().code(), refusal.get().getMessage() + Program.BEYOND_ONE_WORKER)
           : refusal.get();
     }
+  }
+
+  /// Refuses a job in a container image that no worker can run. The job is accepted, and waits, if
+  /// there is no worker or if one has not yet reported its sandbox.
+  ///
+  /// @throws MillraceException SANDBOX_INCOMPLETE
+  void requireImageWorker(String architecture, JobOptions options) {
+    SandboxLevel level = options.requiredSandbox().level();
+    if (!level.hasNamespaces()) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "environment: container images need bubblewrap, and the best available sandbox level is '%s': see 'millrace doctor' for how to enable it, or use a conda environment"
+              .formatted(level.label()));
+    }
+    if (!inCluster || mayRunImages(architecture)) {
+      return;
+    }
+    workers.awaitKnown();
+    if (!mayRunImages(architecture)) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "environment: no worker can run %s images: add an image for the workers' architecture, or start a worker with that architecture, bubblewrap and release 0.7.0 or later"
+              .formatted(Text.printable(architecture)));
+    }
+  }
+
+  private boolean mayRunImages(String architecture) {
+    List<Equipment> all =
+        offers().stream().filter(offer -> !offer.foreign()).map(WorkerOffer::equipment).toList();
+    return all.isEmpty()
+        || all.stream().anyMatch(one -> one.sandbox().isEmpty() || one.runsImages(architecture));
   }
 
   /// The resources that one of the job's possible workers can't limit.

@@ -44,7 +44,10 @@ final class WaitReason {
       SandboxLevel level = live.program.options().requiredSandbox().level();
       String sandbox =
           level == SandboxLevel.FULL ? "a complete sandbox" : "a " + level.label() + " sandbox";
-      if (!level.hasNamespaces()
+      Optional<String> image = live.program.imageArchitecture();
+      if (image.isPresent()) {
+        sandbox += " that runs " + Text.printable(image.get()) + " images (release 0.7.0 or later)";
+      } else if (!level.hasNamespaces()
           && live.program.program().settings().environmentArchive().isPresent()) {
         sandbox += " and release 0.7.0 or later (for the environment)";
       }

@@ -202,7 +202,8 @@ final class SimulatedCluster {
             call,
             DIGEST,
             new InputLayout(List.of(sizeBytes), spec.labels(), 1),
-            new InputContents(inputs.stream().map(_ -> stored)));
+            new InputContents(inputs.stream().map(_ -> stored)),
+            Optional.empty());
     lastRead = locations();
     jobs.add(
         new SimulatedJob(

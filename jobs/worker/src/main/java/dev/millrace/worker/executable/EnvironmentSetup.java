@@ -8,10 +8,12 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ProgramFiles;
+import dev.millrace.model.image.ImageSettings;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.EnvironmentFolder;
 import dev.millrace.sandbox.EnvironmentFolder.Access;
+import dev.millrace.sandbox.ImageFiles;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxLimits;
@@ -27,6 +29,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// Unpacks the archive of an environment. Its links, its `conda-unpack` and its activation scripts
 /// are a user's code, so they only take effect in a sandbox, where the folder has its final path.
 /// Without namespaces that path is the real one, and a [Relocation] comes before the activation.
+/// Nothing of a container image is executed here.
 final class EnvironmentSetup {
   /// The remedy for an environment that doesn't work outside its original folder.
   static final String INSTALL_INSTEAD =
@@ -82,6 +86,18 @@ final class EnvironmentSetup {
       """
           .formatted(ProgramFiles.PREFIXES, EnvironmentFolder.INSIDE);
 
+  /// Reads the archive of an image. In the sandbox, its links can lead `tar` only to places that
+  /// are read-only or thrown away. Modes are kept, except for the set-user-ID and similar bits.
+  private static final String UNPACK_IMAGE =
+      """
+      umask 0
+      tar --extract --gzip --no-same-owner --no-same-permissions %1$s
+      [[ -d %1$s && ! -L %1$s ]] || refuse "it has no folder %1$s: store the image with 'millrace environments add'"
+      chmod -R u+rX .
+      chmod 700 . %1$s
+      """
+          .formatted(ImageSettings.ROOT);
+
   /// Prints the variables of the activated environment, without those that the restricted level
   /// sets anew for each run.
   private static final String ACTIVATE =
@@ -118,7 +134,7 @@ final class EnvironmentSetup {
   private static final Pattern NOT_KEPT =
       Pattern.compile("MILLRACE_.*|PATH|HOME|TMPDIR|LC_CTYPE|(OLD)?PWD|SHLVL|_");
 
-  /// What a file takes on a disk, at least.
+  /// An estimate of what a file takes on a disk beyond its size.
   private static final long BLOCK_BYTES = 4 * ByteUnits.KIB;
 
   /// The option of `tar` for the first bytes of an archive.
@@ -128,11 +144,13 @@ final class EnvironmentSetup {
   /// An environment that is ready for runs.
   ///
   /// @param notRelocated one of the files that still refer to a path that doesn't exist in a run
+  /// @param image present if `folder` holds a container image
   record Unpacked(
       EnvironmentFolder folder,
       Map<String, String> variables,
       long sizeBytes,
-      Optional<Path> notRelocated) {
+      Optional<Path> notRelocated,
+      Optional<UnpackedImage> image) {
     Optional<String> note() {
       return notRelocated.map(file ->
           "without bubblewrap, the environment runs in another folder, and its original path remains in '%s': if that causes problems, install the software in one of compute.sandbox-folders"
@@ -161,6 +179,11 @@ final class EnvironmentSetup {
   ///   reading fails with
   Unpacked unpack(
       ObjectRef name, StoredFile archive, Path folder, boolean relocate, TaskContext context) {
+    byte[] head = head(archive);
+    Optional<ImageSettings> image = imageSettings(name, head);
+    if (image.isPresent()) {
+      return unpackImage(name, archive, image.get(), folder, context);
+    }
     if (relocate && !Relocation.isPossibleIn(folder)) {
       throw refused(
           name,
@@ -170,7 +193,7 @@ final class EnvironmentSetup {
     }
     String root = relocate ? folder.toString() : EnvironmentFolder.INSIDE;
     List<String> unpack = new ArrayList<>(words(UNPACK, root));
-    unpack.addAll(compression(archive));
+    unpack.addAll(compression(head));
     String paths =
         run(
             name,
@@ -192,13 +215,71 @@ final class EnvironmentSetup {
         notRelocated = new Relocation(folder, prefixes, check).run();
       }
       Map<String, String> variables = activate(name, folder, root, context);
-      return new Unpacked(ready, variables, sizeBytes(name, folder), notRelocated);
+      return new Unpacked(
+          ready, variables, sizeBytes(name, folder), notRelocated, Optional.empty());
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
       throw refused(
           name,
           "it has a path that this worker can't use: create it again with plain names and readable files"
               + (relocate ? ", or " + INSTALL_INSTEAD : ""));
     }
+  }
+
+  private static Optional<ImageSettings> imageSettings(ObjectRef name, byte[] head) {
+    try {
+      return ImageSettings.inArchive(head);
+    } catch (MillraceException e) {
+      throw refused(name, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Unpacked unpackImage(
+      ObjectRef name, StoredFile archive, ImageSettings image, Path folder, TaskContext context) {
+    sandbox.report().requireImages(what(name));
+    if (!image.architecture().equals(Environments.ARCHITECTURE)) {
+      throw refused(
+          name,
+          "the image is for %s, and this worker is %s: add an image for the workers' architecture"
+              .formatted(image.architecture(), Environments.ARCHITECTURE));
+    }
+    var _ =
+        run(
+            name,
+            words(UNPACK_IMAGE, EnvironmentFolder.INSIDE),
+            new EnvironmentFolder(folder, List.of(), Access.UNPACK),
+            stdin -> feed(archive, stdin),
+            context);
+    try {
+      new ImageFiles(folder.resolve(ImageSettings.ROOT)).prepare();
+      return image(name, image, folder);
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
+      throw refused(
+          name,
+          "it has a path that this worker can't use: build the image again with shorter, plain names");
+    }
+  }
+
+  /// Describes an image that an earlier process has unpacked, unless its folder can't be read.
+  static Optional<Unpacked> reopenImage(ObjectRef name, StoredFile archive, Path folder) {
+    Optional<ImageSettings> settings = imageSettings(name, head(archive));
+    try {
+      return settings.isEmpty()
+          ? Optional.empty()
+          : Optional.of(image(name, settings.get(), folder));
+    } catch (IOException | UncheckedIOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Unpacked image(ObjectRef name, ImageSettings settings, Path folder)
+      throws IOException {
+    UnpackedImage image = UnpackedImage.of(folder.resolve(ImageSettings.ROOT), settings);
+    return new Unpacked(
+        new EnvironmentFolder(folder, List.of(), Access.READ),
+        image.variables(),
+        sizeBytes(name, folder),
+        Optional.empty(),
+        Optional.of(image));
   }
 
   private static EnvironmentFolder readOnly(ObjectRef name, Path folder, List<Path> prefixes) {
@@ -247,10 +328,14 @@ final class EnvironmentSetup {
     return printed.toString(UTF_8);
   }
 
-  private static List<String> compression(StoredFile archive) {
+  private static byte[] head(StoredFile archive) {
     var head = new ByteArrayOutputStream();
-    archive.transferTo(0, Math.min(archive.sizeBytes(), Integer.BYTES), head);
-    String hex = Text.hex(head.toByteArray());
+    archive.transferTo(0, Math.min(archive.sizeBytes(), ImageSettings.HEAD_BYTES), head);
+    return head.toByteArray();
+  }
+
+  private static List<String> compression(byte[] head) {
+    String hex = Text.hex(Arrays.copyOf(head, Integer.BYTES));
     return COMPRESSIONS.entrySet().stream()
         .filter(it -> hex.startsWith(it.getKey()))
         .map(Map.Entry::getValue)
@@ -338,11 +423,10 @@ final class EnvironmentSetup {
     try (Stream<Path> all = Files.walk(folder)) {
       for (Iterator<Path> paths = all.iterator(); paths.hasNext(); ) {
         bytes +=
-            Math.max(
-                BLOCK_BYTES,
-                Files.readAttributes(
+            BLOCK_BYTES
+                + Files.readAttributes(
                         paths.next(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                    .size());
+                    .size();
         if (bytes > EnvironmentFolder.MAX_BYTES) {
           throw refused(
               name,
@@ -358,7 +442,7 @@ final class EnvironmentSetup {
     return "environment '" + Text.printable(name.bucket() + "/" + name.key()) + "'";
   }
 
-  private static MillraceException refused(ObjectRef name, String whyAndRemedy) {
+  static MillraceException refused(ObjectRef name, String whyAndRemedy) {
     return MillraceException.invalid(what(name) + ": " + whyAndRemedy);
   }
 }

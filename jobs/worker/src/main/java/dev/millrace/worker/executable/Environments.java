@@ -6,17 +6,20 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.image.ImageInfo;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Folders;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.worker.executable.EnvironmentSetup.Unpacked;
+import dev.millrace.worker.executable.KeptImages.Kept;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
@@ -29,12 +32,17 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe. See decision 164.
 ///
 /// The copies are in clear text. So they have a bound, and they end with their version, after a
-/// week without a run, or with the worker: see [#removeUnneeded].
+/// week without a run, or with the worker: see [#removeUnneeded]. Only container images outlast the
+/// worker: see [#keepImages].
 public final class Environments {
   private static final Logger LOG = LoggerFactory.getLogger(Environments.class);
 
-  /// Before a further environment is unpacked, the unused ones are cut down to this size.
+  /// The default size to which the unused copies are cut down before another one is unpacked.
   public static final long MAX_IDLE_BYTES = 20 * ByteUnits.GIB;
+
+  /// The architecture of the images that this machine can run.
+  public static final String ARCHITECTURE =
+      ImageInfo.architectureOf(System.getProperty("os.arch", ""));
 
   /// How many calls of [#removeUnneeded] a copy outlasts without a run.
   static final long IDLE_PERIODS = Duration.ofDays(7).dividedBy(Limits.WORKER_COPIES_PERIOD);
@@ -54,6 +62,10 @@ public final class Environments {
     final Key key;
     final ReentrantLock unpacking = new ReentrantLock();
     volatile @Nullable Unpacked unpacked;
+
+    /// An earlier process's copy, until a run needs it.
+    volatile @Nullable Kept kept;
+
     int runs;
     long idlePeriods;
 
@@ -64,12 +76,30 @@ public final class Environments {
 
     long sizeBytes() {
       Unpacked ready = unpacked;
-      return ready == null ? 0 : ready.sizeBytes();
+      Kept earlier = kept;
+      return (ready == null ? 0 : ready.sizeBytes()) + (earlier == null ? 0 : earlier.sizeBytes());
     }
   }
 
   /// Keeps an environment on the disk until it is closed.
-  record Hold(Unpacked unpacked, Runnable release) implements AutoCloseable {
+  public static final class Hold implements AutoCloseable {
+    private final Unpacked unpacked;
+    private final Runnable release;
+
+    private Hold(Unpacked unpacked, Runnable release) {
+      this.unpacked = unpacked;
+      this.release = release;
+    }
+
+    Unpacked unpacked() {
+      return unpacked;
+    }
+
+    /// The container image, unless this is a conda environment or a venv.
+    public Optional<UnpackedImage> image() {
+      return unpacked.image();
+    }
+
     @Override
     public void close() {
       release.run();
@@ -79,28 +109,40 @@ public final class Environments {
   private final Sandbox sandbox;
   private final EnvironmentSetup setup;
   private final long mostIdleBytes;
+  private final Optional<KeptImages> keptImages;
 
   /// The least recently used is first. A copy that is taken out is removed by its last run.
   @GuardedBy("this")
   private final Map<Key, Copy> copies = new LinkedHashMap<>();
 
-  /// Changes nothing on the disk yet.
-  ///
-  /// @param headRoom the bytes that the store keeps free, for a disk of a given size
+  /// Creates a cache that starts empty and keeps nothing.
   public Environments(Sandbox sandbox, LongUnaryOperator headRoom, long mostIdleBytes) {
+    this(sandbox, headRoom, mostIdleBytes, Optional.empty());
+  }
+
+  /// @param headRoom the bytes that the store keeps free, for a disk of a given size
+  /// @param keptFolder where [#keepImages] leaves images for the next process
+  public Environments(
+      Sandbox sandbox, LongUnaryOperator headRoom, long mostIdleBytes, Optional<Path> keptFolder) {
     this.sandbox = sandbox;
     this.setup = new EnvironmentSetup(sandbox, headRoom);
     this.mostIdleBytes = mostIdleBytes;
+    this.keptImages = keptFolder.map(KeptImages::new);
+    for (Kept kept : keptImages.map(KeptImages::list).orElse(List.of())) {
+      var copy = new Copy(kept.archive(), new Key(kept.archive().version().orElseThrow(), false));
+      copy.kept = kept;
+      copies.put(copy.key, copy);
+    }
   }
 
   /// Unpacks an environment, unless it is here. Fails as [EnvironmentSetup#unpack].
   ///
   /// @param archive names its version
-  Hold hold(ObjectRef archive, TaskContext context) {
+  public Hold hold(ObjectRef archive, TaskContext context) {
     Copy copy = take(archive, !sandbox.report().level().hasNamespaces());
     try {
       Unpacked ready = copy.unpacked;
-      return new Hold(ready == null ? unpack(copy, context) : ready, () -> release(copy));
+      return new Hold(ready == null ? unpack(copy, archive, context) : ready, () -> release(copy));
     } catch (RuntimeException | Error e) {
       release(copy);
       throw e;
@@ -125,7 +167,7 @@ public final class Environments {
     remove(copy);
   }
 
-  private Unpacked unpack(Copy copy, TaskContext context) {
+  private Unpacked unpack(Copy copy, ObjectRef archive, TaskContext context) {
     // A task that waits must go on taking turns, because the one that unpacks may need its slot.
     try {
       while (!copy.unpacking.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -137,7 +179,10 @@ public final class Environments {
     try {
       Unpacked ready = copy.unpacked;
       if (ready == null) {
-        ready = unpack(copy.archive, copy.key.relocated(), context);
+        StoredFile stored = context.openWith(archive);
+        ready =
+            reopen(copy, stored)
+                .orElseGet(() -> unpack(archive, stored, copy.key.relocated(), context));
         copy.unpacked = ready;
       }
       return ready;
@@ -146,8 +191,32 @@ public final class Environments {
     }
   }
 
-  private Unpacked unpack(ObjectRef archive, boolean relocate, TaskContext context) {
-    StoredFile stored = context.openWith(archive);
+  /// Takes over an earlier process's copy. A power cut can truncate files that were just unpacked,
+  /// so the copy must still have its size.
+  private Optional<Unpacked> reopen(Copy copy, StoredFile stored) {
+    Kept kept = copy.kept;
+    if (kept == null) {
+      return Optional.empty();
+    }
+    Path folder = sandbox.newEnvironmentFolder();
+    copy.kept = null;
+    Optional<Unpacked> ready = Optional.empty();
+    try {
+      if (keptImages.orElseThrow().take(kept, folder)) {
+        ready =
+            EnvironmentSetup.reopenImage(copy.archive, stored, folder)
+                .filter(image -> image.sizeBytes() == kept.sizeBytes());
+      }
+      return ready;
+    } finally {
+      if (ready.isEmpty()) {
+        Folders.remove(folder);
+      }
+    }
+  }
+
+  private Unpacked unpack(
+      ObjectRef archive, StoredFile stored, boolean relocate, TaskContext context) {
     Path folder = sandbox.newEnvironmentFolder();
     try {
       makeRoom(GROWTH * stored.sizeBytes() - setup.freeBytes(folder));
@@ -203,6 +272,42 @@ public final class Environments {
     }
   }
 
+  /// Saves the most recently used images for the next process, as far as they fit into the cache.
+  /// Call it when no task runs any more, and before the sandbox is closed.
+  ///
+  /// @param stored whether a version is stored. When it fails, the image is not kept
+  public void keepImages(Predicate<ObjectRef> stored) {
+    List<Copy> idle;
+    synchronized (this) {
+      idle = copies.values().stream().filter(copy -> copy.runs == 0).toList();
+      copies.values().removeAll(idle);
+    }
+    long freeBytes = mostIdleBytes;
+    for (Copy copy : idle.reversed()) {
+      Unpacked ready = copy.unpacked;
+      if (ready != null && ready.image().isEmpty()) {
+        continue;
+      }
+      if (copy.sizeBytes() <= freeBytes && isConfirmed(copy, stored)) {
+        freeBytes -= copy.sizeBytes();
+        if (ready != null) {
+          var kept = new Kept(copy.archive, ready.sizeBytes());
+          keptImages.ifPresent(images -> images.keep(kept, ready.folder().host()));
+        }
+      } else if (ready == null) {
+        remove(copy); // The sandbox removes the others in the background.
+      }
+    }
+  }
+
+  private static boolean isConfirmed(Copy copy, Predicate<ObjectRef> stored) {
+    try {
+      return stored.test(copy.archive);
+    } catch (MillraceException _) {
+      return false;
+    }
+  }
+
   private synchronized boolean isRecent(Copy copy) {
     return copy.runs > 0 || ++copy.idlePeriods <= IDLE_PERIODS;
   }
@@ -217,7 +322,11 @@ public final class Environments {
   }
 
   /// Takes long, so the caller holds no lock.
-  private static void remove(Copy copy) {
+  private void remove(Copy copy) {
+    Kept kept = copy.kept;
+    if (kept != null) {
+      keptImages.orElseThrow().remove(kept);
+    }
     Unpacked gone = copy.unpacked;
     if (gone != null) {
       Folders.remove(gone.folder().host());

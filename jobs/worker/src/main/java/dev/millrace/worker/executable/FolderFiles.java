@@ -45,11 +45,11 @@ final class FolderFiles implements ProgramRun.Sink {
   /// refers to it through `/tmp` or that variable.
   private static final String SCRIPT =
       """
-      cd -P -- "$MILLRACE_OUT" || exit
+      cd -P -- "${MILLRACE_OUT:-/out}" || exit
       export MILLRACE_OUT=$PWD MILLRACE_LOG_PIPE=/proc/$$/fd/2
       _out=$PWD
       %s
-      /usr/bin/bash -e -u -o pipefail -c "$1" >&2 ||
+      "${@:3}" >&2 ||
         { status=$?; [[ $2 = *" $status "* ]] || exit $status; }
       _settle 3>&2
       PATH=/usr/bin:/bin
@@ -60,8 +60,8 @@ final class FolderFiles implements ProgramRun.Sink {
           _before+=//$_name//
       done
       _list_files %d >&2
-      find . -type s -printf %%P -quit && printf '\\0' &&
-        exec tar --create --format=pax --sort=name --hard-dereference --mtime=@0 \\
+      ${MILLRACE_TOOLS-}find . -type s -printf %%P -quit && printf '\\0' &&
+        exec ${MILLRACE_TOOLS-}tar --create --format=pax --sort=name --hard-dereference --mtime=@0 \\
           --owner=0 --group=0 --numeric-owner --pax-option=delete=atime,delete=ctime .
       """
           .formatted(CommandWrapper.listFiles("../*", "../*"), RunNotes.NAMED_FILES + 1);
@@ -78,14 +78,14 @@ final class FolderFiles implements ProgramRun.Sink {
     this.output = output;
   }
 
-  /// The words that run `command` and send its folder.
+  /// The arguments with which bash runs a command and sends its folder. They must be followed by
+  /// the words that start the command.
   ///
   /// @param okStatuses with which the folder is sent, besides 0
-  static List<String> words(String command, List<Integer> okStatuses) {
+  static List<String> bashArguments(String command, List<Integer> okStatuses) {
     String statuses =
         okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " ", " "));
-    return List.of(
-        "/usr/bin/bash", "-c", CommandWrapper.SETTLE + SCRIPT, "bash", command, statuses);
+    return List.of("-c", CommandWrapper.SETTLE + SCRIPT, "bash", command, statuses);
   }
 
   @Override

@@ -14,6 +14,8 @@ import dev.millrace.program.RunNotes;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.CommandRun;
 import dev.millrace.sandbox.EnvironmentFolder;
+import dev.millrace.sandbox.HostTools;
+import dev.millrace.sandbox.ImageRoot;
 import dev.millrace.sandbox.PythonSite;
 import dev.millrace.sandbox.ReadOnlyFile;
 import dev.millrace.sandbox.RealPaths;
@@ -31,7 +33,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -45,10 +46,15 @@ final class Shell {
 
   private static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin";
 
+  /// The target of the link `/out`. See [FolderFiles].
+  private static final String REAL_OUTPUT_FOLDER = "/tmp/out";
+
   /// How bash and `env` name a tool that they can't find.
   private static final Pattern NOT_FOUND =
       Pattern.compile(
           "(?:.*: )?['‘]?([^:'‘’]+)['’]?: (?:command not found|No such file or directory)");
+
+  private static final int NOT_FOUND_STATUS = 127;
 
   private static final double MILLI = 1000;
 
@@ -86,6 +92,9 @@ final class Shell {
   /// The paths at which the job's environment was created, once a run has unpacked it.
   private volatile List<Path> prefixes = List.of();
 
+  /// Whether the job's environment is a container image, once a run has unpacked it.
+  private volatile boolean inImage;
+
   private final List<Shipped> shipped;
   private final ProgramSettings settings;
   private final JobOptions options;
@@ -121,10 +130,13 @@ final class Shell {
       ProgramRun.Feed feed,
       OutputStream output,
       TaskContext context) {
-    List<String> words = new ArrayList<>(BASH);
-    words.add(guarded(command, context));
-    Map<String, String> environment = environment(input);
-    run(words, environment, what(input), feed, stdout -> ProgramRun.copy(stdout, output), context);
+    run(
+        command,
+        environment(input),
+        what(input),
+        feed,
+        stdout -> ProgramRun.copy(stdout, output),
+        context);
   }
 
   /// Runs a command in an empty folder, and passes the files that it leaves to `beginFile` and
@@ -139,13 +151,7 @@ final class Shell {
     FolderFiles files = new FolderFiles(what(input), beginFile, output);
     Map<String, String> environment = environment(input);
     environment.put("MILLRACE_PIECE", Integer.toString(context.task()));
-    run(
-        FolderFiles.words(guarded(command, context), settings.okStatuses()),
-        environment,
-        what(input),
-        feed,
-        files,
-        context);
+    run(command, environment, what(input), feed, files, context);
     files.requireWhole();
   }
 
@@ -180,7 +186,6 @@ final class Shell {
   /// only values on which the answer may depend.
   private Map<String, String> environment(String input) {
     Map<String, String> environment = new HashMap<>(settings.environment());
-    environment.put("PATH", path());
     if (!input.isEmpty()) {
       environment.put("MILLRACE_INPUT", input);
       if (settings.rows()) {
@@ -193,20 +198,27 @@ final class Shell {
   /// The environment comes first, and then what was shipped. The machine's further folders come
   /// last, so that they don't replace a tool of the system for all jobs.
   private String path() {
-    StringJoiner path = new StringJoiner(":");
+    List<String> path = new ArrayList<>();
     settings.environmentArchive().ifPresent(_ -> path.add(EnvironmentFolder.INSIDE + "/bin"));
-    path.add("/program");
+    path.addAll(shippedPath());
+    path.add(settings.environment().getOrDefault("PATH", SYSTEM_PATH));
+    sandbox
+        .sharedFolders()
+        .forEach(folder -> path.addAll(List.of(folder + "/bin", folder.toString())));
+    return String.join(":", path);
+  }
+
+  private List<String> shippedPath() {
+    List<String> path = new ArrayList<>(List.of("/program"));
     shipped.stream()
         .filter(Shipped::folder)
         .map(folder -> ReadOnlyFile.FOLDER + folder.plainName())
-        .forEach(folder -> path.add(folder).add(folder + "/bin"));
-    path.add(settings.environment().getOrDefault("PATH", SYSTEM_PATH));
-    sandbox.sharedFolders().forEach(folder -> path.add(folder + "/bin").add(folder.toString()));
-    return path.toString();
+        .forEach(folder -> path.addAll(List.of(folder, folder + "/bin")));
+    return path;
   }
 
   private void run(
-      List<String> words,
+      String command,
       Map<String, String> environment,
       String what,
       ProgramRun.Feed feed,
@@ -228,8 +240,17 @@ final class Shell {
       if (sendsFiles) {
         PythonSite.enable(environment);
       }
-      SandboxRequest request = request(words, environment, limits).with(shown.folders());
-      if (held != null) {
+      String line = guarded(command, context);
+      List<String> script =
+          sendsFiles ? FolderFiles.bashArguments(line, settings.okStatuses()) : List.of();
+      Optional<UnpackedImage> image = held == null ? Optional.empty() : held.image();
+      inImage = image.isPresent();
+      SandboxRequest request =
+          (image.isPresent()
+                  ? imageRequest(image.get(), line, script, environment, limits)
+                  : hostRequest(line, script, environment, limits))
+              .with(shown.folders());
+      if (held != null && image.isEmpty()) {
         request = request.in(held.unpacked().folder());
         prefixes = held.unpacked().folder().prefixes();
         held.unpacked().note().ifPresent(note -> RunNotes.report(List.of(note), context));
@@ -283,6 +304,49 @@ final class Shell {
         limits.milliCores() / MILLI,
         limits.scratchBytes(),
         limits.timeMillis());
+  }
+
+  /// @param script the arguments of a bash script around the command, or an empty list
+  private SandboxRequest hostRequest(
+      String command, List<String> script, Map<String, String> environment, TaskLimits limits) {
+    List<String> words = new ArrayList<>();
+    if (!script.isEmpty()) {
+      words.add(BASH.getFirst());
+      words.addAll(script);
+    }
+    words.addAll(BASH);
+    words.add(command);
+    environment.put("PATH", path());
+    return request(words, environment, limits);
+  }
+
+  /// Like [#hostRequest], with the image's shell. The locale is left to the image, which may not
+  /// have the usual one.
+  private SandboxRequest imageRequest(
+      UnpackedImage image,
+      String command,
+      List<String> script,
+      Map<String, String> environment,
+      TaskLimits limits) {
+    List<String> words =
+        image
+            .words(command)
+            .orElseThrow(() ->
+                EnvironmentSetup.refused(
+                    settings.environmentArchive().orElseThrow(),
+                    "the image has neither bash nor sh, and a command needs a shell: use a variant of the image that has one"));
+    if (!shipped.isEmpty()) {
+      environment.merge("PATH", String.join(":", shippedPath()), (own, first) -> first + ":" + own);
+    }
+    Map<String, String> standard = new HashMap<>(SandboxRequest.standardEnvironment());
+    standard.remove("LC_CTYPE");
+    standard.forEach(environment::putIfAbsent);
+    ImageRoot root = image.root();
+    if (!script.isEmpty()) {
+      environment.put("MILLRACE_OUT", REAL_OUTPUT_FOLDER);
+      root = root.withSupervisor(HostTools.command("bash", script.toArray(String[]::new)));
+    }
+    return request(words, environment, limits).in(root);
   }
 
   private SandboxRequest request(
@@ -375,9 +439,16 @@ final class Shell {
     if (hint.isPresent()) {
       return hint.get();
     }
+    if (inImage && code == NOT_FOUND_STATUS) {
+      return "check the command's name: only the image's programs and shipped files are available";
+    }
+    if (inImage && ended.lastLine().contains("Read-only file system")) {
+      return "the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp";
+    }
     return switch (code) {
       case 126 -> "ship a file that can be executed on this machine";
-      case 127 -> hidden(ended).orElse("check the command's name, or ship it with --ship FILE");
+      case NOT_FOUND_STATUS ->
+          hidden(ended).orElse("check the command's name, or ship it with --ship FILE");
       default ->
           code == 1 && ended.lastLine().isEmpty()
               ? "correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found"

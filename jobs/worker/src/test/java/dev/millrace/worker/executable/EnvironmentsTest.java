@@ -6,26 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
-import dev.millrace.model.BucketName;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.VersionId;
-import dev.millrace.program.StoredFile;
-import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.DiskScratch;
 import dev.millrace.sandbox.SharedFolders;
-import dev.millrace.worker.FakeContext;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -40,29 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("needs:sandbox")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EnvironmentsTest {
-  private final Map<ObjectRef, byte[]> archives = new HashMap<>();
-  private final TaskContext context =
-      new FakeContext() {
-        @Override
-        public StoredFile openWith(ObjectRef file) {
-          byte[] bytes = Objects.requireNonNull(archives.get(file));
-          return new StoredFile() {
-            @Override
-            public long sizeBytes() {
-              return bytes.length;
-            }
-
-            @Override
-            public void transferTo(long offset, long length, OutputStream sink) {
-              try {
-                sink.write(bytes, (int) offset, (int) length);
-              } catch (IOException e) {
-                throw new MillraceException(ErrorCode.IO_ERROR, "sink", e);
-              }
-            }
-          };
-        }
-      };
+  private final StoredArchives context = new StoredArchives();
 
   private Path work;
   private BubblewrapSandbox sandbox;
@@ -88,14 +54,7 @@ final class EnvironmentsTest {
             .start();
     byte[] bytes = tar.getInputStream().readAllBytes();
     assertThat(tar.waitFor()).isZero();
-    return stored(bytes);
-  }
-
-  private ObjectRef stored(byte[] archive) {
-    var version = new VersionId(new Id128(1, archives.size()));
-    var name = new ObjectRef(new BucketName("lab"), new ObjectKey("env"), Optional.of(version));
-    archives.put(name, archive);
-    return name;
+    return context.store(bytes);
   }
 
   private Path use(Environments environments, ObjectRef archive) {
@@ -207,7 +166,7 @@ final class EnvironmentsTest {
 
   @Test
   void bytesThatAreNoArchiveAreNamed() {
-    ObjectRef text = stored("text\n".repeat(1_000_000).getBytes(UTF_8));
+    ObjectRef text = context.store("text\n".repeat(1_000_000).getBytes(UTF_8));
     assertThatThrownBy(
             () -> use(new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES), text))
         .hasMessageStartingWith("environment 'lab/env': it can't be unpacked");

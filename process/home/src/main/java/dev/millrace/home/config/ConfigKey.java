@@ -178,6 +178,13 @@ enum ConfigKey {
       0,
       0,
       "Additional folders on this machine that commands can [read in their sandbox](../sandbox.md#further-folders)."),
+  ENVIRONMENT_CACHE(
+      "compute.environment-cache",
+      Unit.BYTES,
+      "20GiB",
+      0,
+      64 * ByteUnits.TIB,
+      "The disk space for [unpacked environments and images](../sandbox.md#the-environment-cache) that no task is using."),
   KEEP_RESULTS(
       "compute.keep-results",
       Unit.DAYS,

@@ -198,6 +198,7 @@ public final class ConfigReader {
             (int) number(ConfigKey.COMMAND_CORES) * Resources.ONE_CORE),
         scratchFolder(),
         paths(ConfigKey.SANDBOX_FOLDERS),
+        number(ConfigKey.ENVIRONMENT_CACHE),
         Duration.ofDays(number(ConfigKey.SCRUB_EVERY)),
         number(ConfigKey.SCRUB_RATE),
         Duration.ofDays(number(ConfigKey.KEEP_RESULTS)),

@@ -20,6 +20,7 @@ import java.util.Optional;
 /// @param capacity what commands may reserve; 0 for what the machine has
 /// @param scratchFolder absent for the home
 /// @param sandboxFolders folders that commands can read
+/// @param environmentCacheBytes the most that unused copies of environments may take
 /// @param scrubEvery every chunk is verified once in this time
 /// @param scrubBytesPerSecond the rate of scrubbing
 /// @param keepResults how long objects in `.results` and `.inputs` are kept
@@ -36,6 +37,7 @@ public record NodeConfig(
     Resources capacity,
     Optional<Path> scratchFolder,
     List<Path> sandboxFolders,
+    long environmentCacheBytes,
     Duration scrubEvery,
     long scrubBytesPerSecond,
     Duration keepResults,

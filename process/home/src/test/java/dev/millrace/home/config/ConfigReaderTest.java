@@ -69,6 +69,7 @@ final class ConfigReaderTest {
                 new Resources(0, 0),
                 Optional.empty(),
                 List.of(),
+                20 * ByteUnits.GIB,
                 Duration.ofDays(3),
                 64 * ByteUnits.MIB,
                 Duration.ofDays(30),

@@ -63,7 +63,7 @@ final class Remains {
     remains.add(
         new Remain(
             "workers",
-            "unencrypted copies of environments and of --ship and --with files on workers; if a worker was killed, they remain until it restarts",
+            "unencrypted copies of environments and of --ship and --with files on workers; if a worker was killed, they remain until it restarts, and so do container images on a stopped worker",
             Optional.of(now + WORKER_COPIES.toMillis())));
     remains.add(
         new Remain(

@@ -45,6 +45,7 @@ abstract class AbstractRunContractTest {
   private final List<String> wrapper;
   private Cli cli;
   private UpNode node;
+  private String environment;
 
   /// @param wrapper the command that hides the better levels from the node
   AbstractRunContractTest(SandboxLevel level, List<String> wrapper) {
@@ -60,6 +61,12 @@ abstract class AbstractRunContractTest {
     assertThat(cli.run("sandbox", "--restricted-commands", "on").status()).isZero();
     assertThat(cli.run("doctor", "--json").out())
         .containsPattern("\"level\": *\"" + level.label() + "\"");
+    environment = addEnvironment(cli);
+  }
+
+  /// Stores the environment for all runs, and returns its name, or an empty string for none.
+  String addEnvironment(Cli commands) throws Exception {
+    return "";
   }
 
   @AfterAll
@@ -76,7 +83,7 @@ abstract class AbstractRunContractTest {
   @ForEveryKind
   void aJobKeepsWhatSomeoneSavedMeanwhile(RunKind kind) throws Exception {
     String code = "pause(); result.write(b'from the job'); result.close()";
-    try (var run = new ProbeRun(cli, node.process().toHandle(), kind, code, true)) {
+    try (var run = new ProbeRun(cli, node.process().toHandle(), kind, environment, code, true)) {
       run.awaitPause();
       run.saveOutput("from a colleague");
       run.resume();
@@ -177,6 +184,6 @@ abstract class AbstractRunContractTest {
   }
 
   private ProbeRun start(RunKind kind, String code) throws Exception {
-    return new ProbeRun(cli, node.process().toHandle(), kind, code, false);
+    return new ProbeRun(cli, node.process().toHandle(), kind, environment, code, false);
   }
 }

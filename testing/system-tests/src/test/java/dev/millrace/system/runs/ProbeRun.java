@@ -32,13 +32,14 @@ final class ProbeRun implements AutoCloseable {
       """
       import millrace, sys
       options = {"no_clobber": True} if sys.argv[3] == "true" else {}
-      with millrace.connect().executor(output=sys.argv[2], **options) as executor:
+      with millrace.connect().executor(output=sys.argv[2], environment=sys.argv[4] or None, **options) as executor:
           executor.submit(exec, open(sys.argv[1]).read(), {}).result()
       """;
 
   private final Cli cli;
   private final ProcessHandle node;
   private final RunKind kind;
+  private final String environment;
   private final String name = "probe" + NUMBERS.incrementAndGet();
   private final String pauseSeconds = "9999." + name.substring("probe".length());
   private final String inputs = "mr://lab/" + name + "/in/";
@@ -48,12 +49,15 @@ final class ProbeRun implements AutoCloseable {
 
   /// Starts the run. No other job may start on the node until it is closed.
   ///
+  /// @param environment the name of an environment, or an empty string
   /// @param protects whether to ask that no file be replaced, where that is not the default
-  ProbeRun(Cli cli, ProcessHandle node, RunKind kind, String code, boolean protects)
+  ProbeRun(
+      Cli cli, ProcessHandle node, RunKind kind, String environment, String code, boolean protects)
       throws Exception {
     this.cli = cli;
     this.node = node;
     this.kind = kind;
+    this.environment = environment;
     Path script = Files.createDirectory(cli.work().resolve(name)).resolve("probe.py");
     Files.writeString(script, preamble() + code);
     put(inputs + "result", name);
@@ -74,7 +78,10 @@ final class ProbeRun implements AutoCloseable {
   }
 
   private Callable<Cli.Result> submission(Path script, boolean protects) {
-    List<String> program = List.of("--exec", COMMAND, "--ship", script.toString());
+    List<String> program =
+        words(
+            List.of("--exec", COMMAND, "--ship", script.toString()),
+            environment.isEmpty() ? List.of() : List.of("--environment", environment));
     List<String> run = words(protects ? List.of("run", "--no-clobber") : List.of("run"), program);
     return switch (kind) {
       case COMMAND -> () -> run(run, inputs + "result", "-o", outputs + "result");
@@ -93,8 +100,8 @@ final class ProbeRun implements AutoCloseable {
                       "CALLER", CALLER,
                       "PYTHONPATH", Checkout.resolve("clients/python/src").toString(),
                       "XDG_CACHE_HOME", cli.work().toString()),
-                  "/usr/bin/python3 -B -c \"$CALLER\" '%s' %s %s"
-                      .formatted(script, outputs, protects));
+                  "/usr/bin/python3 -B -c \"$CALLER\" '%s' %s %s '%s'"
+                      .formatted(script, outputs, protects, environment));
     };
   }
 

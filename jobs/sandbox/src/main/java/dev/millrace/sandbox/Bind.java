@@ -1,0 +1,32 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.Check;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.nio.file.Path;
+
+/// A file or folder of this machine that a program in an [ImageRoot] sees at a path of its choice.
+///
+/// @param host a path that the user of the programs can open, such as one in [Sandbox#viewFolder].
+///   This process never opens it, so it may be in a FUSE mount that this process serves
+/// @param inside an absolute, normalized path, which need not exist in the image
+/// @param folder whether `host` is a folder rather than a file
+public record Bind(Path host, String inside, boolean folder, boolean writable) {
+  /// @throws MillraceException INVALID_ARGUMENT for a path that the sandbox reserves
+  public Bind {
+    Check.that(host.isAbsolute(), "the relative path %s", host);
+    Path path = ImageRoot.normalPath("mount point", inside);
+    if (ImageFiles.PRELOAD.startsWith(path)
+        || path.startsWith(ImageFiles.PRELOAD)
+        || path.startsWith("/proc")
+        || path.startsWith("/dev")) {
+      throw MillraceException.invalid(
+          "mount point '%s': the sandbox reserves this path: choose another one"
+              .formatted(Text.printable(inside)));
+    }
+  }
+
+  Path path() {
+    return Path.of(inside);
+  }
+}

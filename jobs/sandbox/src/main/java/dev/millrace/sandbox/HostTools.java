@@ -1,0 +1,113 @@
+package dev.millrace.sandbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Copies of the few programs of this machine that Millrace's own scripts need inside an image,
+/// which may lack them or have other versions.
+///
+/// The copies and their libraries are mounted in a hidden folder. They are started through the
+/// machine's dynamic linker and without the image's variables, so they load nothing from the image.
+public final class HostTools {
+  /// In an image, this variable holds the text that a script puts in front of a tool's name, as in
+  /// `${MILLRACE_TOOLS-}find`. It is not set elsewhere.
+  static final String VARIABLE = "MILLRACE_TOOLS";
+
+  static final String INSIDE = "/dev/.host";
+
+  private static final String LOADER = "ld.so";
+  private static final List<String> NAMES = List.of("sh", "bash", "find", "sleep", "tar");
+
+  /// A line of `ldd` for a library, or for the dynamic linker, which has no arrow and short name.
+  private static final Pattern LIBRARY = Pattern.compile("\\s*(?:(\\S+) => )?(/.*) \\(0x\\w+\\)");
+
+  private HostTools() {}
+
+  /// The words that start a tool inside an image.
+  public static List<String> command(String name, String... arguments) {
+    return commandWithLoader(INSIDE + "/" + LOADER, name, arguments);
+  }
+
+  /// Like [#command], with another copy of the dynamic linker.
+  static List<String> commandWithLoader(String loader, String name, String... arguments) {
+    List<String> words =
+        new ArrayList<>(List.of(loader, "--library-path", INSIDE, INSIDE + "/" + name));
+    words.addAll(List.of(arguments));
+    return words;
+  }
+
+  /// The value of [#VARIABLE].
+  static String prefix() {
+    return String.join(" ", command(""));
+  }
+
+  static Path folder(ShownFiles shown) {
+    return shown.folder().resolve("tools");
+  }
+
+  static Path loader(ShownFiles shown) {
+    return folder(shown).resolve(LOADER);
+  }
+
+  /// Fills [#folder].
+  ///
+  /// @throws MillraceException SANDBOX_INCOMPLETE
+  static void copy(ShownFiles shown, MachineFacts facts, Starter starter) {
+    try {
+      Map<String, Path> files = new HashMap<>();
+      Path ldd = tool(facts, "ldd");
+      for (String name : NAMES) {
+        Path tool = tool(facts, name);
+        files.put(name, tool);
+        files.putAll(libraries(ldd, tool, starter));
+      }
+      Path folder = folder(shown);
+      Folders.remove(folder);
+      Files.createDirectory(folder);
+      for (Map.Entry<String, Path> file : files.entrySet()) {
+        shown.copy(file.getValue().toRealPath(), folder.resolve(file.getKey()), true);
+      }
+      shown.open(folder, "rwxr-x---");
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "image: this worker's tools can't be copied into the sandbox (%s): check that ldd, %s are installed"
+              .formatted(e.getMessage(), String.join(", ", NAMES)),
+          e);
+    }
+  }
+
+  private static Path tool(MachineFacts facts, String name) throws IOException {
+    return facts.tool(name).orElseThrow(() -> new IOException(name + " is missing"));
+  }
+
+  private static Map<String, Path> libraries(Path ldd, Path tool, Starter starter)
+      throws IOException {
+    Process process =
+        starter.start(List.of(ldd.toString(), tool.toString()), Map.of(), ImageFiles.TOP);
+    Map<String, Path> libraries = new HashMap<>();
+    for (String line : new String(process.getInputStream().readAllBytes(), UTF_8).split("\n", -1)) {
+      Matcher library = LIBRARY.matcher(line);
+      if (library.matches()) {
+        String name = library.group(1);
+        libraries.put(
+            name == null || name.startsWith("/") ? LOADER : name, Path.of(library.group(2)));
+      }
+    }
+    if (!libraries.containsKey(LOADER)) {
+      throw new IOException("ldd lists no dynamic linker for " + tool);
+    }
+    return libraries;
+  }
+}

@@ -1,0 +1,153 @@
+package dev.millrace.sandbox;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/// The files of an unpacked image, as the worker sees them from outside the sandbox.
+///
+/// The kernel would resolve the image's symbolic links against this machine's root. This class
+/// therefore resolves them itself, one name at a time, and passes only paths without links to the
+/// kernel. No program may be able to change the image meanwhile.
+///
+/// @param root a folder, not a link
+public record ImageFiles(Path root) {
+  /// Lists libraries that the dynamic linker loads into every program, including the [HostTools].
+  /// The sandbox hides this file.
+  static final Path PRELOAD = Path.of("/etc/ld.so.preload");
+
+  static final Path TOP = Path.of("/");
+
+  /// The kernel's limit for one path.
+  private static final int MAX_LINKS = 40;
+
+  private static final int MAX_TEXT_BYTES = 1024 * 1024;
+
+  /// Whether a path in the image leads to a file that can be executed.
+  public boolean hasProgram(String inside) {
+    try {
+      return file(Path.of(inside)).filter(Files::isExecutable).isPresent();
+    } catch (InvalidPathException _) {
+      return false;
+    }
+  }
+
+  /// The libraries that the image lists in `/etc/ld.so.preload`.
+  public List<String> preloadedLibraries() throws IOException {
+    String listed = text(PRELOAD).replaceAll("#.*", "").replace('\0', ' ').strip();
+    return listed.isEmpty() ? List.of() : List.of(listed.split("[\\s:]+", -1));
+  }
+
+  /// Adds what container runtimes provide and programs rely on: an account for the sandbox's user,
+  /// the names of the loopback address, and a writable `/var/tmp`. Repeating it changes nothing.
+  public void prepare() throws IOException {
+    String users = withEntry(text(Path.of("/etc/passwd")), ShownFiles.PASSWD);
+    String groups = withEntry(text(Path.of("/etc/group")), ShownFiles.GROUP);
+    Path etc = writableFolder(TOP.resolve("etc"));
+    write(etc.resolve("passwd"), users);
+    write(etc.resolve("group"), groups);
+    write(etc.resolve("hosts"), ShownFiles.HOSTS);
+    // With this mount point in place, a sandbox can mount /etc as a whole.
+    Files.createDirectory(cleared(etc.resolve(Path.of(PythonSite.INSIDE).getFileName())));
+    Path temporary = cleared(writableFolder(TOP.resolve("var")).resolve("tmp"));
+    Files.createSymbolicLink(temporary, Path.of(ImageRoot.SCRATCH));
+  }
+
+  /// Follows links as they would be followed inside the sandbox.
+  ///
+  /// @return the path in the image, without links; empty if nothing is there
+  public Optional<Path> resolve(Path inside) {
+    Deque<Path> names = new ArrayDeque<>();
+    inside.forEach(names::add);
+    Path at = TOP;
+    int links = 0;
+    while (!names.isEmpty()) {
+      try {
+        Path next = at.resolve(names.pop()).normalize();
+        if (!Files.exists(onHost(next), NOFOLLOW_LINKS)) {
+          return Optional.empty();
+        }
+        if (!Files.isSymbolicLink(onHost(next))) {
+          at = next;
+          continue;
+        }
+        if (++links > MAX_LINKS) {
+          return Optional.empty();
+        }
+        // Parsing drops trailing slashes, which would make the kernel follow the next link.
+        Path target = Path.of(Files.readSymbolicLink(onHost(next)).toString());
+        List<Path> inserted = new ArrayList<>();
+        target.forEach(inserted::add);
+        inserted.reversed().forEach(names::push);
+        at = target.isAbsolute() ? TOP : at;
+      } catch (IOException | InvalidPathException _) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(at);
+  }
+
+  /// Like [#resolve], but only for a folder.
+  public Optional<Path> folder(Path inside) {
+    return resolve(inside).filter(real -> Files.isDirectory(onHost(real), NOFOLLOW_LINKS));
+  }
+
+  /// @param inside a normalized path in the image. Only its last name may be a link
+  Path onHost(Path inside) {
+    return root.resolve(TOP.relativize(inside));
+  }
+
+  private Optional<Path> file(Path inside) {
+    return resolve(inside)
+        .map(this::onHost)
+        .filter(file -> Files.isRegularFile(file, NOFOLLOW_LINKS));
+  }
+
+  private String text(Path inside) throws IOException {
+    Optional<Path> file = file(inside);
+    if (file.isEmpty()) {
+      return "";
+    }
+    try (InputStream in = Files.newInputStream(file.get(), NOFOLLOW_LINKS)) {
+      return new String(in.readNBytes(MAX_TEXT_BYTES), ISO_8859_1);
+    }
+  }
+
+  /// Appends `entry` to `passwd` or `group`, unless the image already uses the sandbox's id.
+  private static String withEntry(String table, String entry) {
+    if (table.lines().anyMatch(line -> line.matches("[^:]*:[^:]*:" + RunAs.INSIDE + ":.*"))) {
+      return table;
+    }
+    return table + (table.isEmpty() || table.endsWith("\n") ? "" : "\n") + entry;
+  }
+
+  /// @param inside a path directly below the root
+  private Path writableFolder(Path inside) throws IOException {
+    Optional<Path> found = folder(inside).map(this::onHost);
+    Path folder = found.isPresent() ? found.get() : Files.createDirectory(cleared(onHost(inside)));
+    return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    Files.writeString(cleared(file), text, ISO_8859_1, StandardOpenOption.CREATE_NEW);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
+  private static Path cleared(Path path) throws IOException {
+    Folders.remove(path);
+    Files.deleteIfExists(path);
+    return path;
+  }
+}

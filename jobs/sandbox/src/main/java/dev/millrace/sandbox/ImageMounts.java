@@ -1,0 +1,177 @@
+package dev.millrace.sandbox;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The options with which bubblewrap builds a root from an image and its mount points.
+///
+/// A read-only folder can't get a new mount point, and bubblewrap would follow a link on the way to
+/// one. So each folder above such a mount point is rebuilt in the sandbox's temporary root, and its
+/// other entries are mounted one by one. For a mount point at `/opt/data/run1`, the folders `/`,
+/// `/opt` and `/opt/data` are rebuilt, while `/usr` and `/opt/conda` are mounted as a whole.
+///
+/// A link on the way is replaced by a folder. With a mount point at `/bin/tool`, the link `/bin` to
+/// `usr/bin` becomes a folder with links such as `/bin/ls` to `/usr/bin/ls`. As a result, the path
+/// to a mount point never passes through a link of the image.
+final class ImageMounts {
+  /// bubblewrap accepts 9,000 arguments, and each entry takes three.
+  private static final int MAX_ENTRIES = 2_000;
+
+  /// What the image must have at a path so that the folders above it need no rebuilding.
+  private enum Need {
+    FOLDER,
+    FILE,
+    NOTHING
+  }
+
+  private final ImageRoot image;
+  private final ImageFiles files;
+  private final Map<Path, Need> points = new TreeMap<>();
+  private final boolean createsWorkingFolder;
+  private int entries;
+
+  ImageMounts(ImageRoot image, SandboxRequest request) {
+    this.image = image;
+    this.files = new ImageFiles(image.host());
+    List<String> folders = new ArrayList<>(List.of("/proc", "/dev", ImageRoot.SCRATCH));
+    request.folders().forEach(folder -> folders.add(folder.inside()));
+    if (!request.files().isEmpty()) {
+      folders.add(ReadOnlyFile.FOLDER);
+    }
+    if (image.hasUsualFolders()) {
+      folders.addAll(List.of("/out", PythonSite.INSIDE));
+    }
+    folders.forEach(folder -> points.put(Path.of(folder), Need.FOLDER));
+    points.put(ImageFiles.PRELOAD, Need.NOTHING);
+    for (Bind bind : image.binds()) {
+      points.put(bind.path(), bind.folder() ? Need.FOLDER : Need.FILE);
+    }
+    Path working = Path.of(image.workingFolder());
+    this.createsWorkingFolder = isMissing(working);
+    if (createsWorkingFolder) {
+      points.put(working, Need.FOLDER);
+    }
+  }
+
+  private boolean isMissing(Path folder) {
+    if (points.keySet().stream().anyMatch(point -> point.startsWith(folder))
+        || image.binds().stream().anyMatch(bind -> folder.startsWith(bind.path()))) {
+      return false;
+    }
+    return folder.startsWith(ImageRoot.SCRATCH)
+        || (points.keySet().stream().noneMatch(folder::startsWith)
+            && files.folder(folder).isEmpty());
+  }
+
+  /// The options that show the image's files. They come before all other mounts.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT, IO_ERROR
+  List<String> root() {
+    List<String> options = new ArrayList<>();
+    try {
+      rebuild(ImageFiles.TOP, options);
+    } catch (IOException | UncheckedIOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "image in " + image.host() + ": " + e + ": check the disk", e);
+    }
+    return options;
+  }
+
+  /// The options for the binds and the working folder. They come after `/tmp`.
+  List<String> binds() {
+    List<String> options = new ArrayList<>();
+    for (Bind bind : image.binds()) {
+      options.addAll(
+          List.of(bind.writable() ? "--bind" : "--ro-bind", bind.host().toString(), bind.inside()));
+    }
+    if (createsWorkingFolder) {
+      options.addAll(List.of("--dir", image.workingFolder()));
+    }
+    return options;
+  }
+
+  private void rebuild(Path folder, List<String> options) throws IOException {
+    Set<Path> onTheWay = new TreeSet<>();
+    below(folder)
+        .forEach(point -> onTheWay.add(folder.resolve(point.getName(folder.getNameCount()))));
+    Optional<Path> real = files.folder(folder);
+    if (real.isPresent()) {
+      for (Path name : names(real.get())) {
+        if (!onTheWay.contains(folder.resolve(name))) {
+          options.addAll(show(real.get().resolve(name), folder.resolve(name)));
+        }
+      }
+    }
+    for (Path next : onTheWay) {
+      if (points.containsKey(next)) {
+        continue;
+      }
+      if (has(next, Need.FOLDER) && below(next).allMatch(this::isReady)) {
+        options.addAll(show(next, next));
+      } else {
+        options.addAll(List.of("--dir", next.toString()));
+        rebuild(next, options);
+      }
+    }
+  }
+
+  private Stream<Path> below(Path folder) {
+    return points.keySet().stream().filter(point -> point.startsWith(folder));
+  }
+
+  private boolean isReady(Path point) {
+    return has(point, points.getOrDefault(point, Need.FOLDER));
+  }
+
+  /// Whether the image has what is needed at a path, without a link on the way.
+  private boolean has(Path path, Need need) {
+    Path parent = path.resolve("..").normalize();
+    if (!files.folder(parent).equals(Optional.of(parent))) {
+      return false;
+    }
+    return switch (need) {
+      case FOLDER -> Files.isDirectory(files.onHost(path), NOFOLLOW_LINKS);
+      case FILE -> Files.isRegularFile(files.onHost(path), NOFOLLOW_LINKS);
+      case NOTHING -> Files.notExists(files.onHost(path), NOFOLLOW_LINKS);
+    };
+  }
+
+  private List<Path> names(Path folder) throws IOException {
+    try (Stream<Path> all = Files.list(files.onHost(folder))) {
+      List<Path> names = all.limit(MAX_ENTRIES + 1).map(Path::getFileName).sorted().toList();
+      entries += names.size();
+      if (entries > MAX_ENTRIES) {
+        throw MillraceException.invalid(
+            "folder '%s' of the image: mounting something below it needs more than %d mounts: use another mount point, or an image with fewer files there"
+                .formatted(Text.printable(folder.toString()), MAX_ENTRIES));
+      }
+      return names;
+    }
+  }
+
+  /// @param entry a path in the image, without a link above it
+  private List<String> show(Path entry, Path inside) throws IOException {
+    Path host = files.onHost(entry);
+    if (!entry.equals(inside)) {
+      return List.of("--symlink", entry.toString(), inside.toString());
+    }
+    return Files.isSymbolicLink(host)
+        ? List.of("--symlink", Files.readSymbolicLink(host).toString(), inside.toString())
+        : List.of("--ro-bind", host.toString(), inside.toString());
+  }
+}

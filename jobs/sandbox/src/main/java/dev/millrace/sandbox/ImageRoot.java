@@ -1,0 +1,85 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// An unpacked container image, which a program sees as its read-only root instead of the machine's
+/// files. The program gets exactly the variables of its request, and is started without the image's
+/// shell. Images need bubblewrap. See decision 252.
+///
+/// @param host the root of the image, inside a folder from [Sandbox#newEnvironmentFolder]. Its
+///   content is untrusted, and must not change after [ImageFiles#prepare]
+/// @param binds none may be inside another, where a link could redirect its mount point
+/// @param workingFolder created if the image lacks it, unless it is inside a bind
+/// @param supervisor a command of [HostTools] that runs the program, or an empty list. It gets the
+///   words that start the program as further arguments, and doesn't have the program's variables
+public record ImageRoot(
+    Path host, List<Bind> binds, String workingFolder, List<String> supervisor) {
+  static final String SCRATCH = "/tmp";
+
+  private static final int MAX_BINDS = 256;
+
+  /// @throws MillraceException INVALID_ARGUMENT
+  public ImageRoot {
+    binds = List.copyOf(binds);
+    supervisor = List.copyOf(supervisor);
+    var _ = normalPath("working folder", workingFolder);
+    if (binds.size() > MAX_BINDS) {
+      throw MillraceException.invalid(
+          "mount points: %d are too many: mount at most %d, or their common folder"
+              .formatted(binds.size(), MAX_BINDS));
+    }
+    List<Path> points = binds.stream().map(Bind::path).toList();
+    for (Path point : points) {
+      if (points.stream().filter(point::startsWith).count() > 1) {
+        throw MillraceException.invalid(
+            "mount point '%s': it is used twice, or is inside another mount: choose another path"
+                .formatted(Text.printable(point.toString())));
+      }
+    }
+  }
+
+  /// Creates a root without binds, in which the program starts in its scratch folder.
+  public ImageRoot(Path host) {
+    this(host, List.of(), SCRATCH, List.of());
+  }
+
+  public ImageRoot withBinds(List<Bind> others) {
+    return new ImageRoot(host, others, workingFolder, supervisor);
+  }
+
+  public ImageRoot withWorkingFolder(String other) {
+    return new ImageRoot(host, binds, other, supervisor);
+  }
+
+  public ImageRoot withSupervisor(List<String> other) {
+    return new ImageRoot(host, binds, workingFolder, other);
+  }
+
+  /// Whether the program works in its scratch folder and has `/out`, like a program without an
+  /// image.
+  boolean hasUsualFolders() {
+    return binds.isEmpty() && workingFolder.equals(SCRATCH);
+  }
+
+  boolean replacesScratch() {
+    return binds.stream().anyMatch(bind -> bind.inside().equals(SCRATCH));
+  }
+
+  static Path normalPath(String what, String text) {
+    try {
+      Path path = Path.of(text);
+      if (path.isAbsolute() && path.normalize().toString().equals(text)) {
+        return path;
+      }
+    } catch (InvalidPathException _) {
+      // Refused below.
+    }
+    throw MillraceException.invalid(
+        "%s '%s': it is not a normalized absolute path: give a path such as /data/run1"
+            .formatted(what, Text.printable(text)));
+  }
+}

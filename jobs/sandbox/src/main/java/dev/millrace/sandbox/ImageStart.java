@@ -1,0 +1,81 @@
+package dev.millrace.sandbox;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// The commands that start a program inside an [ImageRoot].
+///
+/// The program's variables, such as `LD_PRELOAD` or `BASH_ENV`, must not affect the [HostTools]
+/// that run before it, and must not appear on a command line. So they are passed under neutral
+/// names, as in `_v0='LD_PRELOAD=/lib/a.so'`. The last shell restores them just before it executes
+/// the program.
+final class ImageStart {
+  /// Removes the variables of the [HostTools], and those that their shells have added.
+  static final String UNSET = "unset HOME SHELL PWD OLDPWD SHLVL _ " + HostTools.VARIABLE;
+
+  private static final String CARRIER = "_v";
+
+  /// The first process stays, to adopt orphans and because the kernel gives it no default signal
+  /// handling. Its own standard error is closed, because it would report a signal there.
+  private static final String FIRST_PROCESS =
+      "exec 3>&2 2> /dev/null; (exec 2>&3 3>&-; %s); exit $?";
+
+  private ImageStart() {}
+
+  /// The variables of the [HostTools]. Without `HOME` and `SHELL`, bash would look up its user with
+  /// the image's name service modules.
+  static Map<String, String> variables(SandboxRequest request) {
+    Map<String, String> variables = new TreeMap<>();
+    new TreeMap<>(request.environment())
+        .forEach((name, value) -> variables.put(CARRIER + variables.size(), name + "=" + value));
+    variables.put("HOME", ImageRoot.SCRATCH);
+    variables.put("SHELL", "/bin/sh");
+    variables.put(HostTools.VARIABLE, HostTools.prefix());
+    return variables;
+  }
+
+  /// The command of a sandbox that runs only this program.
+  static List<String> firstProcess(SandboxRequest request) {
+    return request.image().orElseThrow().supervisor().isEmpty()
+        ? shell(FIRST_PROCESS.formatted(enter(request)), request.command())
+        : shell(FIRST_PROCESS.formatted("exec \"$@\""), supervised(request));
+  }
+
+  /// The supervisor's command, followed by the words with which it starts the program.
+  static List<String> supervised(SandboxRequest request) {
+    List<String> words = new ArrayList<>(request.image().orElseThrow().supervisor());
+    words.addAll(shell(enter(request), request.command()));
+    return words;
+  }
+
+  /// The script that restores the program's variables and executes its arguments.
+  private static String enter(SandboxRequest request) {
+    int count = request.environment().size();
+    if (count == 0) {
+      return UNSET + "; exec \"$@\"";
+    }
+    return "set -- %s \"$@\"; %s %s; export %s; shift %s; exec \"$@\""
+        .formatted(
+            numbered("\"$" + CARRIER + "%d\"", 0, count),
+            UNSET,
+            numbered(CARRIER + "%d", 0, count),
+            numbered("\"${%d}\"", 1, count),
+            count);
+  }
+
+  private static String numbered(String pattern, int first, int count) {
+    return IntStream.range(first, first + count)
+        .mapToObj(number -> pattern.replace("%d", Integer.toString(number)))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static List<String> shell(String script, List<String> arguments) {
+    List<String> words = new ArrayList<>(HostTools.command("sh", "-c", script, "sandbox"));
+    words.addAll(arguments);
+    return words;
+  }
+}

@@ -1,0 +1,65 @@
+package dev.millrace.worker.executable;
+
+import dev.millrace.model.image.ImageSettings;
+import dev.millrace.sandbox.ImageFiles;
+import dev.millrace.sandbox.ImageRoot;
+import dev.millrace.sandbox.SandboxRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A container image that is ready for runs.
+///
+/// @param variables the image's `Env`, with Docker's default `PATH` if it sets none. Names that a
+///   shell can't export are left out
+/// @param shell the path of the image's `bash`, or else of its `sh`
+public record UnpackedImage(
+    ImageRoot root,
+    Map<String, String> variables,
+    List<String> entrypoint,
+    List<String> command,
+    String workingFolder,
+    Optional<String> shell) {
+  private static final String DEFAULT_PATH =
+      "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+  /// The options are set by the script, so that they don't apply to the image's `BASH_ENV`. With
+  /// `command`, a shell that lacks `pipefail` doesn't exit.
+  private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || :; ";
+
+  /// @param root the folder with the image's files, after [ImageFiles#prepare]
+  static UnpackedImage of(Path root, ImageSettings settings) throws IOException {
+    var files = new ImageFiles(root);
+    Map<String, String> variables = new HashMap<>(settings.variables());
+    variables.keySet().removeIf(name -> !SandboxRequest.isVariableName(name));
+    String path = variables.computeIfAbsent("PATH", _ -> DEFAULT_PATH);
+    // The sandbox hides /etc/ld.so.preload. The variable affects only the image's own programs.
+    for (String library : files.preloadedLibraries()) {
+      variables.merge("LD_PRELOAD", library, (first, next) -> first + ":" + next);
+    }
+    Optional<String> shell =
+        Stream.of("/bash", "/sh")
+            .flatMap(name ->
+                Stream.of((path + ":" + DEFAULT_PATH).split(":", -1))
+                    .filter(folder -> folder.startsWith("/"))
+                    .map(folder -> folder + name))
+            .filter(files::hasProgram)
+            .findFirst();
+    return new UnpackedImage(
+        new ImageRoot(root),
+        Map.copyOf(variables),
+        settings.entrypoint(),
+        settings.command(),
+        settings.workingDirectory(),
+        shell);
+  }
+
+  /// The words that run a command line in the image's shell, if it has one.
+  Optional<List<String>> words(String commandLine) {
+    return shell.map(program -> List.of(program, "-c", STRICT_MODE + commandLine));
+  }
+}
