@@ -71,6 +71,39 @@ public record Job(
     return spec.inputs().isEmpty() ? this : with(spec.withoutInputs(), sessionKey, provenance);
   }
 
+  /// The job of a step, with the files that it turned out to read as its inputs.
+  public Job withInputs(List<ObjectRef> opened) {
+    List<String> labels =
+        opened.stream().map(file -> "mr://" + file.bucket() + "/" + file.key()).toList();
+    return with(
+        new JobSpec(
+            spec.program(),
+            opened,
+            labels,
+            spec.outputBucket(),
+            spec.outputKey(),
+            spec.options(),
+            spec.owner()),
+        sessionKey,
+        provenance);
+  }
+
+  /// The job of a committed step whose changes conflicted with others. It keeps its result.
+  public Job withConflict(String why) {
+    return new Job(
+        id,
+        spec,
+        JobState.FAILED,
+        createdMillis,
+        endedMillis,
+        sessionKey,
+        output,
+        Optional.of(why),
+        failures,
+        provenance,
+        files);
+  }
+
   /// The job after its answer has taken the session key over.
   public Job withoutSessionKey() {
     return with(spec, WrappedKey.NONE, provenance);

@@ -65,6 +65,17 @@ public record JobInfo(
     return provenance.flatMap(Provenance::reusedFrom);
   }
 
+  /// The step that the job runs, if it is one.
+  public Optional<Step> step() {
+    return spec.program().settings().step();
+  }
+
+  /// How the step's command ended. It is present once the step has been committed: the job has then
+  /// SUCCEEDED whatever the exit status, or FAILED because of a write conflict.
+  public Optional<StepResult> stepResult() {
+    return files.flatMap(JobFiles::step);
+  }
+
   /// The weakest sandbox level at which the job's tasks run. It is absent for a job that starts no
   /// processes, such as one whose result was reused.
   public Optional<SandboxLevel> sandboxLevel() {

@@ -3,7 +3,8 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// The definition of a job. It never changes after the job was accepted.
+/// The definition of a job. It never changes after the job was accepted, except that the inputs of
+/// a [Step] are filled in when it ends.
 ///
 /// @param inputs exact versions, in order
 /// @param labels the name of each input in the answer (as `wc` prints it), in the same order

@@ -134,7 +134,8 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
     return note.startsWith(NOTE);
   }
 
-  private static String names(List<StoredVersion> files) {
+  /// Lists the first few of these files, for a message.
+  public static String names(List<StoredVersion> files) {
     List<String> first =
         files.stream()
             .limit(NAMED_FILES)

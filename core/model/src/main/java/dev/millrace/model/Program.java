@@ -37,6 +37,11 @@ public sealed interface Program {
     return this instanceof Instruction named && named.name().equals(SQL);
   }
 
+  /// Whether the program is a [Step] of a pipeline.
+  default boolean isStep() {
+    return settings().step().isPresent();
+  }
+
   /// Whether its tasks start processes, which need a sandbox, memory and cores.
   default boolean startsProcesses() {
     return this instanceof Executable || isQuery() || runsScript();
@@ -151,6 +156,10 @@ public sealed interface Program {
 
     @Override
     public String displayName() {
+      if (isStep()) {
+        String name = settings.step().orElseThrow().name();
+        return (name.isEmpty() ? "step" : name) + ": " + command;
+      }
       return "--exec '"
           + command
           + "'"

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 ///   keep the name. A leading dot is dropped
 /// @param callGroup identifies the Python executor whose calls the job runs, or empty. The jobs of
 ///   one group can't replace each other's files. See decision 232
+/// @param step present if the job is a step of a pipeline. It then defines the command
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ProgramSettings(
     boolean each,
@@ -56,7 +57,8 @@ public record ProgramSettings(
     boolean byKey,
     String keySeparator,
     String outputExtension,
-    String callGroup) {
+    String callGroup,
+    Optional<Step> step) {
   public static final ProgramSettings NONE =
       new ProgramSettings(
           false,
@@ -74,7 +76,8 @@ public record ProgramSettings(
           false,
           "",
           "",
-          "");
+          "",
+          Optional.empty());
 
   private static final int MAX_STATUS = 255;
   private static final int MAX_NAME_CHARS = 64;
@@ -104,6 +107,44 @@ public record ProgramSettings(
         || !callGroup.chars().allMatch(Character::isLetterOrDigit)) {
       throw invalid("callGroup: not an identifier: use up to 64 letters and digits");
     }
+  }
+
+  /// Creates settings without a step.
+  public ProgramSettings(
+      boolean each,
+      Map<String, String> environment,
+      List<Integer> okStatuses,
+      boolean unpack,
+      boolean keepHeader,
+      boolean asFile,
+      List<WithFiles> with,
+      String headerPrefix,
+      boolean keepBraces,
+      CompanionRule companions,
+      Optional<ObjectRef> environmentArchive,
+      boolean rows,
+      boolean byKey,
+      String keySeparator,
+      String outputExtension,
+      String callGroup) {
+    this(
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        with,
+        headerPrefix,
+        keepBraces,
+        companions,
+        environmentArchive,
+        rows,
+        byKey,
+        keySeparator,
+        outputExtension,
+        callGroup,
+        Optional.empty());
   }
 
   /// Creates settings without the options that release 0.6 added.
@@ -255,6 +296,10 @@ public record ProgramSettings(
     return changed(draft -> draft.callGroup = other);
   }
 
+  public ProgramSettings withStep(Optional<Step> other) {
+    return changed(draft -> draft.step = other);
+  }
+
   private ProgramSettings changed(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -274,7 +319,8 @@ public record ProgramSettings(
         draft.byKey,
         draft.keySeparator,
         draft.outputExtension,
-        draft.callGroup);
+        draft.callGroup,
+        draft.step);
   }
 
   /// A copy whose fields can be changed.
@@ -295,6 +341,7 @@ public record ProgramSettings(
     String keySeparator = keySeparator();
     String outputExtension = outputExtension();
     String callGroup = callGroup();
+    Optional<Step> step = step();
   }
 
   /// Whether any setting is used that release 0.5 lacks.
@@ -404,6 +451,8 @@ public record ProgramSettings(
     if (!callGroup.isEmpty()) {
       words.add("--call-group=" + callGroup);
     }
+    // The results of steps are never recorded, so their words needn't tell them apart.
+    step.ifPresent(one -> words.add("--step=" + one.name()));
     return words;
   }
 

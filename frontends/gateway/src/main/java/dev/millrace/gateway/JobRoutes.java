@@ -56,6 +56,7 @@ final class JobRoutes {
           RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
               .query("owner", String.class, OWNER)
               .query("unfinished", boolean.class, "Lists only unfinished jobs")
+              .query("run", String.class, "Lists only the steps of this workflow run")
               .query("limit", int.class, "The maximum number of jobs per page")
               .query("before", String.class, "The last job on the previous page")
               .answers(JobSchemas.JobList.class)
@@ -103,6 +104,7 @@ final class JobRoutes {
                   "after",
                   String.class,
                   "Log bytes to leave out, as ID:OFFSET pairs separated by commas")
+              .query("stdout", boolean.class, "Returns a step's standard output instead of its log")
               .answers(JobSchemas.RunningTasks.class)
               .handledBy(JobRoutes::running),
           RouteSchema.of("repeat-job", "POST /jobs/{job}/again", "Starts the same job again")
@@ -197,7 +199,8 @@ final class JobRoutes {
 
   private void list(Exchange exchange, Map<String, String> path) {
     Query query = exchange.query();
-    var filter = new JobFilter(query.optional("owner"), query.flag("unfinished"));
+    var filter =
+        new JobFilter(query.optional("owner"), query.flag("unfinished"), query.optional("run"));
     Json.respondList(
         exchange,
         "jobs",
@@ -287,7 +290,8 @@ final class JobRoutes {
     var logs =
         new LogRequest(
             query.number("log", 0, Integer.MAX_VALUE).orElse(0L).intValue(),
-            query.optional("after").map(TaskJson::offsets).orElse(Map.of()));
+            query.optional("after").map(TaskJson::offsets).orElse(Map.of()),
+            query.flag("stdout"));
     Json.respond(exchange, TaskJson.of(jobs.running(job(path), logs)));
   }
 

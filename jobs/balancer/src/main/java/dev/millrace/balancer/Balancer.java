@@ -308,7 +308,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     Program program = request.program();
     // A command without its sandbox can read anything, so its answer may differ each time.
     boolean unconfined = program instanceof Program.Executable && request.options().unsandboxed();
-    JobRequest.Reuse allowed = unconfined ? JobRequest.Reuse.APART : request.reuse();
+    var allowed = unconfined || program.isStep() ? JobRequest.Reuse.APART : request.reuse();
     try {
       return acceptAsItIs(id, request.with(program, allowed));
     } catch (MillraceException e) {

@@ -21,7 +21,8 @@ record StoredJobs(Catalog catalog) {
   Stream<Job> find(JobFilter filter, Optional<JobId> before, int pageJobs) {
     return Page.<Job>stream(last ->
             catalog.query(
-                new CatalogQuery.FindJobs(filter, last.map(Job::id).or(() -> before), pageJobs)))
+                new CatalogQuery.FindJobs(
+                    indexed(filter), last.map(Job::id).or(() -> before), pageJobs)))
         .filter(job -> filter.matches(job.spec(), job.state()));
   }
 
@@ -31,11 +32,16 @@ record StoredJobs(Catalog catalog) {
 
   /// Implements [dev.millrace.client.Jobs#list(JobFilter, Optional, int)].
   Page<Job> page(JobFilter filter, Optional<JobId> before, int limit) {
-    Page<Job> page = catalog.query(new CatalogQuery.FindJobs(filter, before, limit));
+    Page<Job> page = catalog.query(new CatalogQuery.FindJobs(indexed(filter), before, limit));
     if (page.entries().stream().allMatch(job -> filter.matches(job.spec(), job.state()))) {
       return page;
     }
     return Page.first(find(filter, before, Limits.PAGE_ENTRIES), limit);
+  }
+
+  /// The part of a filter that the catalog can apply. It has no index of workflow runs.
+  private static JobFilter indexed(JobFilter filter) {
+    return new JobFilter(filter.owner(), filter.unfinished());
   }
 
   JobCounts count(Optional<String> owner) {

@@ -56,7 +56,7 @@ public final class JobFixture implements AutoCloseable {
   public final GatedCopy copy = new GatedCopy();
   private final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
   private final PlainSandbox sandbox = new PlainSandbox();
-  private final LocalPrograms programs;
+  final LocalPrograms programs;
   private LocalWorker worker;
   private Balancer balancer;
   private long epoch;

@@ -21,6 +21,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.Step;
 import dev.millrace.model.WithFiles;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.s3.AbstractS3LabTest;
@@ -102,6 +103,9 @@ final class FrontDoors {
           change("job input", "GetObject", (who, it) -> who.jobs().submit(Lab.job(SORT, it))),
           change("job folder", "GetObject", FrontDoors::jobOfFolder),
           change("job --with", "GetObject", FrontDoors::jobWith),
+          change("step bind", "GetObject", (who, it) -> step(who, it)),
+          change(
+              "step stdin", "GetObject", (who, it) -> step(who, Step.of(List.of()).withStdin(it))),
           change("job output", "PutObject", FrontDoors::jobInto),
           change("sql", "GetObject", FrontDoors::query),
           change("rule input", "GetObject", (who, it) -> rule(who, it, open("out/a"))),
@@ -221,6 +225,18 @@ final class FrontDoors {
     var with = new WithFiles(file.bucket(), file.key().value(), List.of(file));
     who.jobs()
         .submit(Lab.job(SORT.with(ProgramSettings.NONE.withFiles(List.of(with))), open("file")));
+  }
+
+  private static void step(Millrace who, ObjectRef file) {
+    step(
+        who,
+        Step.of(List.of())
+            .withBinds(List.of(new Step.Bind("/a", file.bucket(), file.key().value(), false))));
+  }
+
+  /// The step has no image, so that it is refused once its permissions have been checked.
+  private static void step(Millrace who, Step step) {
+    who.jobs().submit(Lab.job(step.program(Optional.empty())));
   }
 
   private static void jobInto(Millrace who, ObjectRef file) {

@@ -32,6 +32,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
+import dev.millrace.model.Step;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.service.Service;
@@ -92,6 +93,22 @@ final class JobRightsTest {
   private static Program command(String text, Program.Shipped... shipped) {
     return new Program.Executable(
         text, Program.Cut.LINES, Optional.empty(), false, List.of(shipped));
+  }
+
+  @Test
+  void aWritableBindOfAStepNeedsWriteAndDeletePermission() {
+    Millrace user = reader("stella", "project");
+    Step step =
+        Step.of(List.of()).withBinds(List.of(new Step.Bind("/p", Lab.LAB, "project/", true)));
+    JobRequest request = job(step.program(Optional.empty()));
+
+    for (Right missing : List.of(Right.WRITE, Right.DELETE)) {
+      Lab.assertFails(ErrorCode.ACCESS_DENIED, () -> user.jobs().submit(request));
+      lab.grant("stella", "project", missing);
+    }
+
+    assertThat(Lab.assertFails(ErrorCode.INVALID_ARGUMENT, () -> user.jobs().submit(request)))
+        .contains("no image");
   }
 
   @Test

@@ -152,9 +152,9 @@ public final class MemoryCatalog implements Catalog {
   @SuppressWarnings("unchecked") // a listing is replaced by another listing
   private synchronized <R> R queryNow(CatalogQuery<R> query) {
     asked.add(query);
-    if (query instanceof CatalogQuery.ListObjects(ListRequest request)
+    if (query instanceof CatalogQuery.ListObjects(ListRequest request, var asOf)
         && request.limit() > pageEntries) {
-      return (R) answer(new CatalogQuery.ListObjects(request.limitedTo(pageEntries)));
+      return (R) answer(new CatalogQuery.ListObjects(request.limitedTo(pageEntries), asOf));
     }
     return answer(query);
   }

@@ -24,6 +24,8 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
 import dev.millrace.model.Remaining;
+import dev.millrace.model.Step;
+import dev.millrace.model.TaskLimits;
 import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +87,7 @@ public final class JobJson {
     if (request.program().settings().needsRelease06()) {
       json.with(NEEDS_06, true);
     }
-    if (request.options().protectsFiles()) {
+    if (request.options().protectsFiles() || request.program().isStep()) {
       json.with(NEEDS_07, true);
     }
     if (request.orphans().prune()) {
@@ -132,13 +134,19 @@ public final class JobJson {
 
   public static JobRequest request(JsonObject json) {
     json.allow(REQUEST_FIELDS);
+    Program program = ProgramJson.program(json.object("program"));
+    if (program.isStep()) {
+      StepJson.checkFields(json.object("program").object("step"));
+    }
     return new JobRequest(
-        ProgramJson.program(json.object("program")),
+        program,
         json.has("inputs") ? json.objects("inputs", VersionJson::ref) : List.of(),
         json.has("labels") ? json.texts("labels") : List.of(),
         json.optionalText("outputBucket").map(BucketName::new),
         json.optionalText("outputKey").map(ObjectKey::new),
-        json.has("options") ? ProgramJson.options(json.object("options")) : JobOptions.USUAL,
+        ProgramJson.options(
+            json.has("options") ? json.object("options") : new JsonObject(),
+            program.isStep() ? Step.DEFAULT_LIMITS : TaskLimits.USUAL),
         json.optionalText("reuse").map(JobJson::reuse).orElse(JobRequest.Reuse.ALLOWED),
         json.has("prefixes") ? json.objects("prefixes", JobJson::prefix) : List.of(),
         owner(json),
@@ -327,6 +335,7 @@ public final class JobJson {
                 new JsonObject()
                     .with("count", files.count())
                     .with("sizeBytes", files.sizeBytes())));
+    job.stepResult().ifPresent(result -> json.with("stepResult", StepJson.of(result)));
     return json;
   }
 
@@ -352,11 +361,17 @@ public final class JobJson {
         json.has("provenance")
             ? Optional.of(ProvenanceJson.provenance(json.object("provenance")))
             : Optional.empty(),
-        json.has("files") ? Optional.of(files(json.object("files"))) : Optional.empty());
+        json.has("files") ? Optional.of(files(json)) : Optional.empty());
   }
 
-  private static JobFiles files(JsonObject json) {
-    return new JobFiles(json.integer("count"), json.number("sizeBytes"));
+  private static JobFiles files(JsonObject job) {
+    JsonObject files = job.object("files");
+    return new JobFiles(
+        files.integer("count"),
+        files.number("sizeBytes"),
+        job.has("stepResult")
+            ? Optional.of(StepJson.result(job.object("stepResult")))
+            : Optional.empty());
   }
 
   /// The constant that a node has named.

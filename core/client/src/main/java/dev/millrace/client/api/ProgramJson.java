@@ -79,6 +79,7 @@ final class ProgramJson {
     if (!settings.callGroup().isEmpty()) {
       json.with("callGroup", settings.callGroup());
     }
+    settings.step().ifPresent(step -> json.with("step", StepJson.of(step)));
     if (settings.rows()) {
       json.with("rows", true);
     }
@@ -98,6 +99,8 @@ final class ProgramJson {
         .withKeySeparator(json.optionalText("keySeparator").orElse(""))
         .withOutputExtension(json.optionalText("outputExtension").orElse(""))
         .withCallGroup(json.optionalText("callGroup").orElse(""))
+        .withStep(
+            json.has("step") ? Optional.of(StepJson.step(json.object("step"))) : Optional.empty())
         .withRows(json.has("rows") && json.flag("rows"))
         .withUnpack(json.has("unpack") && json.flag("unpack"))
         .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))
@@ -151,6 +154,9 @@ final class ProgramJson {
           json.optionalText("reduce"),
           json.has("files") && json.flag("files"),
           json.has("shipped") ? json.objects("shipped", ProgramJson::shipped) : List.of());
+    }
+    if (json.has("step")) {
+      return StepJson.step(json.object("step")).program(Optional.empty());
     }
     return new Program.Instruction(json.text("instruction"), json.texts("arguments"));
   }
@@ -222,8 +228,12 @@ final class ProgramJson {
 
   /// Reads the options of a job. A missing field gets its default.
   static JobOptions options(JsonObject json) {
+    return options(json, TaskLimits.USUAL);
+  }
+
+  static JobOptions options(JsonObject json, TaskLimits usual) {
     return new JobOptions(
-        json.has("limits") ? limits(json.object("limits")) : TaskLimits.USUAL,
+        json.has("limits") ? limits(json.object("limits"), usual) : usual,
         json.has("unsandboxed") && json.flag("unsandboxed"),
         json.has("priority") ? json.parsed("priority", Priority::parse) : Priority.NORMAL,
         json.optionalText("volunteers")
@@ -252,8 +262,7 @@ final class ProgramJson {
         .with("timeMillis", limits.timeMillis());
   }
 
-  private static TaskLimits limits(JsonObject json) {
-    TaskLimits usual = TaskLimits.USUAL;
+  private static TaskLimits limits(JsonObject json, TaskLimits usual) {
     return new TaskLimits(
         json.optionalNumber("memoryBytes").orElse(usual.memoryBytes()),
         json.has("processes") ? json.integer("processes") : usual.processes(),

@@ -89,7 +89,8 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
         job(id)
             .segment("tasks")
             .with("log", Integer.toString(logs.maxBytes()))
-            .withOptional("after", TaskJson.after(logs));
+            .withOptional("after", TaskJson.after(logs))
+            .withOptional("stdout", logs.stdout() ? Optional.of(true) : Optional.empty());
     return PagedCall.ifKnown(api, target)
         .map(TaskJson::tasks)
         .orElseGet(() -> Jobs.super.running(id, logs));
@@ -137,6 +138,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
         jobs()
             .withOptional("owner", filter.owner())
             .with("unfinished", Boolean.toString(filter.unfinished()))
+            .withOptional("run", filter.run())
             .withOptional("before", before);
     return PagedCall.page(api, target, limit, "jobs", JobJson::progress)
         .orElseGet(() -> Jobs.super.list(filter, before, limit));

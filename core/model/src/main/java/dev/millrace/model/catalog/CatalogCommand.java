@@ -48,6 +48,7 @@ import java.util.Set;
 public sealed interface CatalogCommand<R>
     permits ObjectCommand,
         IfReplaceable,
+        PublishStep,
         CatalogCommand.CreateBucket,
         CatalogCommand.SetLease,
         CatalogCommand.Fenced,

@@ -56,7 +56,15 @@ public sealed interface CatalogQuery<R> {
 
   /// Returns a page of a bucket's listing. Fails with NO_SUCH_BUCKET. The cost depends on the size
   /// of the page, not on the number of stored objects.
-  record ListObjects(ListRequest request) implements CatalogQuery<ListPage> {}
+  ///
+  /// @param asOf a position in the order of commits. If present, the listing has the versions that
+  ///   were current then, and also costs a step for each later version and deleted key that it
+  ///   passes. A bucket without versions has no history, so it is listed as it is now
+  record ListObjects(ListRequest request, Optional<Long> asOf) implements CatalogQuery<ListPage> {
+    public ListObjects(ListRequest request) {
+      this(request, Optional.empty());
+    }
+  }
 
   /// Returns `Optional.empty()` when there is no such volume.
   record GetVolume(VolumeId id) implements CatalogQuery<Optional<Volume>> {}

@@ -6,8 +6,14 @@ import java.util.Map;
 ///
 /// @param maxBytes the limit for each task. If there is more output, its end is returned
 /// @param offsets how many bytes of each attempt's log the reader already has
-public record LogRequest(int maxBytes, Map<AttemptId, Long> offsets) {
+/// @param stdout whether to read a step's standard output instead of its standard error
+public record LogRequest(int maxBytes, Map<AttemptId, Long> offsets, boolean stdout) {
   public static final LogRequest NONE = new LogRequest(0, Map.of());
+
+  /// A request for standard error.
+  public LogRequest(int maxBytes, Map<AttemptId, Long> offsets) {
+    this(maxBytes, offsets, false);
+  }
 
   public LogRequest {
     offsets = Map.copyOf(offsets);

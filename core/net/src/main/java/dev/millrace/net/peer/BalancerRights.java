@@ -11,6 +11,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FormerName;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.wire.catalog.CallCodec;
 import java.util.List;
@@ -45,6 +46,7 @@ final class BalancerRights {
           CatalogCommand.RecordTasks _,
           CatalogCommand.PublishJob _,
           CatalogCommand.PublishFiles _,
+          PublishStep _,
           CatalogCommand.EndJob _,
           CatalogCommand.RetryJob _ ->
           true;

@@ -6,6 +6,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.wire.proto.Answer;
 
 /// Converts answers to commands and queries to messages, and back.
@@ -70,6 +71,7 @@ public final class AnswerCodec {
           case CatalogCommand.CondemnChunks _ -> AnswerForm.CHUNK_SET;
           case CatalogCommand.AcceptJob _,
               CatalogCommand.PublishFiles _,
+              PublishStep _,
               CatalogCommand.EndJob _,
               CatalogCommand.RetryJob _ ->
               AnswerForm.JOB;

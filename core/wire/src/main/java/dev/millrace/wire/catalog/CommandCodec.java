@@ -10,6 +10,7 @@ import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.CommandIdRow;
@@ -129,6 +130,7 @@ public final class CommandCodec {
         job.addAllNotes(publish.notes());
         message.setPublishJob(job.setHistory(HistoryCodec.field(publish.history())));
       }
+      case PublishStep publish -> message.setPublishStep(StepCodec.write(publish));
       case CatalogCommand.PublishFiles publish ->
           message.setPublishFiles(OutputsCodec.write(publish));
       case CatalogCommand.ReplaceOutputs replace ->
@@ -372,6 +374,7 @@ public final class CommandCodec {
               message.getRecordTasks().getReplacing());
       case PUBLISH_JOB -> publishJob(message.getPublishJob());
       case REUSE_RESULT -> ProvenanceCodec.fromProto(message.getReuseResult());
+      case PUBLISH_STEP -> StepCodec.read(message.getPublishStep());
       case PUBLISH_FILES -> OutputsCodec.read(message.getPublishFiles());
       case REPLACE_OUTPUTS -> OutputsCodec.read(message.getReplaceOutputs());
       case END_JOB ->

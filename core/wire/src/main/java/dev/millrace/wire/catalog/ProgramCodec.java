@@ -68,6 +68,7 @@ public final class ProgramCodec {
             .setRows(settings.rows())
             .addAllOkStatuses(settings.okStatuses());
     settings.environmentArchive().map(ValueCodec::write).ifPresent(row::setEnvironmentArchive);
+    settings.step().map(StepCodec::write).ifPresent(row::setStep);
     settings.environment().forEach((name, value) -> row.addEnvironment(name + "=" + value));
     return row.build();
   }
@@ -90,6 +91,7 @@ public final class ProgramCodec {
         .withOutputExtension(row.getOutputExtension())
         .withCallGroup(row.getCallGroup())
         .withRows(row.getRows())
+        .withStep(row.hasStep() ? Optional.of(StepCodec.read(row.getStep())) : Optional.empty())
         .withEnvironmentArchive(
             row.hasEnvironmentArchive()
                 ? Optional.of(ValueCodec.read(row.getEnvironmentArchive()))

@@ -39,7 +39,7 @@ public final class QueryCodec {
               Query.GetVersion.newBuilder()
                   .setRef(ValueCodec.write(locate.ref()))
                   .setWithVolumes(true));
-      case CatalogQuery.ListObjects list -> message.setListObjects(message(list.request()));
+      case CatalogQuery.ListObjects list -> message.setListObjects(message(list));
       case CatalogQuery.GetVolume get ->
           message.setGetVolume(Query.GetVolume.newBuilder().setId(get.id().value()));
       case CatalogQuery.ListVolumes list -> {
@@ -121,7 +121,8 @@ public final class QueryCodec {
     return message.build();
   }
 
-  private static Query.ListObjects message(ListRequest request) {
+  static Query.ListObjects message(CatalogQuery.ListObjects list) {
+    ListRequest request = list.request();
     Query.ListObjects.Builder message =
         Query.ListObjects.newBuilder()
             .setBucket(request.bucket().value())
@@ -130,6 +131,7 @@ public final class QueryCodec {
             .setAllVersions(request.allVersions())
             .setLimit(request.limit());
     request.after().map(CallValueCodec::write).ifPresent(message::setAfter);
+    list.asOf().ifPresent(message::setAsOf);
     return message.build();
   }
 
@@ -153,7 +155,12 @@ public final class QueryCodec {
             ? new CatalogQuery.LocateVersion(ref)
             : new CatalogQuery.GetVersion(ref);
       }
-      case LIST_OBJECTS -> new CatalogQuery.ListObjects(fromProto(message.getListObjects()));
+      case LIST_OBJECTS ->
+          new CatalogQuery.ListObjects(
+              fromProto(message.getListObjects()),
+              message.getListObjects().hasAsOf()
+                  ? Optional.of(message.getListObjects().getAsOf())
+                  : Optional.empty());
       case GET_VOLUME -> new CatalogQuery.GetVolume(new VolumeId(message.getGetVolume().getId()));
       case LIST_VOLUMES ->
           new CatalogQuery.ListVolumes(
@@ -231,7 +238,7 @@ public final class QueryCodec {
     return new CatalogQuery.ListGarbage(after, message.getLimit());
   }
 
-  private static ListRequest fromProto(Query.ListObjects message) {
+  static ListRequest fromProto(Query.ListObjects message) {
     return new ListRequest(
         new BucketName(message.getBucket()),
         message.getPrefix(),

@@ -244,10 +244,7 @@ public final class RowCodec {
     job.failure().ifPresent(row::setFailure);
     job.failures().forEach(failure -> row.addFailures(ProgramCodec.write(failure)));
     job.provenance().ifPresent(from -> row.setProvenance(ProvenanceCodec.message(from)));
-    job.files()
-        .ifPresent(files ->
-            row.setFiles(
-                JobFilesRow.newBuilder().setCount(files.count()).setSizeBytes(files.sizeBytes())));
+    job.files().map(RowCodec::message).ifPresent(row::setFiles);
     return row.build();
   }
 
@@ -269,9 +266,21 @@ public final class RowCodec {
         row.hasProvenance()
             ? Optional.of(ProvenanceCodec.fromProto(row.getProvenance()))
             : Optional.empty(),
-        row.hasFiles()
-            ? Optional.of(new JobFiles(row.getFiles().getCount(), row.getFiles().getSizeBytes()))
-            : Optional.empty());
+        row.hasFiles() ? Optional.of(fromProto(row.getFiles())) : Optional.empty());
+  }
+
+  private static JobFilesRow message(JobFiles files) {
+    JobFilesRow.Builder row =
+        JobFilesRow.newBuilder().setCount(files.count()).setSizeBytes(files.sizeBytes());
+    files.step().map(StepCodec::write).ifPresent(row::setStep);
+    return row.build();
+  }
+
+  private static JobFiles fromProto(JobFilesRow row) {
+    return new JobFiles(
+        row.getCount(),
+        row.getSizeBytes(),
+        row.hasStep() ? Optional.of(StepCodec.read(row.getStep())) : Optional.empty());
   }
 
   public static JobStateRow message(JobState state) {

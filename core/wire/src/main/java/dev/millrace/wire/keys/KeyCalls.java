@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
@@ -15,6 +17,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.wire.catalog.StepCodec;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
@@ -109,6 +112,10 @@ public final class KeyCalls {
 
   public static final Procedure<Permitted<ObjectRef>, Source> SHIPPED =
       permitted("shipped", REF, SOURCE);
+
+  /// A page of a step's binds, as they were when the step was accepted. Since release 0.7.
+  public static final Procedure<Permitted<ListRequest>, ListPage> LIST_BOUND =
+      permitted("list-bound", StepCodec.LIST_REQUEST, StepCodec.LIST_PAGE);
 
   /// The recorded results after a task, or from the first one on.
   public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =

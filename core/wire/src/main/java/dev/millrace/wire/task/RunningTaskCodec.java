@@ -39,7 +39,8 @@ final class RunningTaskCodec {
     var message =
         TaskProto.TasksRequest.newBuilder()
             .setJob(ValueCodec.write(request.job().value()))
-            .setMaxLogBytes(request.logs().maxBytes());
+            .setMaxLogBytes(request.logs().maxBytes())
+            .setStdout(request.logs().stdout());
     request
         .logs()
         .offsets()
@@ -57,7 +58,8 @@ final class RunningTaskCodec {
         .getOffsetsList()
         .forEach(one -> offsets.put(RequestCodec.read(one.getAttempt()), one.getOffset()));
     return new WorkerCalls.TasksRequest(
-        ValueCodec.jobId(message.getJob()), new LogRequest(message.getMaxLogBytes(), offsets));
+        ValueCodec.jobId(message.getJob()),
+        new LogRequest(message.getMaxLogBytes(), offsets, message.getStdout()));
   }
 
   private static TaskProto.RunningTask write(RunningTask task) {

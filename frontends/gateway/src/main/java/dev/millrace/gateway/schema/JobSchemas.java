@@ -18,7 +18,7 @@ import java.util.Optional;
 /// Describes the JSON of jobs, their programs and their attempts.
 public final class JobSchemas {
   public record NewJob(
-      Either<Instruction, Command> program,
+      Either<Instruction, Either<Command, NewStep>> program,
       Optional<List<Reference>> inputs,
       Optional<List<String>> labels,
       Optional<List<Map<String, String>>> rows,
@@ -63,7 +63,26 @@ public final class JobSchemas {
       Optional<Map<String, String>> environment,
       Optional<Reference> environmentArchive,
       Optional<Boolean> rows,
-      Optional<List<Integer>> okStatuses) {}
+      Optional<List<Integer>> okStatuses,
+      Optional<Step> step) {}
+
+  record NewStep(Step step, Reference environmentArchive) {}
+
+  record Step(
+      Optional<String> name,
+      Optional<String> run,
+      Optional<List<String>> entrypoint,
+      Optional<List<String>> arguments,
+      Optional<Map<String, String>> variables,
+      Optional<String> workingDirectory,
+      Optional<Reference> stdin,
+      Optional<List<Bind>> binds,
+      Optional<List<String>> temporaryDirectories,
+      Optional<Integer> leaseSeconds) {}
+
+  record Bind(String path, String bucket, String key, Optional<Boolean> writable) {}
+
+  record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, List<String> changed) {}
 
   /// A cut has `unit`, `format` or both.
   record Cut(
@@ -151,7 +170,8 @@ public final class JobSchemas {
       Optional<String> failure,
       List<TaskFailure> failures,
       Optional<Provenance> provenance,
-      Optional<PublishedFiles> files) {}
+      Optional<PublishedFiles> files,
+      Optional<StepResult> stepResult) {}
 
   record TaskFailure(
       int stage,

@@ -124,7 +124,15 @@ public final class JobAdmission {
     }
   }
 
-  public Asked ask(JobId id, JobRequest request) {
+  public Asked ask(JobId id, JobRequest given) {
+    var steps = new StepAdmission(catalog, programs, inCluster);
+    JobRequest request =
+        given
+            .program()
+            .settings()
+            .step()
+            .map(step -> steps.complete(id, given, step))
+            .orElse(given);
     FoundInputs found = new FoundInputs();
     Program program = WithVersions.fix(request.program(), catalog, found);
     ProgramText.check(program);
@@ -333,7 +341,8 @@ public final class JobAdmission {
   private static void checkInputs(JobRequest request, Call call) {
     if (request.inputs().isEmpty()
         && request.prefixes().isEmpty()
-        && !request.program().isQuery()) {
+        && !request.program().isQuery()
+        && !request.program().isStep()) {
       throw invalid("inputs", "none given", "specify at least one");
     }
     if (request.prefixes().size() > PREFIXES) {

@@ -14,6 +14,7 @@ import dev.millrace.model.ProgramShape;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Worker;
@@ -120,6 +121,14 @@ public final class OfferedPrograms implements AutoCloseable {
     ProgramShape shape = ask(program.name(), digest, worker -> worker.describe(program, options));
     Call call = DescribedCall.of(shape).orElseThrow(() -> versions(program.name()).notOfBalancer());
     return new Prepared(call, shape.digest(), List.of());
+  }
+
+  /// The memory and cores that each of the store's own workers has for commands.
+  List<Resources> capacities() {
+    if (offers().isEmpty()) {
+      workers.awaitKnown();
+    }
+    return offers().stream().filter(offer -> !offer.foreign()).map(WorkerOffer::capacity).toList();
   }
 
   private void requireCapacity(Program program, TaskLimits limits) {

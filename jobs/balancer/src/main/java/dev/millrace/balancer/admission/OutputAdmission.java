@@ -20,6 +20,9 @@ record OutputAdmission(Catalog catalog) {
   /// A job whose single output is already protected is refused here, to save the computation. The
   /// binding check takes place when the job publishes.
   JobOptions options(JobRequest request, boolean singleOutput) {
+    if (request.program().isStep()) {
+      return request.options(); // Even a step that can't write needs the cutoff, for its snapshot.
+    }
     if (request.outputBucket().filter(bucket -> !bucket.system()).isEmpty()) {
       return request.options().withOverwrite(Optional.empty());
     }

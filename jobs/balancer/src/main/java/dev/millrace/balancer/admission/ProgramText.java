@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.Step;
 import dev.millrace.model.WithFiles;
 import java.util.List;
 
@@ -76,12 +77,15 @@ public final class ProgramText {
   private static String remedy(Program program) {
     return switch (program) {
       case Program.Instruction _ -> "give fewer or shorter ones";
+      case Program.Executable step when step.isStep() ->
+          "use fewer binds, or put the command into a bound file";
       case Program.Executable _ -> "put the command into a file and send it along with --ship";
     };
   }
 
   public static long bytes(Program program) {
     return ownBytes(program)
+        + program.settings().step().stream().flatMap(Step::texts).mapToLong(ProgramText::each).sum()
         + program.settings().withVersions().stream().mapToLong(file -> each(file.toString())).sum()
         + program.settings().words().stream().mapToLong(ProgramText::each).sum();
   }

@@ -14,6 +14,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.OutputMark;
 import dev.millrace.model.Overwrite;
+import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
@@ -22,7 +23,10 @@ import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.PublishStep;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
+import dev.millrace.wire.task.StepTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -85,6 +89,18 @@ public final class OutputPublisher {
         return catalog.execute(with(plain, files, List.of()));
       }
     }
+  }
+
+  /// Commits what a step did, and ends its job.
+  public Job publishStep(JobId job, TaskResult result, JobHistory history, List<String> notes) {
+    return catalog.execute(
+        new PublishStep(
+            job,
+            StepTable.read(result),
+            new VersionId(ids.timeOrdered()),
+            result.node(),
+            history,
+            notes));
   }
 
   private Job publishCalls(JobSpec spec, PublishFiles plain) {

@@ -16,16 +16,17 @@ import java.util.Set;
 ///
 /// @param clustered whether there can be other workers, and outputs can be lost
 /// @param deaths how many workers may end while they compute a task, before it is set aside
-public record FailureRule(boolean clustered, int deaths) {
-  static final FailureRule ONE_MACHINE = new FailureRule(false, Integer.MAX_VALUE);
+/// @param once whether a task whose program fails is not tried again
+public record FailureRule(boolean clustered, int deaths, boolean once) {
+  static final FailureRule ONE_MACHINE = new FailureRule(false, Integer.MAX_VALUE, false);
 
   /// The rule for plug-ins, foreign workers and commands without a sandbox: these can end their
   /// worker.
-  static final FailureRule UNCONFINED = new FailureRule(true, 2);
+  static final FailureRule UNCONFINED = new FailureRule(true, 2, false);
 
   /// The rule for Millrace's own instructions and sandboxed commands. When their worker ends, that
   /// almost always has another reason.
-  static final FailureRule CONFINED = new FailureRule(true, 5);
+  static final FailureRule CONFINED = new FailureRule(true, 5, false);
 
   /// Tries of a task that is lost again and again.
   static final int TRIES = 5;
@@ -74,6 +75,11 @@ public record FailureRule(boolean clustered, int deaths) {
         : CONFINED;
   }
 
+  /// The same rule for a step, which is only repeated when its worker is lost.
+  public FailureRule forStep() {
+    return new FailureRule(clustered, deaths, true);
+  }
+
   public boolean unconfined() {
     return deaths == UNCONFINED.deaths;
   }
@@ -89,7 +95,7 @@ public record FailureRule(boolean clustered, int deaths) {
     boolean again =
         switch (kind) {
           case LOST -> history.losses() < (clustered ? CLUSTER_TRIES : TRIES);
-          case PROGRAM, LIMIT -> history.faults() < PROGRAM_TRIES;
+          case PROGRAM, LIMIT -> !once && history.faults() < PROGRAM_TRIES;
           case FINAL -> false;
         };
     return again && history.deaths() < deaths

@@ -66,7 +66,8 @@ final class JobMeter {
         stage.tasks(),
         job.state().ended() ? 0 : speed.bytesPerSecond(),
         remaining,
-        stall(stage, now),
+        // The input of a step only places it, and isn't read as a piece.
+        job.spec().program().isStep() ? Optional.empty() : stall(stage, now),
         combine instanceof Combine.ConcatenateInOrder ? stage.bytesInOrder() : answerBytes,
         Optional.empty(),
         List.of());

@@ -89,7 +89,7 @@ public final class JobRun {
     this.revision = firstRevision;
     this.meter = new JobMeter(combine);
     this.files =
-        combine instanceof Combine.Files
+        combine instanceof Combine.Files && !job.spec().program().isStep()
             ? Optional.of(new FilesAnswer(job.spec().outputKey()))
             : Optional.empty();
     this.stage = new StageRun(0, rest, done);
@@ -383,6 +383,14 @@ public final class JobRun {
     Check.that(phase instanceof Phase.Planning, "plan failed in %s", phase);
     stop(Optional.of(String.valueOf(why.getMessage())), now);
     revision++;
+  }
+
+  /// Fails the job, unless all its tasks have finished or it is already stopping.
+  public void abandon(String why, long now) {
+    if (phase instanceof Phase.Running) {
+      stop(Optional.of(why), now);
+      revision++;
+    }
   }
 
   public void cancel(long now) {

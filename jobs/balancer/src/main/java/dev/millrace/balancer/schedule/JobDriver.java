@@ -62,8 +62,8 @@ final class JobDriver implements Runnable {
   /// The present stage, when it is a further one.
   private Optional<Stage> stage = Optional.empty();
 
-  /// Whether the job's overwrite policy has kept it from publishing. It then fails, but keeps its
-  /// finished tasks so that a retry can publish them.
+  /// Whether the job's overwrite policy, or a step's quota, has kept it from publishing. It then
+  /// fails, but keeps its finished tasks so that a retry can publish them.
   private boolean outputConflict;
 
   JobDriver(LiveJobs jobs, LiveJob live, Catalog catalog) {
@@ -229,16 +229,7 @@ final class JobDriver implements Runnable {
     Job succeeded;
     try {
       noteVolunteers(duty);
-      var publish =
-          new CatalogCommand.PublishFiles(
-              id,
-              FilesAnswer.of(duty.job(), duty.results()),
-              nodes(duty),
-              jobs.unsaved(live),
-              VolunteerWork.of(duty.pieces().stream()),
-              notes(duty),
-              List.of());
-      succeeded = jobs.outputs().publish(live.admitted.spec(), publish);
+      succeeded = commitFiles(duty);
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -250,13 +241,35 @@ final class JobDriver implements Runnable {
       return;
     }
     JobFiles files = succeeded.files().orElseThrow();
-    LOG.info("event=job-succeeded job={} files={} bytes={}", id, files.count(), files.sizeBytes());
+    if (succeeded.state() == JobState.SUCCEEDED) {
+      LOG.info(
+          "event=job-succeeded job={} files={} bytes={}", id, files.count(), files.sizeBytes());
+    } else {
+      LOG.info("event=step-conflict job={}", id);
+    }
     jobs.change(
         live,
         (run, now) -> {
           run.answered(files.sizeBytes());
           run.ended(succeeded);
         });
+  }
+
+  private Job commitFiles(CatalogAction.Publish duty) {
+    if (live.job.spec().program().isStep()) {
+      return jobs.outputs()
+          .publishStep(id, duty.results().getFirst(), jobs.unsaved(live), notes(duty));
+    }
+    var publish =
+        new CatalogCommand.PublishFiles(
+            id,
+            FilesAnswer.of(duty.job(), duty.results()),
+            nodes(duty),
+            jobs.unsaved(live),
+            VolunteerWork.of(duty.pieces().stream()),
+            notes(duty),
+            List.of());
+    return jobs.outputs().publish(live.admitted.spec(), publish);
   }
 
   private void publishObject(CatalogAction.Publish duty) {
@@ -342,8 +355,10 @@ final class JobDriver implements Runnable {
   private void refused(MillraceException why) {
     if (why.code() == ErrorCode.CANCELLED) {
       adoptEnd();
-    } else if (why.code() == ErrorCode.PRECONDITION_FAILED
-        && live.job.spec().options().protectsFiles()) {
+    } else if (live.job.spec().program().isStep()
+        ? why.code() == ErrorCode.QUOTA_EXCEEDED
+        : why.code() == ErrorCode.PRECONDITION_FAILED
+            && live.job.spec().options().protectsFiles()) {
       outputConflict = true;
       // The job of a Python call can't be retried, because its executor deletes the job's inputs.
       String remedy =

@@ -104,6 +104,9 @@ final class JobTable {
     if (clustered()) {
       live.run.follow(FailureRule.inCluster(live.admitted));
     }
+    if (live.job.spec().program().isStep()) {
+      live.run.follow(live.run.rule().forStep());
+    }
     live.checks = new PieceChecks(live.program.options().volunteers(), trust);
     live.cutForSlots = pool.slots(live.program);
     jobs.put(live.job.id(), live);
@@ -345,6 +348,9 @@ final class JobTable {
   /// outputs are lost, and does what has waited for the time or the catalog.
   void survey(LiveJob live, VolumeLocations locations, long now) {
     live.missing.judge(live.run, now);
+    if (live.lease.expired(now)) {
+      live.run.abandon(live.lease.failure(live.job), now);
+    }
     if (live.checks.reviewDue()) {
       repeatDoubted(live, now);
     }

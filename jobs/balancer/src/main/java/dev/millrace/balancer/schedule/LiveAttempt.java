@@ -1,7 +1,9 @@
 package dev.millrace.balancer.schedule;
 
 import dev.millrace.balancer.run.FilesAnswer;
+import dev.millrace.balancer.run.StepReports;
 import dev.millrace.model.FailureKind;
+import dev.millrace.model.Step;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -93,6 +95,10 @@ final class LiveAttempt {
     }
     if (result.inputOffset() != piece.offset() || result.inputBytes() != piece.lengthBytes()) {
       return Optional.of("is for other bytes than were ordered");
+    }
+    Optional<Step> step = live.job.spec().program().settings().step();
+    if (step.isPresent()) {
+      return StepReports.flaw(live.job.id(), live.job.spec(), step.get(), result);
     }
     if (result.state().length() > TaskResult.STATE_BYTES) {
       return Optional.of("has a state of " + result.state().length() + " bytes");

@@ -69,6 +69,7 @@ final class LiveJob {
   int cutForSlots;
 
   final JobProgram program;
+  final StepLease lease;
   final Locality locality = new Locality();
   final TaskPlacement placement = new TaskPlacement(this);
 
@@ -125,6 +126,7 @@ final class LiveJob {
     this.programBytes = ProgramText.bytes(admitted.spec().program());
     this.nameBytes = nameBytes(admitted.spec());
     this.beganNanos = beganNanos;
+    this.lease = new StepLease(job, beganNanos);
     this.changed = changed;
     this.sizes = sizes;
     this.recorded = List.copyOf(recorded);

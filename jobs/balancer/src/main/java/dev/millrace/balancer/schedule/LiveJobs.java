@@ -386,6 +386,7 @@ public final class LiveJobs implements AutoCloseable {
       Optional<LiveJob> live = jobs.find(id);
       if (live.isPresent()) {
         JobRun run = live.get().run;
+        live.get().lease.renew(clock.nanoTime(), atMost);
         long left = atMost.toNanos();
         while (run.revision() <= revision && !run.ended() && left > 0) {
           if (epoch > 0) {

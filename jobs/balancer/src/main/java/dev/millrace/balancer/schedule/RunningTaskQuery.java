@@ -72,7 +72,9 @@ final class RunningTaskQuery {
         targets.values().stream().mapToInt(target -> Math.max(1, target.known().size())).sum();
     var share =
         new LogRequest(
-            Math.min(logs.maxBytes(), MAX_LOG_BYTES / Math.max(1, tasks)), logs.offsets());
+            Math.min(logs.maxBytes(), MAX_LOG_BYTES / Math.max(1, tasks)),
+            logs.offsets(),
+            logs.stdout());
     List<CompletableFuture<List<RunningTask>>> responses =
         targets.values().stream()
             .map(target ->

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 ///   lines.
 /// - While no median is known, an attempt of a volunteer straggles after [#VOLUNTEER_NANOS].
 /// - An attempt that waits for memory or cores straggles too, because another worker may have them.
+/// - A step that has started is never a straggler, because it should run only once.
 final class SpeculativeAttempts {
   static final long STRAGGLER_NANOS = TimeUnit.SECONDS.toNanos(3);
   static final long VOLUNTEER_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -65,6 +66,7 @@ final class SpeculativeAttempts {
         && (attempt.inPlace || attempt.worker.volunteer())
         && !attempt.worker.suspect
         && answering(attempt) == 1
+        && (attempt.waitsForRoom || !attempt.live.job.spec().program().isStep())
         && (attempt.waitsForRoom
             || (stage.measured()
                 ? elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece)

@@ -5,7 +5,10 @@ import dev.millrace.content.ContentReader;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.Content;
+import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -22,7 +25,9 @@ import dev.millrace.model.task.TaskLog;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
+import dev.millrace.net.StepSnapshot;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The data of an attempt outside a cluster, where one process has the catalog and all keys.
 public final class CatalogTaskData implements TaskData {
@@ -47,6 +52,10 @@ public final class CatalogTaskData implements TaskData {
 
   private final CatalogTaskData.Source node;
   private final TaskOrder order;
+
+  /// The stored job, once it was needed. Unlike the order, it has the position of a step's
+  /// snapshot.
+  private volatile @Nullable Job job;
 
   private CatalogTaskData(CatalogTaskData.Source node, TaskOrder order) {
     this.node = node;
@@ -80,9 +89,22 @@ public final class CatalogTaskData implements TaskData {
 
   @Override
   public StoredVersion shipped(ObjectRef file) {
+    if (StepSnapshot.includes(order.job().program(), file)) {
+      return JobSources.accepted(node.catalog(), file, JobSources::input);
+    }
     return WithFiles.include(order.job().program(), file)
         ? JobSources.accepted(node.catalog(), file, JobSources::with)
         : JobSources.accepted(node.catalog(), file, JobSources::shipped);
+  }
+
+  @Override
+  public ListPage listBound(ListRequest request) {
+    Job known = job;
+    if (known == null) {
+      known = node.catalog().query(new CatalogQuery.GetJob(order.job().job()));
+      job = known;
+    }
+    return StepSnapshot.list(node.catalog(), known, request);
   }
 
   @Override

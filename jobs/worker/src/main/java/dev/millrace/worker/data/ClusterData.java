@@ -17,6 +17,8 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
@@ -228,6 +230,11 @@ public final class ClusterData implements TaskData.Source {
     @Override
     public StoredVersion shipped(ObjectRef file) {
       return learn(ask(KeyCalls.SHIPPED, permit(), file));
+    }
+
+    @Override
+    public ListPage listBound(ListRequest request) {
+      return ask(KeyCalls.LIST_BOUND, permit(), request);
     }
 
     private StoredVersion learn(KeyCalls.Source source) {

@@ -4,6 +4,8 @@ import dev.millrace.content.ContentReader;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -49,8 +51,13 @@ public interface TaskData {
   /// Finds an input that the order only names.
   Stored input(InputPart part);
 
-  /// Finds a file that was shipped with the job's program, or that its `--with` names.
+  /// Finds a file that was shipped with the job's program, that its `--with` names, or that lies in
+  /// a bind of its step.
   StoredVersion shipped(ObjectRef file);
+
+  /// Lists a step's bound files as they were when the step was accepted. The prefix must lie in a
+  /// bind.
+  ListPage listBound(ListRequest request);
 
   /// A page of the job's recorded results, by stage and task.
   Page<TaskResult> resultsAfter(Optional<TaskId> after);

@@ -15,6 +15,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Step;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
@@ -87,13 +88,23 @@ final class OwnedJobs implements Jobs {
 
   /// The first inputs, as the caller has named them.
   private static String inputs(JobRequest request) {
-    int more = request.prefixes().size() + request.inputs().size() - AUDITED_INPUTS;
-    return Stream.concat(
-                request.prefixes().stream()
-                    .map(under -> under.bucket() + "/" + under.prefix() + "*"),
-                request.inputs().stream().map(ObjectRef::toString))
-            .limit(AUDITED_INPUTS)
-            .collect(Collectors.joining(", "))
+    Optional<Step> step = request.program().settings().step();
+    if (step.isPresent()) {
+      return summary(
+          step.get().binds().stream()
+              .map(bind -> bind.bucket() + "/" + bind.key() + (bind.isFolder() ? "*" : "")),
+          step.get().binds().size());
+    }
+    return summary(
+        Stream.concat(
+            request.prefixes().stream().map(under -> under.bucket() + "/" + under.prefix() + "*"),
+            request.inputs().stream().map(ObjectRef::toString)),
+        request.prefixes().size() + request.inputs().size());
+  }
+
+  private static String summary(Stream<String> names, int count) {
+    int more = count - AUDITED_INPUTS;
+    return names.limit(AUDITED_INPUTS).collect(Collectors.joining(", "))
         + (more > 0 ? " and " + more + " more" : "");
   }
 

@@ -23,6 +23,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.Step;
 import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
@@ -116,7 +117,8 @@ final class UserJobs implements Jobs {
     ProgramSettings settings = program.settings();
     Optional<ObjectRef> archive =
         settings.environmentArchive().map(named -> rights.require(Right.READ, named));
-    return switch (program.with(settings.withEnvironmentArchive(archive))) {
+    return switch (program.with(
+        settings.withEnvironmentArchive(archive).withStep(settings.step().map(this::permitted)))) {
       case Program.Instruction instruction -> instruction;
       case Program.Executable command ->
           command.withShipped(
@@ -125,6 +127,23 @@ final class UserJobs implements Jobs {
                       new Program.Shipped(file.name(), rights.require(Right.READ, file.content())))
                   .toList());
     };
+  }
+
+  private Step permitted(Step step) {
+    Step bound = step.withBinds(step.binds().stream().map(this::permitted).toList());
+    return step.stdin()
+        .map(file -> bound.withStdin(rights.require(Right.READ, file)))
+        .orElse(bound);
+  }
+
+  /// A command can delete and rename files in any folder that it can write to.
+  private Step.Bind permitted(Step.Bind bind) {
+    String key = rights.require(Right.READ, bind.bucket(), bind.key());
+    if (bind.writable()) {
+      rights.require(Right.WRITE, bind.bucket(), key);
+      rights.require(Right.DELETE, bind.bucket(), key);
+    }
+    return new Step.Bind(bind.path(), bind.bucket(), key, bind.writable());
   }
 
   private PrefixInput permitted(PrefixInput input) {
@@ -257,7 +276,8 @@ final class UserJobs implements Jobs {
   public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
     return isOther(filter.owner())
         ? new Page<>(List.of(), true)
-        : jobs.list(new JobFilter(self(), filter.unfinished()), before, limit).map(UserJobs::shown);
+        : jobs.list(new JobFilter(self(), filter.unfinished(), filter.run()), before, limit)
+            .map(UserJobs::shown);
   }
 
   @Override

@@ -24,6 +24,7 @@ import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ final class Decider {
       case CatalogCommand.RecordTasks tasks -> jobs().recordTasks(tasks);
       case CatalogCommand.PublishJob publish -> jobs().publish(publish);
       case CatalogCommand.PublishFiles publish -> jobs().publish(publish);
+      case PublishStep publish -> jobs().publish(publish);
       case CatalogCommand.ReplaceOutputs replace ->
           jobs()
               .replaceOutputs(

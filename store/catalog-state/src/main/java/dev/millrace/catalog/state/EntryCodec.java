@@ -13,6 +13,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.CommandCodec;
 import dev.millrace.wire.catalog.ValueCodec;
@@ -103,7 +104,7 @@ public final class EntryCodec {
       case CatalogCommand.RequireFormat(int format) -> Math.max(FeatureFormat.MOVES, format);
       case CatalogCommand.WithRecords<?> with ->
           Math.max(FeatureFormat.RECORDS, formatOf(with.command()));
-      case IfReplaceable<?> _ -> FeatureFormat.RELEASE_07;
+      case IfReplaceable<?> _, PublishStep _ -> FeatureFormat.RELEASE_07;
       case CatalogCommand.IfCurrent<?> condition ->
           Math.max(FeatureFormat.RECORDS, formatOf(condition.command()));
       case CatalogCommand.Fenced<?> fenced ->

@@ -28,6 +28,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.OutputRemoval;
+import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
@@ -102,6 +103,9 @@ final class JobDecider {
         records.add(new CatalogRecord.InputHeld(job.id(), sources.size(), chunks));
       }
       sources.add(SourceRecords.Source.of(input));
+    }
+    if (spec.program().isStep()) {
+      sources.clear(); // Its input is a guess. The commit records what the step really opened.
     }
     if (keepSources) {
       for (ObjectRef ref : SourceRecords.furtherFiles(accept.spec().program())) {
@@ -379,6 +383,19 @@ final class JobDecider {
           new RecordedResult.Many(job.spec().outputKey(), versionsOf(publish.files())));
     }
     return succeeded;
+  }
+
+  Job publish(PublishStep publish) {
+    Job job = rows.requireJob(publish.id());
+    if (job.files().isPresent()) {
+      return job;
+    }
+    requireGoingOn(job);
+    keep(job, publish.history());
+    Job ended = new StepCommit(versions, rows, records, job, publish).decide(timeMillis);
+    records.add(new CatalogRecord.JobReleased(job.id()));
+    records.add(new CatalogRecord.JobSet(ended));
+    return ended;
   }
 
   Done replaceOutputs(

@@ -22,7 +22,8 @@ import java.util.Optional;
 /// share a common prefix cost one seek together.
 ///
 /// A listing of current versions walks `objects`, whose rows hold what it shows; a listing of all
-/// versions walks `versions` and reads the front of each row.
+/// versions walks `versions` and reads the front of each row. A listing as of an earlier position
+/// also walks `versions`, and takes the newest version of each key that isn't later.
 ///
 /// Between pages the bucket may change. A key that is there all the time is listed once. When the
 /// version at which a page of all versions ended is destroyed, the next page begins at the start of
@@ -34,6 +35,8 @@ final class Listing {
 
   private final Rows rows;
   private final ListRequest request;
+  private final Optional<Long> asOf;
+  private final boolean walksVersions;
   private final long bucketId;
   private final byte[] bucket;
   private final byte[] prefix;
@@ -45,8 +48,10 @@ final class Listing {
   private byte[] first;
   private byte[] previousKey = {};
 
-  Listing(Rows rows, long bucketId, ListRequest request) {
+  Listing(Rows rows, long bucketId, ListRequest request, Optional<Long> asOf) {
     this.rows = rows;
+    this.asOf = asOf;
+    this.walksVersions = request.allVersions() || asOf.isPresent();
     this.request = request;
     this.bucketId = bucketId;
     this.bucket = Keys.number(bucketId);
@@ -70,7 +75,7 @@ final class Listing {
   ListPage page() {
     boolean more = false;
     if (request.prefix().indexOf('\0') < 0) {
-      Table table = request.allVersions() ? Table.VERSIONS : Table.OBJECTS;
+      Table table = walksVersions ? Table.VERSIONS : Table.OBJECTS;
       try (CatalogView.RowCursor cursor = rows.view().rows(table)) {
         more = walk(cursor);
       }
@@ -89,9 +94,12 @@ final class Listing {
         return false;
       }
       byte[] key =
-          request.allVersions()
+          walksVersions
               ? Keys.keyOfVersion(row)
               : Arrays.copyOfRange(row, Keys.BUCKET_BYTES, row.length);
+      if (asOf.isPresent() && skipIfInvisible(cursor, key, asOf.get())) {
+        continue;
+      }
       if (entries.size() + commonPrefixes.size() == request.limit()) {
         return true;
       }
@@ -103,11 +111,30 @@ final class Listing {
         skip(cursor, Keys.join(bucket, Arrays.copyOf(key, rolledUp)));
       } else {
         add(cursor, key, !Arrays.equals(key, previousKey));
-        cursor.next();
+        if (asOf.isPresent()) {
+          skip(cursor, Keys.versions(bucketId, key));
+        } else {
+          cursor.next();
+        }
       }
       previousKey = key;
     }
     return false;
+  }
+
+  /// Moves past a version that came after the position, or past a key that was deleted at the time.
+  /// A later null version stays visible, because it may have replaced the one that was current
+  /// then.
+  private boolean skipIfInvisible(CatalogView.RowCursor cursor, byte[] key, long position) {
+    ListingRow row = ListingRow.read(cursor.value());
+    if (row.sequence() > position && (row.deleteMarker() || !row.nullVersion())) {
+      cursor.next();
+      return true;
+    }
+    if (row.deleteMarker()) {
+      skip(cursor, Keys.versions(bucketId, key));
+    }
+    return row.deleteMarker();
   }
 
   private void add(CatalogView.RowCursor cursor, byte[] key, boolean current) {
@@ -157,7 +184,7 @@ final class Listing {
     byte[] row = Keys.join(bucket, key);
     if (key.length > 0 && Keys.startsWith(key, prefix) && commonPrefixLength(key) == key.length) {
       first = Objects.requireNonNull(Keys.afterPrefix(row));
-    } else if (!request.allVersions()) {
+    } else if (!walksVersions) {
       first = Keys.after(row);
     } else if (after.version().isEmpty()) {
       first = Objects.requireNonNull(Keys.afterPrefix(Keys.versions(bucketId, key)));

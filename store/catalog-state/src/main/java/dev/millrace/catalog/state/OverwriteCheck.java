@@ -26,12 +26,7 @@ final class OverwriteCheck {
   /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if an enforced policy protects
   ///   one of the files
   Optional<String> apply(Overwrite policy, List<CatalogRecord> records) {
-    List<StoredVersion> conflicts =
-        records.stream()
-            .flatMap(this::displaced)
-            .filter(file -> policy.conflictsWith(file, this::policyOf))
-            .distinct()
-            .toList();
+    List<StoredVersion> conflicts = conflicts(policy, records);
     if (conflicts.isEmpty()) {
       return Optional.empty();
     }
@@ -39,6 +34,15 @@ final class OverwriteCheck {
       throw policy.refusal(conflicts);
     }
     return Optional.of(Overwrite.note(conflicts));
+  }
+
+  /// The files that the records replace or delete although the policy protects them.
+  List<StoredVersion> conflicts(Overwrite policy, List<CatalogRecord> records) {
+    return records.stream()
+        .flatMap(this::displaced)
+        .filter(file -> policy.conflictsWith(file, this::policyOf))
+        .distinct()
+        .toList();
   }
 
   /// The current file under the key that a record changes.

@@ -50,7 +50,11 @@ public final class Queries {
           case CatalogQuery.LocateVersion locate ->
               LocatedVersion.of(ObjectRefs.find(rows, locate.ref()), rows::volume);
           case CatalogQuery.ListObjects list ->
-              new Listing(rows, rows.requireBucket(list.request().bucket()).id(), list.request())
+              new Listing(
+                      rows,
+                      rows.requireBucket(list.request().bucket()).id(),
+                      list.request(),
+                      list.asOf())
                   .page();
           case CatalogQuery.GetVolume get -> rows.volume(get.id());
           case CatalogQuery.ListVolumes list -> volumes(list);

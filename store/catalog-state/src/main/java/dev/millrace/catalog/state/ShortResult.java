@@ -17,6 +17,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.PublishStep;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -102,6 +103,7 @@ record ShortResult(long number, long millis) {
       case CatalogCommand.RewrapKeys _ -> (int) number;
       case CatalogCommand.AcceptJob accept -> rows.requireJob(accept.id());
       case CatalogCommand.PublishFiles publish -> rows.requireJob(publish.id());
+      case PublishStep publish -> rows.requireJob(publish.id());
       case CatalogCommand.EndJob end -> rows.requireJob(end.id());
       case CatalogCommand.RetryJob retry -> rows.requireJob(retry.id());
       case CatalogCommand.ReuseResult reuse -> rows.job(reuse.id());

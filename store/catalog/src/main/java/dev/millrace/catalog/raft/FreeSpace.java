@@ -10,6 +10,7 @@ import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.catalog.RecordChange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -282,6 +283,7 @@ final class FreeSpace {
       case CatalogCommand.PublishJob c -> false;
       case CatalogCommand.ReuseResult c -> false;
       case CatalogCommand.PublishFiles c -> false;
+      case PublishStep c -> false;
       case CatalogCommand.ReplaceOutputs c -> c.files().isEmpty();
     };
   }

@@ -12,6 +12,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.GarbageHold;
+import dev.millrace.net.LongSteps;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
@@ -108,6 +109,9 @@ final class ClusterGarbageCollector {
   }
 
   private void sweep(VolumeId volume, ChunkSet chunks) {
+    if (LongSteps.areRunning(catalog, clock)) {
+      return; // A later census finds the chunks again, if they are still orphans.
+    }
     Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(chunks.ids(volume)));
     if (!condemned.isEmpty() && free(volume, condemned)) {
       LOG.info("event=orphans-swept volume={} chunks={}", volume, condemned.size());

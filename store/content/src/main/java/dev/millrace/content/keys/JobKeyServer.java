@@ -28,6 +28,7 @@ import dev.millrace.model.catalog.LogName;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
 import dev.millrace.net.Registration;
+import dev.millrace.net.StepSnapshot;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.peer.Procedures;
@@ -118,6 +119,9 @@ public final class JobKeyServer implements Registration {
             procedures.serve(
                 KeyCalls.RESULTS,
                 ofJob((job, after) -> catalog.query(new CatalogQuery.GetTasks(job.id(), after)))),
+            procedures.serve(
+                KeyCalls.LIST_BOUND,
+                ofJob((job, request) -> StepSnapshot.list(catalog, job, request))),
             procedures.serve(KeyCalls.BEGIN_LOG, this::beginLog),
             procedures.serve(KeyCalls.COMMIT_LOG, this::commitLog),
             procedures.serve(KeyCalls.DISCARD, this::discard));
@@ -219,6 +223,9 @@ public final class JobKeyServer implements Registration {
     if (job.spec().program() instanceof Program.Executable program
         && program.shipped().stream().anyMatch(shipped -> shipped.content().equals(file))) {
       return JobSources.accepted(catalog, file, JobSources::shipped);
+    }
+    if (StepSnapshot.includes(job.spec().program(), file)) {
+      return JobSources.accepted(catalog, file, JobSources::input);
     }
     if (WithFiles.include(job.spec().program(), file)) {
       return JobSources.accepted(catalog, file, JobSources::with);

@@ -37,7 +37,7 @@ final class RunKindTest {
   private static final String OTHER_OPTIONS =
       "cut reduce shipped settings environment okStatuses unpack keepHeader asFile with"
           + " headerPrefix keepBraces companions environmentArchive rows byKey keySeparator"
-          + " outputExtension";
+          + " outputExtension step";
 
   private static final Map<String, RunKind> SUBMITTING_PACKAGES =
       Map.of("cli/jobs", RunKind.COMMAND, "service/rules", RunKind.RULE);

@@ -1,0 +1,187 @@
+package dev.millrace.client;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.api.ApiNames;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskLog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Runs the steps of pipelines. A step is a job, so [Jobs] can also show and cancel it.
+/// Thread-safe.
+///
+/// ```java
+/// var steps = new Steps(millrace.jobs(), millrace.files());
+/// Step step =
+///     Step.of(List.of("samtools", "index", "/data/a.bam"))
+///         .withBinds(List.of(new Step.Bind("/data", new BucketName("lab"), "bam/", true)));
+/// JobId id = steps.submit(step, image, Step.DEFAULT_LIMITS).job().id();
+/// JobInfo ended = steps.follow(id, System.out, System.err, false);
+/// ```
+public final class Steps {
+  private static final long MIN_POLL_MILLIS = 500;
+  private static final long MAX_POLL_MILLIS = 4000;
+
+  private final Jobs jobs;
+  private final Files files;
+
+  public Steps(Jobs jobs, Files files) {
+    this.jobs = jobs;
+    this.files = files;
+  }
+
+  /// Starts a step, without waiting for it. Fails as [Jobs#submit] does.
+  ///
+  /// @param image the stored file of a container image
+  /// @param limits usually from [Step#limits]
+  public JobProgress submit(Step step, ObjectRef image, TaskLimits limits) {
+    return jobs.submit(
+        new Jobs.JobRequest(
+            step.program(Optional.of(image)),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            new JobOptions(limits, false, Priority.NORMAL),
+            Jobs.JobRequest.Reuse.APART,
+            List.of()));
+  }
+
+  /// Waits until a step has ended, and renews its lease meanwhile. Its changes are visible on
+  /// return.
+  public JobInfo await(JobId id) {
+    JobInfo job;
+    do {
+      job = await(id, ApiNames.POLL_MILLIS);
+    } while (!job.state().ended());
+    return job;
+  }
+
+  private JobInfo await(JobId id, long millis) {
+    return jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(millis)).job();
+  }
+
+  /// Waits like [#await(JobId)], and copies the step's output streams. They are complete if the job
+  /// has a [JobInfo#stepResult].
+  ///
+  /// Standard error is copied while the step runs. If its worker is lost, the output of the next
+  /// attempt follows, from its beginning.
+  ///
+  /// @param liveOut whether to treat standard output in the same way. Otherwise it is copied at the
+  ///   end, and has only the output of the attempt that counts
+  public JobInfo follow(JobId id, OutputStream out, OutputStream err, boolean liveOut) {
+    var stdout = new StreamCopy(id, true, out);
+    var stderr = new StreamCopy(id, false, err);
+    long pollMillis = MIN_POLL_MILLIS;
+    JobInfo job = await(id, pollMillis);
+    while (!job.state().ended()) {
+      boolean newErr = stderr.poll();
+      boolean newOut = liveOut && stdout.poll();
+      pollMillis = newErr || newOut ? MIN_POLL_MILLIS : Math.min(2 * pollMillis, MAX_POLL_MILLIS);
+      job = await(id, pollMillis);
+    }
+    job.stepResult()
+        .ifPresent(result -> {
+          stdout.finish(StepResult.stdout(id), result.stdoutBytes());
+          stderr.finish(StepResult.stderr(id), result.stderrBytes());
+        });
+    return job;
+  }
+
+  /// The steps of one workflow run, newest first.
+  public Stream<JobProgress> ofRun(String run) {
+    return jobs.stream(JobFilter.ALL.withRun(run));
+  }
+
+  /// Copies one output stream: from the worker while the step runs, then from the stored file.
+  private final class StreamCopy {
+    private final JobId job;
+    private final boolean stdout;
+    private final OutputStream sink;
+    private Optional<AttemptId> attempt = Optional.empty();
+    private long position;
+
+    /// Whether the worker has already dropped the next bytes, so that only the file will have them.
+    private boolean behind;
+
+    StreamCopy(JobId job, boolean stdout, OutputStream sink) {
+      this.job = job;
+      this.stdout = stdout;
+      this.sink = sink;
+    }
+
+    /// Copies what is new, and returns whether there was anything.
+    boolean poll() {
+      if (behind) {
+        return false;
+      }
+      Map<AttemptId, Long> offsets = attempt.map(id -> Map.of(id, position)).orElse(Map.of());
+      List<RunningTask> running =
+          jobs.running(job, new LogRequest(TaskLog.MAX_BYTES, offsets, stdout));
+      if (running.isEmpty()) {
+        return false;
+      }
+      RunningTask task = running.getLast();
+      startOver(task.id());
+      TaskLog log = task.log();
+      behind = log.offset() > position;
+      if (behind || log.end() <= position) {
+        return false;
+      }
+      try {
+        sink.write(
+            log.bytes().toArray(), (int) (position - log.offset()), (int) (log.end() - position));
+        sink.flush();
+      } catch (IOException e) {
+        throw new MillraceException(
+            ErrorCode.IO_ERROR,
+            "job %s: its output can't be written (%s): check the destination"
+                .formatted(job, e.getMessage()),
+            e);
+      }
+      position = log.end();
+      return true;
+    }
+
+    /// Returns to the beginning, unless this is the attempt that has been copied so far.
+    private void startOver(AttemptId current) {
+      if (!attempt.equals(Optional.of(current))) {
+        attempt = Optional.of(current);
+        position = 0;
+      }
+    }
+
+    void finish(ObjectRef file, long sizeBytes) {
+      if (position > 0) {
+        JobHistory.whole(from -> jobs.pieces(job, from)).attempts().stream()
+            .filter(one -> one.outcome() == TaskAttempt.Outcome.FINISHED)
+            .reduce((_, last) -> last)
+            .ifPresent(last -> startOver(last.id()));
+      }
+      if (position < sizeBytes) {
+        files.get(file, position == 0 ? ByteRange.whole() : new ByteRange.From(position), sink);
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.millrace.client.api;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Steps and their results as JSON.
+final class StepJson {
+  private static final Set<String> FIELDS =
+      Set.of(
+          "name",
+          "run",
+          "entrypoint",
+          "arguments",
+          "variables",
+          "workingDirectory",
+          "stdin",
+          "binds",
+          "temporaryDirectories",
+          "leaseSeconds");
+
+  private static final Set<String> BIND_FIELDS = Set.of("path", "bucket", "key", "writable");
+
+  private StepJson() {}
+
+  static JsonObject of(Step step) {
+    JsonObject json = new JsonObject().with("name", step.name()).with("run", step.run());
+    step.entrypoint().ifPresent(words -> json.withTexts("entrypoint", words));
+    step.stdin().ifPresent(file -> json.with("stdin", VersionJson.ref(file)));
+    return json.withTexts("arguments", step.arguments())
+        .withTextMap("variables", step.variables())
+        .with("workingDirectory", step.workingDirectory())
+        .withObjects("binds", step.binds(), StepJson::of)
+        .withTexts("temporaryDirectories", step.temporaryDirectories())
+        .with("leaseSeconds", step.leaseSeconds());
+  }
+
+  private static JsonObject of(Step.Bind bind) {
+    return new JsonObject()
+        .with("path", bind.path())
+        .with("bucket", bind.bucket().value())
+        .with("key", bind.key())
+        .with("writable", bind.writable());
+  }
+
+  /// Refuses unknown fields in the step of a request. A misspelt `writable` must not be ignored.
+  static void checkFields(JsonObject step) {
+    step.allow(FIELDS);
+    if (step.has("binds")) {
+      var _ = step.objects("binds", bind -> bind.allow(BIND_FIELDS));
+    }
+  }
+
+  static Step step(JsonObject json) {
+    return new Step(
+        json.optionalText("name").orElse(""),
+        json.optionalText("run").orElse(""),
+        json.has("entrypoint") ? Optional.of(json.texts("entrypoint")) : Optional.empty(),
+        json.has("arguments") ? json.texts("arguments") : List.of(),
+        json.has("variables") ? json.textMap("variables") : Map.of(),
+        json.optionalText("workingDirectory").orElse(""),
+        json.has("stdin") ? Optional.of(VersionJson.ref(json.object("stdin"))) : Optional.empty(),
+        json.has("binds") ? json.objects("binds", StepJson::bind) : List.of(),
+        json.has("temporaryDirectories") ? json.texts("temporaryDirectories") : List.of(),
+        json.has("leaseSeconds") ? json.integer("leaseSeconds") : 0);
+  }
+
+  private static Step.Bind bind(JsonObject json) {
+    return new Step.Bind(
+        json.text("path"),
+        new BucketName(json.text("bucket")),
+        json.text("key"),
+        json.has("writable") && json.flag("writable"));
+  }
+
+  static JsonObject of(StepResult result) {
+    return new JsonObject()
+        .with("exitStatus", result.exitStatus())
+        .with("stdoutBytes", result.stdoutBytes())
+        .with("stderrBytes", result.stderrBytes())
+        .withTexts("changed", result.changed());
+  }
+
+  static StepResult result(JsonObject json) {
+    return new StepResult(
+        json.integer("exitStatus"),
+        json.number("stdoutBytes"),
+        json.number("stderrBytes"),
+        json.texts("changed"));
+  }
+}

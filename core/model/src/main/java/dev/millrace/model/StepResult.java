@@ -1,0 +1,55 @@
+package dev.millrace.model;
+
+import java.util.Collection;
+import java.util.List;
+
+/// How the command of a [Step] ended.
+///
+/// @param exitStatus 128 plus the signal's number if a signal killed the command
+/// @param changed at most 32 keys in the bucket of the writable binds that together cover every
+///   change. A key that is empty or ends with `/` stands for everything below it
+public record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, List<String> changed) {
+  private static final int MAX_CHANGED = 32;
+
+  public StepResult {
+    changed = List.copyOf(changed);
+  }
+
+  /// The file with a step's complete standard output. It doesn't exist if that is empty.
+  public static ObjectRef stdout(JobId job) {
+    return ObjectRef.current(BucketName.RESULTS, new ObjectKey(job + "/stdout"));
+  }
+
+  /// The file with a step's complete standard error. It doesn't exist if that is empty.
+  public static ObjectRef stderr(JobId job) {
+    return ObjectRef.current(BucketName.RESULTS, new ObjectKey(job + "/stderr"));
+  }
+
+  /// The folder in `.results` that receives a step's files if they conflict with other changes.
+  public static String conflictFolder(JobId job) {
+    return job + "/files/";
+  }
+
+  /// Shortens a list of changed keys to a value for [#changed], by replacing the deepest keys with
+  /// their folders until few enough remain.
+  public static List<String> summarise(Collection<String> keys) {
+    List<String> summary = keys.stream().sorted().toList();
+    while (summary.size() > MAX_CHANGED) {
+      long deepest = summary.stream().mapToLong(StepResult::depth).max().orElseThrow();
+      summary =
+          summary.stream()
+              .map(key -> depth(key) == deepest ? parent(key) : key)
+              .distinct()
+              .toList();
+    }
+    return summary;
+  }
+
+  private static long depth(String key) {
+    return key.isEmpty() ? 0 : 1 + parent(key).chars().filter(c -> c == '/').count();
+  }
+
+  private static String parent(String key) {
+    return key.substring(0, key.lastIndexOf('/', key.length() - 2) + 1);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.millrace.model.catalog;
+
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.StepReport;
+import java.util.List;
+
+/// Publishes everything that a step changed, stores its output streams and ends its job, all at
+/// once. Available from format 13 on. See decision 255.
+///
+/// If someone else has changed one of the same files since the job was accepted, the job ends as
+/// FAILED and the step's files are stored in `.results` instead. The command fails with
+/// INPUT_CHANGED if a version that the step read has been destroyed. When it is executed again, it
+/// returns the same job.
+///
+/// @param firstId a fresh id. Copies and delete markers get consecutive ids, starting with it
+public record PublishStep(
+    JobId id,
+    StepReport report,
+    VersionId firstId,
+    NodeId node,
+    JobHistory history,
+    List<String> notes)
+    implements CatalogCommand<Job> {
+  public PublishStep {
+    notes = List.copyOf(notes);
+  }
+}

@@ -1,0 +1,211 @@
+package dev.millrace.wire.catalog;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.PublishStep;
+import dev.millrace.model.task.StepReport;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.Answer;
+import dev.millrace.wire.proto.Command;
+import dev.millrace.wire.proto.Query;
+import dev.millrace.wire.proto.StepReportRow;
+import dev.millrace.wire.proto.StepResultRow;
+import dev.millrace.wire.proto.StepRow;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Converts steps, their reports and their results to messages, and back. Reading throws the same
+/// failures as [ValueCodec].
+public final class StepCodec {
+  /// A worker's request for a listing of its step's binds.
+  public static final Codec<ListRequest> LIST_REQUEST =
+      Codec.of(
+          Query.ListObjects.parser(),
+          request -> QueryCodec.message(new CatalogQuery.ListObjects(request)),
+          QueryCodec::fromProto);
+
+  public static final Codec<ListPage> LIST_PAGE =
+      Codec.of(Answer.Listing.parser(), CallValueCodec::write, CallValueCodec::read);
+
+  private StepCodec() {}
+
+  static StepRow write(Step step) {
+    StepRow.Builder row =
+        StepRow.newBuilder()
+            .setName(step.name())
+            .setRun(step.run())
+            .setReplacesEntrypoint(step.entrypoint().isPresent())
+            .addAllArguments(step.arguments())
+            .setWorkingDirectory(step.workingDirectory())
+            .addAllTemporaryDirectories(step.temporaryDirectories())
+            .setLeaseSeconds(step.leaseSeconds());
+    step.entrypoint().ifPresent(row::addAllEntrypoint);
+    step.variables().forEach((name, value) -> row.addVariables(name + "=" + value));
+    step.stdin().map(ValueCodec::write).ifPresent(row::setStdin);
+    for (Step.Bind bind : step.binds()) {
+      row.addBindsBuilder()
+          .setPath(bind.path())
+          .setBucket(bind.bucket().value())
+          .setKey(bind.key())
+          .setWritable(bind.writable());
+    }
+    return row.build();
+  }
+
+  static Step read(StepRow row) {
+    if (!row.getUnknownFields().asMap().isEmpty()) {
+      throw ValueCodec.newer("an option of a step");
+    }
+    return new Step(
+        row.getName(),
+        row.getRun(),
+        row.getReplacesEntrypoint() ? Optional.of(row.getEntrypointList()) : Optional.empty(),
+        row.getArgumentsList(),
+        row.getVariablesList().stream()
+            .map(variable -> variable.split("=", 2))
+            .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1])),
+        row.getWorkingDirectory(),
+        row.hasStdin() ? Optional.of(ValueCodec.read(row.getStdin())) : Optional.empty(),
+        row.getBindsList().stream()
+            .map(bind ->
+                new Step.Bind(
+                    bind.getPath(),
+                    new BucketName(bind.getBucket()),
+                    bind.getKey(),
+                    bind.getWritable()))
+            .toList(),
+        row.getTemporaryDirectoriesList(),
+        row.getLeaseSeconds());
+  }
+
+  static StepResultRow write(StepResult result) {
+    return StepResultRow.newBuilder()
+        .setExitStatus(result.exitStatus())
+        .setStdoutBytes(result.stdoutBytes())
+        .setStderrBytes(result.stderrBytes())
+        .addAllChanged(result.changed())
+        .build();
+  }
+
+  static StepResult read(StepResultRow row) {
+    return new StepResult(
+        row.getExitStatus(), row.getStdoutBytes(), row.getStderrBytes(), row.getChangedList());
+  }
+
+  static Command.PublishStep write(PublishStep publish) {
+    return Command.PublishStep.newBuilder()
+        .setId(ValueCodec.write(publish.id().value()))
+        .setReport(write(publish.report()))
+        .setManifest(ValueCodec.write(publish.report().manifest()))
+        .setFirstId(ValueCodec.write(publish.firstId().value()))
+        .setNode(ValueCodec.write(publish.node().value()))
+        .setHistory(HistoryCodec.field(publish.history()))
+        .addAllNotes(publish.notes())
+        .build();
+  }
+
+  static PublishStep read(Command.PublishStep message) {
+    return new PublishStep(
+        ValueCodec.jobId(message.getId()),
+        read(message.getReport(), ValueCodec.read(message.getManifest())),
+        ValueCodec.versionId(message.getFirstId()),
+        ValueCodec.nodeId(message.getNode()),
+        HistoryCodec.read(message.getHistory()),
+        message.getNotesList());
+  }
+
+  /// The report without its [StepReport#manifest].
+  public static StepReportRow write(StepReport report) {
+    StepReportRow.Builder row = StepReportRow.newBuilder().setExitStatus(report.exitStatus());
+    report.stdout().map(StepCodec::write).ifPresent(row::setStdout);
+    report.stderr().map(StepCodec::write).ifPresent(row::setStderr);
+    report.written().forEach(file -> row.addWritten(write(file)));
+    for (StepReport.Copied copy : report.copied()) {
+      row.addCopiedBuilder()
+          .setKey(copy.key().value())
+          .setSource(ValueCodec.write(copy.source().value()))
+          .setAttributes(FileCodec.message(copy.attributes()));
+    }
+    report.removed().forEach(key -> row.addRemoved(key.value()));
+    report.opened().forEach(version -> row.addOpened(ValueCodec.write(version.value())));
+    return row.build();
+  }
+
+  private static StepReportRow.Written write(StepReport.Written file) {
+    StepReportRow.Written.Builder row =
+        StepReportRow.Written.newBuilder()
+            .setKey(file.key().value())
+            .setVersion(ValueCodec.write(file.version().value()))
+            .setSizeBytes(file.sizeBytes())
+            .setExtents(file.content().extents().size())
+            .setAttributes(FileCodec.message(file.attributes()));
+    file.md5().ifPresent(row::setMd5);
+    if (file.content() instanceof Content.Inline inline) {
+      row.setInline(ValueCodec.write(inline));
+    }
+    return row.build();
+  }
+
+  /// Reads a report, and distributes the chunks of its manifest among its files.
+  public static StepReport read(StepReportRow row, Manifest manifest) {
+    var files = new WrittenFiles(manifest);
+    var report =
+        new StepReport(
+            row.getExitStatus(),
+            row.hasStdout() ? Optional.of(files.next(row.getStdout())) : Optional.empty(),
+            row.hasStderr() ? Optional.of(files.next(row.getStderr())) : Optional.empty(),
+            row.getWrittenList().stream().map(files::next).toList(),
+            row.getCopiedList().stream()
+                .map(copy ->
+                    new StepReport.Copied(
+                        new ObjectKey(copy.getKey()),
+                        ValueCodec.versionId(copy.getSource()),
+                        FileCodec.read(copy.getAttributes())))
+                .toList(),
+            row.getRemovedList().stream().map(ObjectKey::new).toList(),
+            row.getOpenedList().stream().map(ValueCodec::versionId).toList());
+    if (files.position != manifest.extents().size()) {
+      throw ValueCodec.corrupt("a step's report has chunks that belong to no file", null);
+    }
+    return report;
+  }
+
+  /// Reads the files of a report in order, and gives each its extents.
+  private static final class WrittenFiles {
+    private final Manifest manifest;
+    private int position;
+
+    WrittenFiles(Manifest manifest) {
+      this.manifest = manifest;
+    }
+
+    StepReport.Written next(StepReportRow.Written row) {
+      return new StepReport.Written(
+          new ObjectKey(row.getKey()),
+          ValueCodec.versionId(row.getVersion()),
+          row.getSizeBytes(),
+          row.hasMd5() ? Optional.of(row.getMd5()) : Optional.empty(),
+          row.hasInline() ? ValueCodec.read(row.getInline()) : chunks(row),
+          FileCodec.read(row.getAttributes()));
+    }
+
+    private Content chunks(StepReportRow.Written row) {
+      int count = row.getExtents();
+      if (count < 0
+          || count > manifest.extents().size() - position
+          || manifest.part(position, count).sizeBytes() != row.getSizeBytes()) {
+        throw ValueCodec.corrupt("a file of a step doesn't match its chunks", null);
+      }
+      position += count;
+      return new Content.Chunked(
+          count == 0 ? Manifest.EMPTY : manifest.part(position - count, count));
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.Step;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.Resources;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Checks the request for a [Step], and fills in what its job needs: the output bucket, the
+/// overwrite policy and the memory limit. The cost doesn't depend on the size of the bound folders.
+/// Thread-safe. See decision 254.
+///
+/// In a cluster, the job also gets one input: the largest file that the step is likely to read. It
+/// only serves to place the step, and the commit replaces it with the files that were really
+/// opened.
+record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluster) {
+  private static final int LOOKUPS_AT_ONCE = 32;
+
+  /// The most words of the command line that are looked up as files.
+  private static final int MAX_WORDS = 64;
+
+  /// The most bound folders that are sampled, and the number of files sampled in each.
+  private static final int SAMPLED_FOLDERS = 16;
+
+  private static final int SAMPLED_FILES = 100;
+
+  /// A smaller file isn't worth waiting for one of the nodes that hold it.
+  private static final long MIN_PLACED_BYTES = ByteUnits.MIB;
+
+  private static final long MIN_MEMORY_BYTES = ByteUnits.GIB;
+  private static final Pattern WORD_SEPARATORS = Pattern.compile("[\\s'\"<>|;&(),=]+");
+
+  /// @throws MillraceException INVALID_ARGUMENT, NO_SUCH_BUCKET, NO_SUCH_KEY
+  JobRequest complete(JobId id, JobRequest request, Step given) {
+    check(request, given);
+    Optional<StoredVersion> stdin = given.stdin().map(file -> JobSources.input(catalog, file));
+    Step step = stdin.map(ObjectRef::of).map(given::withStdin).orElse(given);
+    List<StoredVersion> named = new ArrayList<>(boundFiles(step));
+    stdin.ifPresent(named::add);
+    List<ObjectRef> inputs = inCluster ? largestInput(step, named).stream().toList() : List.of();
+    Optional<Step.Bind> output = step.writableBinds().stream().findFirst();
+    JobOptions options = request.options();
+    return new JobRequest(
+        step.program(request.program().settings().environmentArchive()),
+        inputs,
+        inputs.stream().map(input -> "mr://" + input.bucket() + "/" + input.key()).toList(),
+        output.map(Step.Bind::bucket),
+        output.map(bind -> outputKey(id, bind)),
+        new JobOptions(
+            withMemory(options.limits()),
+            options.unsandboxed(),
+            options.priority(),
+            options.volunteers(),
+            options.sandbox(),
+            Optional.of(Overwrite.of(Overwrite.Mode.UNCHANGED))),
+        JobRequest.Reuse.APART,
+        List.of(),
+        request.owner());
+  }
+
+  /// The key only describes the job's output. A bind of a whole bucket has none to offer.
+  private static ObjectKey outputKey(JobId id, Step.Bind bind) {
+    return new ObjectKey(bind.key().length() > 1 ? bind.key() : id.toString());
+  }
+
+  private static void check(JobRequest request, Step step) {
+    // Every stored step has a policy, so this also catches the ways of repeating a job.
+    if (request.options().overwrite().isPresent()) {
+      throw MillraceException.invalid(
+          "step: it changes its folders in place, so it can't be repeated or given an overwrite policy: resume its workflow instead");
+    }
+    if (!request.inputs().isEmpty()
+        || !request.prefixes().isEmpty()
+        || request.outputBucket().isPresent()
+        || request.outputKey().isPresent()) {
+      throw MillraceException.invalid("step: it takes no inputs and no output: use binds instead");
+    }
+    ProgramSettings settings = request.program().settings();
+    if (settings.environmentArchive().isEmpty()) {
+      throw MillraceException.invalid(
+          "step: it has no image: add one with 'millrace environments add', and name its stored file in environmentArchive");
+    }
+    if (!(request.program() instanceof Program.Executable command)
+        || command.reduce().isPresent()
+        || !command.shipped().isEmpty()
+        || !settings.equals(step.program(settings.environmentArchive()).settings())
+        || request.options().unsandboxed()
+        || request.options().volunteers().wanted()) {
+      throw MillraceException.invalid(
+          "step: it can only be combined with an image, limits and a priority: remove the other options");
+    }
+  }
+
+  /// Checks that the buckets and the single files of the binds exist, and returns those files.
+  private List<StoredVersion> boundFiles(Step step) {
+    step.binds().stream()
+        .map(Step.Bind::bucket)
+        .distinct()
+        .forEach(bucket -> catalog.query(new CatalogQuery.GetBucket(bucket)));
+    return lookUp(
+            step.binds().stream().filter(bind -> !bind.isFolder()),
+            bind -> JobSources.input(catalog, current(bind.bucket(), bind.key())))
+        .toList();
+  }
+
+  /// Guesses the largest input. The candidates are the single bound files and the files that the
+  /// command line mentions, or else a sample of the bound folders.
+  private Optional<ObjectRef> largestInput(Step step, List<StoredVersion> bound) {
+    Stream<StoredVersion> mentioned =
+        lookUp(paths(step).limit(MAX_WORDS), path -> find(step, path)).flatMap(Optional::stream);
+    return largest(Stream.concat(bound.stream(), mentioned)).or(() -> largest(sample(step)));
+  }
+
+  private static Optional<ObjectRef> largest(Stream<StoredVersion> files) {
+    return files
+        .filter(file -> file.sizeBytes() >= MIN_PLACED_BYTES)
+        // A job can't have an input that needs a customer-provided key.
+        .filter(file -> Failures.tolerating(Failures.USER_ERRORS, file.stored()::readableKey))
+        .max(Comparator.comparingLong(StoredVersion::sizeBytes))
+        .map(ObjectRef::of);
+  }
+
+  /// The words of the command line that look like paths, made absolute.
+  private static Stream<String> paths(Step step) {
+    return step.arguments().stream()
+        .flatMap(WORD_SEPARATORS::splitAsStream)
+        .filter(word -> word.contains(".") || word.contains("/"))
+        .map(word -> word.startsWith("/") ? word : step.workingDirectory() + "/" + word)
+        .map(path -> path.replace("/./", "/"))
+        .distinct();
+  }
+
+  /// The stored file at a path, in the innermost bound folder that contains the path.
+  private Optional<StoredVersion> find(Step step, String path) {
+    return step.binds().reversed().stream()
+        .filter(bind -> bind.isFolder() && path.startsWith(bind.path() + "/"))
+        .findFirst()
+        .flatMap(
+            bind -> find(bind.bucket(), bind.key() + path.substring(bind.path().length() + 1)));
+  }
+
+  private Optional<StoredVersion> find(BucketName bucket, String key) {
+    return Failures.emptyOn(
+        Failures.USER_ERRORS, () -> JobSources.input(catalog, current(bucket, key)));
+  }
+
+  /// The largest of the first files in each bound folder.
+  private Stream<StoredVersion> sample(Step step) {
+    return lookUp(
+            step.binds().stream().filter(Step.Bind::isFolder).limit(SAMPLED_FOLDERS),
+            bind ->
+                catalog
+                    .query(
+                        new CatalogQuery.ListObjects(
+                            ListRequest.all(bind.bucket(), bind.key()).limitedTo(SAMPLED_FILES)))
+                    .entries()
+                    .stream()
+                    .filter(entry -> entry.sizeBytes() >= MIN_PLACED_BYTES)
+                    .max(Comparator.comparingLong(entry -> entry.sizeBytes()))
+                    .flatMap(entry -> find(bind.bucket(), entry.key().value())))
+        .flatMap(Optional::stream);
+  }
+
+  /// Replaces [Step#ANY_MEMORY] with the memory that goes with the step's cores on the worker that
+  /// has the least memory per core, so that steps can use all cores of every worker.
+  private TaskLimits withMemory(TaskLimits limits) {
+    if (limits.memoryBytes() != Step.ANY_MEMORY) {
+      return limits;
+    }
+    int milliCores = Math.max(Resources.ONE_CORE, limits.milliCores());
+    return limits.withMemoryAtMost(
+        programs.capacities().stream()
+            .filter(worker -> !worker.equals(Resources.UNLIMITED))
+            .filter(worker -> worker.milliCores() >= limits.milliCores())
+            .mapToLong(worker -> share(worker, milliCores))
+            .min()
+            .orElse(2 * MIN_MEMORY_BYTES * milliCores / Resources.ONE_CORE));
+  }
+
+  private static long share(Resources worker, int milliCores) {
+    long proportional = worker.memoryBytes() * milliCores / worker.milliCores();
+    return Math.min(worker.memoryBytes(), Math.max(MIN_MEMORY_BYTES, proportional));
+  }
+
+  private <S, T> Stream<T> lookUp(Stream<S> subjects, Function<S, T> query) {
+    return inCluster
+        ? subjects.gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query))
+        : subjects.map(query);
+  }
+
+  private static ObjectRef current(BucketName bucket, String key) {
+    return ObjectRef.current(bucket, new ObjectKey(key));
+  }
+}

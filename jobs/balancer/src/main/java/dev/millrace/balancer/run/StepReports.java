@@ -1,0 +1,48 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Step;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.model.task.StepReport;
+import dev.millrace.wire.task.StepTable;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Checks what a worker reports for a step, before the catalog is asked to publish it. Pure.
+public final class StepReports {
+  private StepReports() {}
+
+  /// Why a result can't be accepted, as the end of a sentence about it.
+  public static Optional<String> flaw(JobId job, JobSpec spec, Step step, TaskResult result) {
+    if (result.state().length() > StepReport.MAX_BYTES) {
+      return Optional.of("has a report of " + result.state().length() + " bytes");
+    }
+    StepReport report;
+    try {
+      report = StepTable.read(result);
+    } catch (MillraceException _) {
+      return Optional.of("has a damaged report");
+    }
+    List<VersionId> versions = report.contents().map(StepReport.Written::version).toList();
+    List<ObjectKey> keys = report.changedKeys().toList();
+    if (report.written().size() + report.copied().size() > PublishFiles.FILES
+        || Set.copyOf(keys).size() < keys.size()
+        || Set.copyOf(versions).size() < versions.size()
+        || !versions.stream().allMatch(id -> JobVersions.isFileOf(job, result.id(), id))) {
+      return Optional.of("lists too many files, or files that are not those of its task");
+    }
+    List<Step.Bind> writable = step.writableBinds();
+    return keys.stream()
+            .allMatch(key ->
+                writable.stream().anyMatch(bind -> bind.covers(spec.outputBucket(), key.value())))
+        ? Optional.empty()
+        : Optional.of("changes files outside the step's writable binds");
+  }
+}

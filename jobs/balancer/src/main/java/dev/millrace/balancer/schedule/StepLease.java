@@ -1,0 +1,40 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.model.Job;
+import dev.millrace.model.Step;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/// Notices that no client waits for a step any more, for example because its PC has crashed. A
+/// lease lives only in memory, so a new balancer starts it afresh. Not thread-safe.
+final class StepLease {
+  /// A caller in the server's own process may ask to wait almost for ever.
+  private static final Duration MAX_WAIT = Duration.ofDays(365);
+
+  private final int seconds;
+  private long expiryNanos;
+
+  StepLease(Job job, long nowNanos) {
+    this.seconds = job.spec().program().settings().step().map(Step::leaseSeconds).orElse(0);
+    this.expiryNanos = nowNanos + TimeUnit.SECONDS.toNanos(seconds);
+  }
+
+  /// Extends the lease for a client that starts to wait for the job.
+  void renew(long nowNanos, Duration wait) {
+    long waitNanos = (wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT).toNanos();
+    long expiry = nowNanos + waitNanos + TimeUnit.SECONDS.toNanos(seconds);
+    if (expiry - expiryNanos > 0) {
+      expiryNanos = expiry;
+    }
+  }
+
+  /// A job without a lease never expires.
+  boolean expired(long nowNanos) {
+    return seconds > 0 && nowNanos - expiryNanos > 0;
+  }
+
+  String failure(Job job) {
+    return "job %s: the step was stopped because its client hasn't been in contact for %s seconds: resume its workflow"
+        .formatted(job.id(), seconds);
+  }
+}

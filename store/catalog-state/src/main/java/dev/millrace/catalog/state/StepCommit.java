@@ -1,0 +1,236 @@
+package dev.millrace.catalog.state;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.millrace.base.Digests;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobFiles;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
+import dev.millrace.model.catalog.PublishStep;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.task.StepReport;
+import dev.millrace.wire.catalog.ListingRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/// Decides the files and the final job record of one [PublishStep] command. See decision 255.
+final class StepCommit {
+  private final Decider versions;
+  private final Rows rows;
+  private final List<CatalogRecord> records;
+  private final Job job;
+  private final Step step;
+  private final PublishStep command;
+  private final StepReport report;
+  private final Bucket bucket;
+  private final Overwrite policy;
+  private final Map<Long, BucketName> bucketNames;
+  private long idsTaken;
+
+  StepCommit(
+      Decider versions, Rows rows, List<CatalogRecord> records, Job job, PublishStep command) {
+    this.versions = versions;
+    this.rows = rows;
+    this.records = records;
+    this.job = job;
+    this.step =
+        job.spec()
+            .program()
+            .settings()
+            .step()
+            .orElseThrow(
+                () -> MillraceException.invalid("job " + job.id() + ": not a step: report this"));
+    this.command = command;
+    this.report = command.report();
+    this.bucket = rows.requireBucket(job.spec().outputBucket());
+    this.policy = job.spec().options().overwrite().orElseThrow();
+    this.bucketNames = rows.bucketNames();
+  }
+
+  /// Adds the records of the step's files and sources, and returns the ended job.
+  Job decide(long timeMillis) {
+    List<ObjectRef> inputs = recordSources();
+    List<PublishedFile> files =
+        Stream.concat(
+                report.written().stream().map(file -> written(file.key(), file)),
+                report.copied().stream().map(this::copied))
+            .filter(file -> !isFolderOfOthers(file.key()))
+            .toList();
+    int first = records.size();
+    versions.addVersions(bucket, files);
+    report.removed().stream().filter(key -> !isFolderOfOthers(key)).forEach(this::remove);
+    List<CatalogRecord> changes = records.subList(first, records.size());
+    List<StoredVersion> conflicts = new OverwriteCheck(rows).conflicts(policy, changes);
+    List<PublishedFile> results = new ArrayList<>();
+    if (!conflicts.isEmpty()) {
+      changes.clear();
+      files.forEach(file -> results.add(setAside(file)));
+    }
+    report.stdout().ifPresent(out -> results.add(written(StepResult.stdout(job.id()).key(), out)));
+    report.stderr().ifPresent(err -> results.add(written(StepResult.stderr(job.id()).key(), err)));
+    if (!results.isEmpty()) {
+      versions.addVersions(rows.requireBucket(BucketName.RESULTS), results);
+    }
+    Job ended =
+        job.withInputs(inputs)
+            .withoutSessionKey()
+            .withNotes(command.notes())
+            .succeeded(timeMillis, outcome(files, conflicts.isEmpty()), List.of(command.node()));
+    return conflicts.isEmpty() ? ended : ended.withConflict(conflictMessage(conflicts));
+  }
+
+  private JobFiles outcome(List<PublishedFile> files, boolean published) {
+    var result =
+        new StepResult(
+            report.exitStatus(),
+            report.stdout().map(StepReport.Written::sizeBytes).orElse(0L),
+            report.stderr().map(StepReport.Written::sizeBytes).orElse(0L),
+            published
+                ? StepResult.summarise(report.changedKeys().map(ObjectKey::value).toList())
+                : List.of());
+    long sizeBytes = files.stream().mapToLong(file -> file.stored().sizeBytes()).sum();
+    return published
+        ? new JobFiles(files.size(), sizeBytes, Optional.of(result))
+        : new JobFiles(0, 0, Optional.of(result));
+  }
+
+  private String conflictMessage(List<StoredVersion> conflicts) {
+    return "job %s: someone else changed %s while the step was running, so none of the step's changes were applied: its files are kept in mr://%s/%s; compare the two, or run the step again"
+        .formatted(
+            job.id(),
+            Overwrite.names(conflicts),
+            BucketName.RESULTS,
+            StepResult.conflictFolder(job.id()));
+  }
+
+  /// Records the versions that the step read, for `erase`, and returns them in order of their
+  /// names.
+  private List<ObjectRef> recordSources() {
+    List<SourceRecords.Source> sources = new ArrayList<>();
+    List<ObjectRef> inputs = new ArrayList<>();
+    Stream.concat(report.opened().stream(), step.stdin().flatMap(ObjectRef::version).stream())
+        .distinct()
+        .map(this::source)
+        .forEach(version -> {
+          sources.add(SourceRecords.Source.of(version));
+          inputs.add(ObjectRef.of(version));
+        });
+    for (ObjectRef image : SourceRecords.furtherFiles(job.spec().program())) {
+      image.version().flatMap(rows::stored).map(SourceRecords.Source::of).ifPresent(sources::add);
+    }
+    records.add(new CatalogRecord.SourcesRead(job.id(), sources));
+    inputs.sort(
+        Comparator.comparing((ObjectRef ref) -> ref.bucket().value())
+            .thenComparing(ObjectRef::key));
+    return inputs;
+  }
+
+  /// Finds a version that the step read or copied, under its present name. If the version is gone
+  /// it may have been erased, and then nothing that was derived from it may be stored.
+  private StoredVersion source(VersionId id) {
+    return rows.place(id)
+        .flatMap(place ->
+            rows.stored(id)
+                .map(found ->
+                    ObjectRefs.of(
+                        Objects.requireNonNull(bucketNames.get(place.bucketId())),
+                        found.key(),
+                        id)))
+        .flatMap(rows::stored)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.INPUT_CHANGED,
+                "job %s: a file that the step read (version %s) was permanently deleted or replaced while the step was running: run the step again"
+                    .formatted(job.id(), id)));
+  }
+
+  private PublishedFile written(ObjectKey key, StepReport.Written file) {
+    // Like the ETag of a multipart upload, a tag with "-" doesn't claim to be the content's MD5.
+    String etag =
+        file.md5()
+            .orElseGet(() ->
+                Text.hex(Digests.md5().digest(file.version().toString().getBytes(US_ASCII)))
+                    + "-1");
+    Stored stored =
+        Stored.plain(
+            file.sizeBytes(), etag, file.content(), job.sessionKey(), Optional.of(job.id()));
+    return new PublishedFile(key, file.version(), stored.with(file.attributes()));
+  }
+
+  /// A copy keeps the producer of its source, and gets an id that isn't derived from the job's,
+  /// because its bytes don't depend on what the step read.
+  private PublishedFile copied(StepReport.Copied copy) {
+    StoredVersion source = source(copy.source());
+    if (!step.mayRead(source.bucket(), source.key().value())) {
+      throw new MillraceException(
+          ErrorCode.INPUT_CHANGED,
+          "job %s: the original of '%s' was moved out of the step's folders while the step was running: run the step again"
+              .formatted(job.id(), Text.printable(copy.key().value())));
+    }
+    Stored stored = source.stored();
+    if (stored.content() instanceof Content.Chunked(Manifest manifest)) {
+      stored =
+          stored.with(
+              new Content.Chunked(
+                  new Manifest(manifest.extents(), manifest.shortfall(), OptionalLong.empty())));
+    }
+    return new PublishedFile(
+        copy.key(), nextId(), stored.with(copy.attributes()).with(stored.details().ofCopy()));
+  }
+
+  private void remove(ObjectKey key) {
+    if (current(key).isPresent()) {
+      versions.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, nextId()));
+    }
+  }
+
+  /// Whether someone else has stored a marker for this folder since the step started. Steps that
+  /// run at the same time often create the same folder, which isn't a conflict.
+  private boolean isFolderOfOthers(ObjectKey key) {
+    return key.value().endsWith("/")
+        && current(key).filter(row -> row.sequence() > policy.cutoff().orElseThrow()).isPresent();
+  }
+
+  private Optional<ListingRow> current(ObjectKey key) {
+    return rows.current(bucket.id(), key.utf8()).filter(row -> !row.deleteMarker());
+  }
+
+  /// Moves a file to the conflict folder. If its key gets too long, its version id is the name.
+  private PublishedFile setAside(PublishedFile file) {
+    String folder = StepResult.conflictFolder(job.id());
+    boolean fits = folder.length() + file.key().utf8().length <= Limits.KEY_BYTES;
+    return new PublishedFile(
+        new ObjectKey(folder + (fits ? file.key() : file.versionId())),
+        file.versionId(),
+        file.stored());
+  }
+
+  private VersionId nextId() {
+    Id128 first = command.firstId().value();
+    return new VersionId(new Id128(first.high(), first.low() + idsTaken++));
+  }
+}
