@@ -56,10 +56,19 @@ public final class Steps {
   /// @param image the stored file of a container image
   /// @param limits usually from [Step#limits]
   public JobProgress submit(Step step, ObjectRef image, TaskLimits limits) {
+    return submit(step, image, limits, List.of());
+  }
+
+  /// Starts a step, with hints for choosing its machine.
+  ///
+  /// @param likelyInputs bound files that the step will probably read. Name those that the server
+  ///   can't find on the command line, such as the targets of symbolic links
+  public JobProgress submit(
+      Step step, ObjectRef image, TaskLimits limits, List<ObjectRef> likelyInputs) {
     return jobs.submit(
         new Jobs.JobRequest(
             step.program(Optional.of(image)),
-            List.of(),
+            likelyInputs,
             List.of(),
             Optional.empty(),
             Optional.empty(),

@@ -30,6 +30,7 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Remaining;
+import dev.millrace.model.StepResult;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -58,6 +59,10 @@ final class RouteSchemasTest {
          "headerPrefix": "#", "keepBraces": true, "companions": ["*=*.bai"],
          "environmentArchive": {"bucket": "data", "key": "env"}, "rows": true, "byKey": true,
          "keySeparator": ",", "outputExtension": "bam", "callGroup": "a1",
+         "step": {"name": "align", "run": "run-1", "entrypoint": [], "arguments": ["wc"],
+           "variables": {"A": "b"}, "workingDirectory": "/data", "leaseSeconds": 60,
+           "stdin": {"bucket": "data", "key": "a"}, "temporaryDirectories": ["/scratch"],
+           "binds": [{"path": "/data", "bucket": "data", "key": "", "writable": true}]},
          "cut": {"unit": "records", "headerLines": 1, "recordStart": ">"},
          "shipped": [{"name": "tool", "content": {"bucket": "data", "key": "tool"}}],
          "with": [{"bucket": "data", "path": "ref/"}]},
@@ -76,6 +81,7 @@ final class RouteSchemasTest {
           "{'instruction':'count','arguments':[]}",
           "{'instruction':'count','arguments':['-l'],'each':true,'unpack':true}",
           "{'command':'wc'}",
+          "{'step':{},'environmentArchive':{'bucket':'data','key':'image'}}",
           "{'command':'wc','cut':{'format':'csv'}}",
           "{'command':'wc','cut':{'unit':'records','recordLines':4}}");
 
@@ -278,7 +284,7 @@ final class RouteSchemasTest {
             Optional.of("failed"),
             List.of(jobs.failure()),
             Optional.of(provenance),
-            Optional.of(new JobFiles(1, 2)));
+            Optional.of(new JobFiles(1, 2, Optional.of(new StepResult(3, 4, 5, List.of("a/"))))));
     var spread = new JobSpread(List.of(jobs.work()), 1, Optional.of("waits"), Optional.of("m1"));
     return new JobProgress(
         job,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.SandboxLevel;
@@ -67,7 +68,7 @@ final class StepJobsTest {
 
   private final JobFixture fixture = new JobFixture();
   private final ObjectRef image = fixture.put("image", "never unpacked");
-  private final SettableClock clock = new SettableClock(System.currentTimeMillis());
+  private final SettableClock clock = new SettableClock(Clock.system().currentMillis());
   private final MemoryWorker worker =
       new MemoryWorker(
           new WorkerOffer(
@@ -198,6 +199,18 @@ final class StepJobsTest {
   }
 
   @Test
+  void aClientCanNameLikelyInputs() throws InterruptedException {
+    fixture.put("p/a-other.fq", new byte[2 << 20]);
+    ObjectRef linked = fixture.put("p/linked.fq", new byte[1 << 20]);
+    ObjectRef unbound = fixture.put("elsewhere", new byte[2 << 20]);
+    ObjectRef missing = ObjectRef.current(BUCKET, new ObjectKey("p/missing"));
+
+    submit(STEP, Step.DEFAULT_LIMITS, missing, unbound, linked);
+
+    assertThat(nextOrder().parts()).map(InputPart::version).containsExactly(linked);
+  }
+
+  @Test
   void orphansAreSparedWhileAnOldStepRuns() {
     JobId id = submit(STEP);
     assertThat(LongSteps.areRunning(fixture.catalog, clock)).isFalse();
@@ -215,11 +228,11 @@ final class StepJobsTest {
     return submit(step, Step.DEFAULT_LIMITS).id();
   }
 
-  private JobInfo submit(Step step, TaskLimits limits) {
+  private JobInfo submit(Step step, TaskLimits limits, ObjectRef... likelyInputs) {
     return jobs.submit(
             new JobRequest(
                 step.program(Optional.of(image)),
-                List.of(),
+                List.of(likelyInputs),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),

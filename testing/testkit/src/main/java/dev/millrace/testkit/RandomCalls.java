@@ -7,35 +7,26 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.Checksum;
 import dev.millrace.model.ChunkId;
-import dev.millrace.model.Content;
 import dev.millrace.model.Encryption;
 import dev.millrace.model.Extent;
-import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ImportOrder;
-import dev.millrace.model.Job;
 import dev.millrace.model.JobCounts;
-import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobState;
-import dev.millrace.model.JobVersions;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Manifest;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Shortfall;
-import dev.millrace.model.Step;
-import dev.millrace.model.StepResult;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolunteerWork;
-import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
@@ -54,12 +45,9 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
-import dev.millrace.model.task.JobHistory;
-import dev.millrace.model.task.StepReport;
 import dev.millrace.wire.FeatureFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -101,6 +89,7 @@ public final class RandomCalls {
   public List<CatalogCommand<?>> commands() {
     List<CatalogCommand<?>> all = new ArrayList<>(plainCommands());
     all.addAll(objectCommands());
+    all.add(StepSamples.publishStep());
     return all;
   }
 
@@ -234,75 +223,7 @@ public final class RandomCalls {
         new CatalogCommand.RedactJob(values.jobId()),
         new CatalogCommand.RequireFormat(FeatureFormat.MOVES),
         new CatalogCommand.RestoreJob(jobs.job()),
-        ifReplaceable(),
-        publishStep());
-  }
-
-  private static CatalogCommand<?> publishStep() {
-    var job = new JobId(new Id128(8, 9));
-    var source = new VersionId(new Id128(4, 5));
-    var link =
-        new FileAttributes(
-            FileAttributes.Kind.LINK,
-            Optional.of(Instant.ofEpochSecond(5, 6)),
-            Optional.of(0777),
-            false);
-    var chunks =
-        new Content.Chunked(TestValues.manifest(List.of(new Extent(new ChunkId(1, 2), 9000))));
-    var inline = new Content.Inline(new ChunkId(0, 3), Bytes.copyOf(new byte[] {1, 2}));
-    var out =
-        new StepReport.Written(
-            new ObjectKey("out"),
-            JobVersions.ofFile(job, 0, 1, 0),
-            9000,
-            Optional.empty(),
-            chunks,
-            FileAttributes.NONE);
-    var file =
-        new StepReport.Written(
-            new ObjectKey("a/link"),
-            JobVersions.ofFile(job, 0, 1, 1),
-            2,
-            Optional.of("md5"),
-            inline,
-            link);
-    return new PublishStep(
-        job,
-        new StepReport(
-            3,
-            Optional.of(out),
-            Optional.empty(),
-            List.of(file),
-            List.of(new StepReport.Copied(new ObjectKey("a/new"), source, link)),
-            List.of(new ObjectKey("a/old")),
-            List.of(source)),
-        new VersionId(new Id128(6, 7)),
-        new NodeId(new Id128(2, 3)),
-        JobHistory.NONE,
-        List.of("note"));
-  }
-
-  /// A job with every field of a step. It takes no random values, so the answers after it stay as
-  /// they were released.
-  private static Job endedStep() {
-    var bucket = new BucketName("lab");
-    Step step =
-        Step.of(List.of("a", "b"))
-            .withName("name")
-            .withRun("run")
-            .withEntrypoint(List.of("entry"))
-            .withVariables(Map.of("A.B", "c=d"))
-            .withWorkingDirectory("/work")
-            .withStdin(ObjectRef.current(bucket, new ObjectKey("in")))
-            .withBinds(List.of(new Step.Bind("/work", bucket, "a/", true)))
-            .withTemporaryDirectories(List.of("/temporary"))
-            .withLeaseSeconds(60);
-    var spec =
-        TestValues.jobSpec(
-            step.program(Optional.empty()), List.of(), List.of(), bucket, new ObjectKey("a"));
-    var result = new StepResult(3, 9000, 7, List.of("a/"));
-    return Job.accepted(new JobId(new Id128(8, 9)), spec, 1, WrappedKey.NONE, Optional.empty())
-        .succeeded(2, new JobFiles(2, 11, Optional.of(result)), List.of());
+        ifReplaceable());
   }
 
   private static CatalogCommand<?> ifReplaceable() {
@@ -490,7 +411,7 @@ public final class RandomCalls {
           case CatalogCommand.RecordTasks _ -> Done.DONE;
           case CatalogCommand.PublishJob _ -> values.storedVersion();
           case CatalogCommand.PublishFiles _ -> jobs.job();
-          case PublishStep _ -> endedStep();
+          case PublishStep _ -> StepSamples.endedStep();
           case CatalogCommand.EndJob _ -> jobs.job();
           case CatalogCommand.RetryJob _ -> jobs.job();
           case CatalogCommand.ForgetJob _,

@@ -406,13 +406,14 @@ public final class CommandCodec {
           new CatalogCommand.ChangeRecords(GeneralRecordCodec.read(message.getChangeRecords()));
       case WITH_RECORDS -> withRecords(message.getWithRecords());
       case IF_CURRENT -> ifCurrent(message.getIfCurrent());
-      case IF_REPLACEABLE ->
-          new IfReplaceable<>(
-              OutputsCodec.read(message.getIfReplaceable().getPolicy()),
-              read(message.getIfReplaceable().getCommand()));
+      case IF_REPLACEABLE -> ifReplaceable(message.getIfReplaceable());
       case OBJECT -> ObjectCommandCodec.read(message.getObject());
       case KIND_NOT_SET -> throw ValueCodec.newer("a command");
     };
+  }
+
+  private static CatalogCommand<?> ifReplaceable(Command.IfReplaceable guarded) {
+    return new IfReplaceable<>(OutputsCodec.read(guarded.getPolicy()), read(guarded.getCommand()));
   }
 
   private static CatalogCommand<?> withRecords(Command.WithRecords with) {

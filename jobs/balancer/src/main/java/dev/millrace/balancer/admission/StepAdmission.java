@@ -42,6 +42,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   /// The most words of the command line that are looked up as files.
   private static final int MAX_WORDS = 64;
 
+  private static final int MAX_HINTS = 256;
+
   /// The most bound folders that are sampled, and the number of files sampled in each.
   private static final int SAMPLED_FOLDERS = 16;
 
@@ -60,7 +62,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
     Step step = stdin.map(ObjectRef::of).map(given::withStdin).orElse(given);
     List<StoredVersion> named = new ArrayList<>(boundFiles(step));
     stdin.ifPresent(named::add);
-    List<ObjectRef> inputs = inCluster ? largestInput(step, named).stream().toList() : List.of();
+    List<ObjectRef> inputs =
+        inCluster ? largestInput(step, named, request.inputs()).stream().toList() : List.of();
     Optional<Step.Bind> output = step.writableBinds().stream().findFirst();
     JobOptions options = request.options();
     return new JobRequest(
@@ -92,11 +95,11 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
       throw MillraceException.invalid(
           "step: it changes its folders in place, so it can't be repeated or given an overwrite policy: resume its workflow instead");
     }
-    if (!request.inputs().isEmpty()
-        || !request.prefixes().isEmpty()
+    if (!request.prefixes().isEmpty()
         || request.outputBucket().isPresent()
         || request.outputKey().isPresent()) {
-      throw MillraceException.invalid("step: it takes no inputs and no output: use binds instead");
+      throw MillraceException.invalid(
+          "step: it takes no prefixes and no output: use binds instead");
     }
     ProgramSettings settings = request.program().settings();
     if (settings.environmentArchive().isEmpty()) {
@@ -126,12 +129,21 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         .toList();
   }
 
-  /// Guesses the largest input. The candidates are the single bound files and the files that the
-  /// command line mentions, or else a sample of the bound folders.
-  private Optional<ObjectRef> largestInput(Step step, List<StoredVersion> bound) {
+  /// Guesses the largest input. The candidates are the single bound files, the files that the
+  /// command line mentions and the client's hints, or else a sample of the bound folders.
+  private Optional<ObjectRef> largestInput(
+      Step step, List<StoredVersion> bound, List<ObjectRef> hints) {
     Stream<StoredVersion> mentioned =
         lookUp(paths(step).limit(MAX_WORDS), path -> find(step, path)).flatMap(Optional::stream);
-    return largest(Stream.concat(bound.stream(), mentioned)).or(() -> largest(sample(step)));
+    Stream<StoredVersion> hinted =
+        lookUp(
+                hints.stream()
+                    .filter(file -> step.mayRead(file.bucket(), file.key().value()))
+                    .limit(MAX_HINTS),
+                file -> find(file.bucket(), file.key().value()))
+            .flatMap(Optional::stream);
+    return largest(Stream.of(bound.stream(), mentioned, hinted).flatMap(files -> files))
+        .or(() -> largest(sample(step)));
   }
 
   private static Optional<ObjectRef> largest(Stream<StoredVersion> files) {

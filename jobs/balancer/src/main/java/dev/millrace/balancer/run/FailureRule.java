@@ -75,7 +75,7 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
         : CONFINED;
   }
 
-  /// The same rule for a step, which is only repeated when its worker is lost.
+  /// Returns a copy for a step, which is only repeated when its worker is lost.
   public FailureRule forStep() {
     return new FailureRule(clustered, deaths, true);
   }

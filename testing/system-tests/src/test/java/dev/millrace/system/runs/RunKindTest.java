@@ -45,7 +45,8 @@ final class RunKindTest {
   /// These pass on or repeat the requests of others, offer the options of `run` in a form, or
   /// submit only queries and built-in programs.
   private static final String OTHER_PACKAGES =
-      "client client/api records rights/guard balancer/reuse console/jobs console/sql sql analysis/run";
+      "client client/api records rights/guard balancer/admission balancer/reuse"
+          + " console/jobs console/sql sql analysis/run";
 
   private static final List<String> PRODUCT_FOLDERS =
       List.of("core", "store", "jobs", "services", "frontends", "process", "node");
