@@ -1,7 +1,8 @@
 // The cards of charts on the page of an analysis: the time that each shows, and the views for it.
 // uPlot is loaded when the first one appears. The Machines page has its own charts, in machines.js.
 
-import { askToSignIn, BASE_PATH, find, on, showProblem } from "./page.js";
+import { chartLibrary } from "./chart-library.js";
+import { askToSignIn, find, on, showProblem } from "./page.js";
 
 /**
  * @typedef {import("./plot.js").Range} Range
@@ -16,29 +17,6 @@ const FETCH_MILLIS = 60_000;
 
 /** @type {Map<Element, Card>} */
 const cards = new Map();
-/** @type {Promise<typeof import("./plot.js")> | undefined} */
-let library;
-
-/** Loads uPlot and plot.js on first use, and again after a failure. */
-export function chartLibrary() {
-  library ??= loadLibrary().catch((error) => {
-    library = undefined;
-    throw error;
-  });
-  return library;
-}
-
-async function loadLibrary() {
-  const script = Object.assign(document.createElement("script"), { src: `${BASE_PATH}/assets/uplot.js` });
-  const href = `${BASE_PATH}/assets/uplot.css`;
-  const style = Object.assign(document.createElement("link"), { rel: "stylesheet", href });
-  const loaded = [script, style].map((part) => new Promise((resolve, reject) => {
-    part.addEventListener("load", resolve);
-    part.addEventListener("error", reject);
-  }));
-  document.head.append(script, style);
-  return (await Promise.all([import("./plot.js"), ...loaded]))[0];
-}
 
 /**
  * @param {string} url

@@ -1,6 +1,6 @@
 // The history charts on the Machines page. live.js updates the current values above them.
 
-import { chartLibrary } from "./charts.js";
+import { chartLibrary } from "./chart-library.js";
 import { BASE_PATH, find, on } from "./page.js";
 
 /**
