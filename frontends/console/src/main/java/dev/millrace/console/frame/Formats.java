@@ -93,9 +93,15 @@ public final class Formats {
     return number(value) + " " + noun + (value == 1 ? "" : "s");
   }
 
-  /// The name of a file, with its control characters made visible.
+  /// A name or a path for display, with its control characters, invisible characters and stray
+  /// spaces made visible. See [VisibleText].
   public String name(String name) {
-    return Text.printable(name, 4 * Limits.KEY_BYTES);
+    return VisibleText.name(Text.printable(name, 4 * Limits.KEY_BYTES));
+  }
+
+  /// Like [#name], but for a sentence or a command, whose spaces are left alone.
+  public String text(String text) {
+    return VisibleText.text(Text.printable(text, 4 * Limits.KEY_BYTES));
   }
 
   private ZonedDateTime at(long millis) {

@@ -1,5 +1,5 @@
 // The page of an upload link. It sends one file at a time, each in one request.
-import { find, instantiate, on } from "./page.js";
+import { find, instantiate, on, visibleName } from "./page.js";
 import { request } from "./requests.js";
 import { formatSize } from "./uploads.js";
 
@@ -16,7 +16,7 @@ export async function sendToInbox(chosen) {
     const row = find(document, "#sent", HTMLElement).appendChild(instantiate("#sent-file"));
     const state = find(row, "span", HTMLElement);
     const progress = find(row, "progress", HTMLProgressElement);
-    find(row, "b", HTMLElement).textContent = path;
+    find(row, "b", HTMLElement).textContent = visibleName(path);
     last = last.then(async () => {
       try {
         state.textContent = "Uploading";

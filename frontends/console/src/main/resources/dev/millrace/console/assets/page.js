@@ -37,6 +37,19 @@ export function find(parent, selector, type) {
   return element;
 }
 
+/** @type {RegExp | undefined} */
+let hiddenCharacters;
+
+/**
+ * Makes invisible characters and stray spaces in a name visible, with the pattern from VisibleText.java.
+ * @param {string} name
+ */
+export function visibleName(name) {
+  hiddenCharacters ??= new RegExp(find(document, "meta[name=hidden-characters]", HTMLMetaElement).content, "gsu");
+  return name.replace(hiddenCharacters, (match, ordinary) =>
+    ordinary ?? (match === " " ? "␣" : `⟨U+${match.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0")}⟩`));
+}
+
 /**
  * Handles an event on all present and future elements that match a selector.
  * @param {string} type

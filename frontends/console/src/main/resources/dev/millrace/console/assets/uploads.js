@@ -1,7 +1,7 @@
 // The queue of uploads, and the tray that shows it. The tray has a bounded number of rows and is
 // drawn a few times a second, so its cost does not depend on the number of files.
 
-import { BASE_PATH, activate, find, instantiate, on } from "./page.js";
+import { BASE_PATH, activate, find, instantiate, on, visibleName } from "./page.js";
 import { persist, Refusal, request } from "./requests.js";
 import { Transfer } from "./tus.js";
 
@@ -276,7 +276,7 @@ function draw() {
   find(tray, "[data-upload=stop]", HTMLElement).textContent = busy || existing.length > 0 ? "Stop" : "Close";
   const list = find(tray, "ul", HTMLElement);
   for (const [{ path, transfer }, row] of queue.active) {
-    fill(row, path, `${formatSize(transfer.sentBytes)} of ${formatSize(transfer.file.size)}`);
+    fill(row, visibleName(path), `${formatSize(transfer.sentBytes)} of ${formatSize(transfer.file.size)}`);
     find(row, "progress", HTMLProgressElement).value = transfer.sentBytes / (transfer.file.size || 1);
     if (!row.isConnected) {
       list.prepend(row);
@@ -301,7 +301,7 @@ function drawQuestion(list, kind, path, text) {
   if (path === undefined) {
     shown?.remove();
   } else {
-    fill(shown ?? list.appendChild(instantiate(`#tray-${kind}`)), path, text);
+    fill(shown ?? list.appendChild(instantiate(`#tray-${kind}`)), visibleName(path), text);
   }
 }
 
