@@ -5,6 +5,6 @@
   @template.frame.copy(label = "Command", value = view.command())
   <p>The owner can add limits, for example <code>--cores 1.5 --memory 1GiB --hours 18-08 --only-when-idle</code>.</p>
   @if(view.url().startsWith("http:"))
-    <p>This address works only on this machine. For other PCs, the node must listen on an address that they can reach.</p>
+    <p>This address works only on this machine. For other PCs, <a href="/network">enable network access</a> and create a new invitation.</p>
   @endif
 `)

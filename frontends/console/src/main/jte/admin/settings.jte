@@ -6,6 +6,7 @@
 !{var usages = dev.millrace.console.admin.QuotaForms.buckets(request);}
 @template.frame.layout(request = request, title = "Settings", actions = @`
   <a class="button" href="/settings/alerts">Alerts</a>
+  <a class="button" href="/network">Network access</a>
   <a class="button" href="/first-day">Getting started</a>
   <button class="button button--primary" type="button" hx-get="/new-bucket">@template.frame.icon("plus")New bucket</button>
 `, content = @`

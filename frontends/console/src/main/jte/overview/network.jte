@@ -1,24 +1,34 @@
+<%-- The view is empty for people who aren't administrators. --%>
 @param dev.millrace.console.frame.ConsoleRequest request
-@param String view
+@param java.util.Optional<dev.millrace.client.operation.NetworkOperations.NetworkAccess> view
 @template.frame.layout(request = request, title = "Network access", content = @`
 <div class="page__body">
-  <p class="status-line">By default, only the computer that runs Millrace can connect. <span>Follow these steps to allow others.</span></p>
-  <div class="card card--padded stack job-form">
-    @if(!request.caller().administrator())
-      <p><b>Ask your administrator to take these steps.</b></p>
-    @endif
-    <ol class="numbered">
-      <li>
-        On the computer that runs Millrace, open or create <code>millrace.toml</code> in the Millrace home directory, usually <code>~/.millrace</code>. Set <code>api.host</code> there:
-        <pre class="job-log">[api]
-host = "0.0.0.0"</pre>
-      </li>
-      <li>If you use the default self-signed certificate, delete the <code>tls</code> folder in the same directory. Millrace then creates a new certificate that covers its network address.</li>
-      <li>Restart Millrace. It prints its new address and its certificate fingerprint.</li>
-      <li>Open that address on another computer. When the browser warns about the certificate, check that the fingerprint matches before you continue.</li>
-      <li>Copy your links again from <a href="/links">Shared links</a>, so that they use the new address.</li>
-    </ol>
-    <p class="muted">Everyone still needs an account or a link. For access from outside your network, also configure your router or firewall, and set the public address in <code>api.url</code>.</p>
-  </div>
+  @if(view.isEmpty())
+    <p class="status-line">Only administrators can change network access. <span>If a link doesn’t open on another computer, ask your administrator to enable it.</span></p>
+  @else
+    !{var access = view.get();}
+    <p class="status-line">@if(access.enabled())Other computers can connect. <span>Everyone still needs an account or a link.</span>@else Only the computer that runs Millrace can connect directly.@endif</p>
+    <div class="card card--padded stack job-form">
+      @if(access.switchable())
+        <button class="switch" type="button" role="switch" aria-checked="${String.valueOf(access.enabled())}" hx-get="/network/${access.enabled() ? "disable" : "enable"}">Enable network access</button>
+      @else
+        <p>This machine’s settings decide where Millrace listens. To change that, set <code>api.host</code> in <code>millrace.toml</code> and restart Millrace.</p>
+      @endif
+      @if(!dev.millrace.http.Hosts.isLoopbackUrl(access.url()))
+        @template.frame.copy(label = "Address", value = access.url())
+      @endif
+      @if(access.enabled())
+        <div class="field">
+          <b>Certificate fingerprint (SHA-256)</b>
+          <code class="job-text">${access.fingerprint().orElse("")}</code>
+          <p class="field__hint">If a browser warns about the certificate, check that it shows this fingerprint before you continue.</p>
+        </div>
+        <p class="muted">Links that you copied earlier may still have the old address, so copy them again from <a href="/links">Shared links</a>. If another computer can’t connect, check this computer’s firewall.</p>
+        <div class="row"><a class="button button--primary" href="/people">Invite people</a></div>
+      @elseif(access.switchable())
+        <p class="muted">Turn this on so that invitations and shared links work on other computers in your network. Connections are encrypted, and Millrace doesn’t need to restart.</p>
+      @endif
+    </div>
+  @endif
 </div>
 `)

@@ -15,9 +15,11 @@ import dev.millrace.gateway.ApiServer;
 import dev.millrace.gateway.HostNames;
 import dev.millrace.gateway.Site;
 import dev.millrace.home.Home;
+import dev.millrace.home.NetworkSwitch;
 import dev.millrace.home.RunningNode;
 import dev.millrace.home.config.S3Config;
 import dev.millrace.home.config.SiteConfig;
+import dev.millrace.http.Hosts;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.Route;
 import dev.millrace.http.tls.OwnCertificate;
@@ -41,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A node's running API and S3 endpoint, with the file by which commands on its home find it.
-final class ApiListener implements AutoCloseable {
+final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ApiListener.class);
 
   private final Home home;
@@ -52,6 +54,9 @@ final class ApiListener implements AutoCloseable {
   private final ServerCertificates certificates;
   private final Service access;
   private final Registration signIn;
+
+  /// The address for links while the [NetworkSwitch] is on.
+  private volatile Optional<String> networkAddress = Optional.empty();
 
   /// Where the API is.
   ///
@@ -105,7 +110,7 @@ final class ApiListener implements AutoCloseable {
         new OwnCertificate(
             home.folder().resolve("tls"),
             () ->
-                Stream.of(place.bind(), place.s3Bind())
+                Stream.of(bind(), place.s3Bind())
                     .flatMap(bind -> new HostNames(bind, hosts, site).all().stream())
                     .distinct()
                     .toList(),
@@ -172,7 +177,26 @@ final class ApiListener implements AutoCloseable {
 
   /// The address that people should use for this gateway, without a final slash.
   URI publicUrl() {
-    return place.web().site().publicUrl(place.advertised(), server.port());
+    return place.web().site().publicUrl(networkAddress.orElse(place.advertised()), server.port());
+  }
+
+  /// The address on which the API listens now.
+  String bind() {
+    return networkAddress.isPresent() ? Hosts.ALL_INTERFACES : place.bind();
+  }
+
+  String fingerprint() {
+    return certificates.fingerprint().text();
+  }
+
+  @Override
+  public void listenOnNetwork(Optional<String> host, boolean renewCertificate) {
+    server.listenOnNetwork(host.isPresent());
+    s3.listenOnNetwork(host);
+    networkAddress = host;
+    if (renewCertificate) {
+      host.ifPresent(certificates::cover);
+    }
   }
 
   /// A line about the master key, until an administrator has confirmed a copy of it.

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.home.NetworkSwitch;
 import dev.millrace.backup.ClusterBackupMasters;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -201,11 +202,13 @@ final class ClusterNode implements AutoCloseable {
         gateway.add(
             new GatewayMillrace(
                 files, () -> plans, jobs, admin, membership(), network.connections()::context));
+    Supplier<Optional<String>> publicUrl =
+        () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString());
     var service =
         gateway.add(
             assembly.newService(
                 cluster,
-                () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
+                publicUrl,
                 new PopularReads(files, keys.content(), storage.nodes(), network.peers()),
                 new ClusterBackupMasters(membership(), network.peers()),
                 true));
@@ -226,6 +229,8 @@ final class ClusterNode implements AutoCloseable {
         service.handlers(),
         service.volunteers().records(),
         () -> membership().map().with(Role.GATEWAY));
+    var fixed = new NetworkSwitch(context.home().folder(), false, List::of);
+    new NetworkAccessHandlers(fixed, () -> Optional.ofNullable(api), publicUrl).addTo(service);
     BandwidthOperations.addTo(
         service.handlers(), new BandwidthMeter(network.peers(), Clock.system()));
     var volunteers =

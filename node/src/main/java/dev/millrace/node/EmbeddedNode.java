@@ -1,5 +1,7 @@
 package dev.millrace.node;
 
+import dev.millrace.gateway.HostNames;
+import dev.millrace.home.NetworkSwitch;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.Balancer;
 import dev.millrace.balancer.ResumeRule;
@@ -85,7 +87,9 @@ public final class EmbeddedNode implements Millrace {
   private final MachineBackups backups;
   private final Supplier<VolunteerEndpoint> newEndpoint;
   private final Supplier<Millrace> forCommand;
-  private volatile Optional<String> publicUrl = Optional.empty();
+  private final NetworkSwitch network;
+  private volatile Optional<ApiListener> api = Optional.empty();
+  private volatile Supplier<URI> publicUrl = this::plannedUrl;
 
   /// Whether all duties were started, as `up` does.
   private volatile boolean running;
@@ -116,6 +120,11 @@ public final class EmbeddedNode implements Millrace {
     SecureRandom random = new SecureRandom();
     this.ids = new IdSource(clock, random);
     this.config = ConfigReader.read(home.folder().resolve("millrace.toml"), settings);
+    this.network =
+        new NetworkSwitch(
+            home.folder(),
+            config.cluster().listen().apiBind().isEmpty(),
+            HostNames::networkAddresses);
     this.keys = HomeKeys.open(home, random);
     DiskSet diskSet = new DiskSet(home, config, ids, clock);
     Disks disks = closer.add(diskSet.openAlone());
@@ -191,7 +200,14 @@ public final class EmbeddedNode implements Millrace {
 
   /// The public address of the node. Before the node listens, it is the address that `up` will use.
   private Optional<String> publicUrl() {
-    return publicUrl.or(() -> Optional.of(config.publicUrl().toString()));
+    return Optional.of(publicUrl.get().toString());
+  }
+
+  private URI plannedUrl() {
+    return network
+        .savedAddress()
+        .map(address -> config.web().site().publicUrl(address, config.apiPort()))
+        .orElseGet(config::publicUrl);
   }
 
   /// A home whose volumes hold chunks must have a catalog. Continuing without it would show an
@@ -272,6 +288,7 @@ public final class EmbeddedNode implements Millrace {
           seconds ->
               List.of(sampler.report(seconds).of(home.node(), admin.nodes().getFirst().host())));
       GatewayListing.addTo(service.handlers(), service.volunteers().records(), List::of);
+      new NetworkAccessHandlers(network, () -> api, this::publicUrl).addTo(service);
       BandwidthOperations.addWithoutLines(service.handlers());
       service.homeTokenIsReplacedBy(token::replace);
     }
@@ -298,9 +315,16 @@ public final class EmbeddedNode implements Millrace {
     return newEndpoint.get();
   }
 
+  /// Tells the node about its running API, and opens that to the network if the switch is on.
+  void servedBy(ApiListener listener) {
+    listensAt(listener.address(), listener::publicUrl);
+    api = Optional.of(listener);
+    network.attach(listener);
+  }
+
   /// Sets the address of this node's API.
-  void listensAt(URI address, URI forPeople) {
-    publicUrl = Optional.of(forPeople.toString());
+  void listensAt(URI address, Supplier<URI> forPeople) {
+    publicUrl = forPeople;
     admin.reachableAt(address.toString());
   }
 

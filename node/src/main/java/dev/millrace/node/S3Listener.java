@@ -25,7 +25,9 @@ final class S3Listener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(S3Listener.class);
 
   private final S3Server server;
-  private final URI url;
+  private final ApiListener.Place place;
+  private final Service service;
+  private volatile URI url;
   private final int usualPort;
   private final boolean moved;
 
@@ -40,6 +42,8 @@ final class S3Listener implements AutoCloseable {
       ObjIntConsumer<String> answered) {
     var check = new AvailabilityCheck(service.as(Caller.HOME), Clock.system());
     var monitoring = new S3Server.Monitoring(probe -> passes(probe, check), answered);
+    this.place = place;
+    this.service = service;
     this.usualPort = usualPort;
     OptionalInt port = place.web().s3().port();
     S3Server started;
@@ -101,6 +105,17 @@ final class S3Listener implements AutoCloseable {
       case WRITE -> check.current().atLeast(Availability.WRITE);
       case MAINTENANCE -> check.current().atLeast(Availability.REDUNDANT);
     };
+  }
+
+  /// Follows the API onto the network and back, unless `s3.host` is set.
+  ///
+  /// @param address the one that clients are given; absent to listen on loopback alone
+  void listenOnNetwork(Optional<String> address) {
+    if (place.web().s3().host().isEmpty()) {
+      server.listenOnNetwork(address.isPresent());
+      url = place.web().s3Url(address.orElse(place.advertised()), server.port());
+      service.s3IsAt(url);
+    }
   }
 
   URI url() {

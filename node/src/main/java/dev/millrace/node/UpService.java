@@ -50,7 +50,7 @@ final class UpService {
                 node.sandbox(),
                 volunteers,
                 Optional::empty)) {
-      node.listensAt(api.address(), api.publicUrl());
+      node.servedBy(api);
       announce(terminal, node.home(), Optional.of(api));
       asked.await();
     } catch (InterruptedException e) {

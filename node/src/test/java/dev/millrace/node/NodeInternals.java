@@ -73,6 +73,6 @@ public final class NodeInternals {
   }
 
   public static void listensAt(EmbeddedNode node, URI address, URI forPeople) {
-    node.listensAt(address, forPeople);
+    node.listensAt(address, () -> forPeople);
   }
 }

@@ -6,6 +6,9 @@ import java.util.Optional;
 
 /// What the text of a host says by itself. Never asks the DNS.
 public final class Hosts {
+  /// The wildcard address. A server that binds it listens on every network interface.
+  public static final String ALL_INTERFACES = "0.0.0.0";
+
   private Hosts() {}
 
   /// The address that a text spells out, with or without brackets.

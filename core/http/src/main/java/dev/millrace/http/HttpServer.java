@@ -3,8 +3,10 @@ package dev.millrace.http;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.eclipse.jetty.http.UriCompliance;
@@ -37,10 +39,15 @@ public final class HttpServer implements AutoCloseable {
   private static final int BUCKET_ENTRIES = 64;
   private static final int BACKLOG = 4096;
 
+  /// How long remote connections stay open after [#listenOnNetwork] has closed the port to them.
+  /// The request that closed it may be one of them, and still needs its response.
+  private static final Duration REMOTE_GRACE = Duration.ofSeconds(1);
+
   private final Server server;
   private final Listener connector;
   private final RequestRunner runner;
   private final String bind;
+  private volatile int port;
 
   private HttpServer(Server server, Listener connector, RequestRunner runner, String bind) {
     this.server = server;
@@ -142,24 +149,63 @@ public final class HttpServer implements AutoCloseable {
   private void start(HttpConfig config) {
     try {
       server.start();
+      port = connector.getLocalPort();
     } catch (Exception e) {
       stop();
-      Throwable cause = e;
-      while (cause.getCause() != null && !(cause instanceof BindException)) {
-        cause = cause.getCause();
-      }
-      throw new MillraceException(
-          ErrorCode.UNAVAILABLE,
-          "address %s:%s: can't listen on it: %s: choose another port, or stop the program that uses it"
-              .formatted(config.bind(), config.port(), cause.getMessage()),
-          e);
+      throw cannotListen(config.bind(), config.port(), e);
     }
     LOG.info("event=http-started bind={} port={}", bind, port());
   }
 
+  private static MillraceException cannotListen(String host, int port, Exception failure) {
+    Throwable cause = failure;
+    while (cause.getCause() != null && !(cause instanceof BindException)) {
+      cause = cause.getCause();
+    }
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE,
+        "address %s:%s: can't listen on it: %s: choose another port, or stop the program that uses it"
+            .formatted(host, port, cause.getMessage()),
+        failure);
+  }
+
+  /// Makes a server that was started on loopback listen on all interfaces, or on loopback alone
+  /// again. Other machines must use HTTPS. Local connections and their requests are not affected.
+  ///
+  /// @throws MillraceException UNAVAILABLE when the address cannot be bound. The server then keeps
+  ///   its previous address
+  public synchronized void listenOnNetwork(boolean enabled) {
+    String previous = connector.getHost();
+    String host = enabled ? Hosts.ALL_INTERFACES : bind;
+    if (host.equals(previous) || !server.isRunning()) {
+      return;
+    }
+    runner.requireHttpsFromOtherMachines();
+    try {
+      connector.rebind(host, port);
+    } catch (IOException e) {
+      try {
+        connector.rebind(previous, port);
+      } catch (IOException again) {
+        e.addSuppressed(again);
+      }
+      throw cannotListen(host, port, e);
+    }
+    if (!enabled) {
+      var _ = server.getScheduler().schedule(this::dropRemoteClients, REMOTE_GRACE);
+    }
+    LOG.info("event=http-rebound bind={} port={}", host, port);
+  }
+
+  private synchronized void dropRemoteClients() {
+    if (bind.equals(connector.getHost())) {
+      connector.closeRemoteConnections();
+    }
+  }
+
   /// The port on which the server listens.
   public int port() {
-    return connector.getLocalPort();
+    return port;
   }
 
   /// The number of open connections, on the port and on the local socket.
@@ -172,8 +218,7 @@ public final class HttpServer implements AutoCloseable {
   /// Accepts no more connections, gives running requests a moment, and then ends all of them.
   /// Returns within two seconds.
   @Override
-  public void close() {
-    int port = port();
+  public synchronized void close() {
     for (Connector listening : server.getConnectors()) {
       listening.shutdown().cancel(false);
     }

@@ -85,6 +85,11 @@ final class JettyExchange implements Exchange {
         instanceof UnixDomainSocketAddress;
   }
 
+  /// Whether the connection comes from another machine, regardless of any proxy headers.
+  boolean remote() {
+    return Listener.isRemote(request.getConnectionMetaData().getRemoteSocketAddress());
+  }
+
   private Sender sender() {
     if (sender == null) {
       sender = Sender.of(request, proxies);

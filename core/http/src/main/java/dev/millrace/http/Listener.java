@@ -1,11 +1,20 @@
 package dev.millrace.http;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.IO;
+import org.jspecify.annotations.Nullable;
 
 /// Accepts TCP connections, and leaves none open when it stops.
 ///
@@ -18,6 +27,15 @@ final class Listener extends ServerConnector {
   /// The acceptor holds this lock while it waits. The port is free only when that thread has woken.
   private final Object accepting = new Object();
 
+  /// Held while the listening socket is replaced, so that the acceptor waits for the new one.
+  private final Object rebinding = new Object();
+
+  @GuardedBy("rebinding")
+  private boolean unbound;
+
+  /// The listening socket after a [#rebind]. Jetty can't reopen its own while the connector runs.
+  private volatile @Nullable ServerSocketChannel replacement;
+
   private final ConnectionLimits limits;
 
   /// @param protocols the first is spoken with a new connection
@@ -28,9 +46,68 @@ final class Listener extends ServerConnector {
 
   @Override
   public void accept(int acceptorId) throws IOException {
-    synchronized (accepting) {
-      super.accept(acceptorId);
+    synchronized (rebinding) {
+      if (unbound) {
+        throw new IOException("the listening socket could not be reopened");
+      }
     }
+    synchronized (accepting) {
+      try {
+        ServerSocketChannel socket = replacement;
+        if (socket == null) {
+          super.accept(acceptorId);
+        } else {
+          hand(socket.accept());
+        }
+      } catch (ClosedChannelException _) {
+        // The listener is stopping, or #rebind is replacing its socket.
+      }
+    }
+  }
+
+  /// Hands a new connection to Jetty's selector.
+  private void hand(SocketChannel channel) {
+    try {
+      channel.configureBlocking(false);
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    } catch (IOException _) {
+      IO.close(channel); // The client has already gone.
+      return;
+    }
+    configure(channel.socket());
+    getSelectorManager().accept(channel);
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    IO.close(replacement);
+  }
+
+  /// Listens on another address with the same port. Open connections are not affected.
+  void rebind(String host, int port) throws IOException {
+    synchronized (rebinding) {
+      unbound = true;
+      close();
+      synchronized (accepting) {
+        setHost(host);
+        setPort(port);
+        replacement = openAcceptChannel();
+      }
+      unbound = false;
+    }
+  }
+
+  /// Closes the connections that did not come over the loopback interface.
+  void closeRemoteConnections() {
+    getConnectedEndPoints().stream()
+        .filter(it -> isRemote(it.getRemoteSocketAddress()))
+        .toList()
+        .forEach(EndPoint::close);
+  }
+
+  static boolean isRemote(@Nullable SocketAddress peer) {
+    return peer instanceof InetSocketAddress inet && !inet.getAddress().isLoopbackAddress();
   }
 
   @Override

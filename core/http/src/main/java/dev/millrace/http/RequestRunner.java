@@ -47,6 +47,7 @@ final class RequestRunner extends Handler.Abstract {
   private final Map<String, Integer> countByClient = new ConcurrentHashMap<>();
   private final RunningRequests running = new RunningRequests();
   private volatile boolean stopping;
+  private volatile boolean remoteNeedsHttps;
 
   RequestRunner(
       HttpHandler handler,
@@ -132,6 +133,11 @@ final class RequestRunner extends Handler.Abstract {
     return stopping;
   }
 
+  /// From now on, rejects plain HTTP unless it comes from this machine.
+  void requireHttpsFromOtherMachines() {
+    remoteNeedsHttps = true;
+  }
+
   void refuseWhileStopping() {
     if (stopping) {
       throw new MillraceException(
@@ -170,8 +176,28 @@ final class RequestRunner extends Handler.Abstract {
 
   /// Returns whether the handler has answered.
   private boolean callHandler(JettyExchange exchange) {
-    handler.handle(exchange);
+    if (remoteNeedsHttps && exchange.remote() && !exchange.secure()) {
+      insistOnHttps(exchange);
+    } else {
+      handler.handle(exchange);
+    }
     return exchange.answered();
+  }
+
+  /// Redirects a browser in which someone typed the bare address. A script gets an error instead,
+  /// because it would otherwise keep sending its token unencrypted.
+  private static void insistOnHttps(JettyExchange exchange) {
+    String url = "https://" + Text.printable(exchange.header("Host").orElse(""));
+    if (!exchange.method().equals("GET")
+        || !exchange.path().equals("/")
+        || !exchange.header("Accept").orElse("").contains("text/html")) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "request: this node only accepts HTTPS from other machines: use " + url);
+    }
+    exchange.respond(
+        new dev.millrace.http.Response(
+            HttpStatus.TEMPORARY_REDIRECT_307, Map.of("Location", url + "/"), new byte[0]));
   }
 
   /// Logs a bug, and returns what the caller is told.

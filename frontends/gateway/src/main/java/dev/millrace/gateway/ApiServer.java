@@ -8,6 +8,7 @@ import dev.millrace.client.Access;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.operation.Operations;
+import dev.millrace.http.Hosts;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpServer;
 import dev.millrace.http.Route;
@@ -23,8 +24,13 @@ public final class ApiServer implements AutoCloseable {
   private final HttpServer server;
   private final ApiMetrics metrics;
   private final List<ApiRoute> routes;
+  private final SiteGuard guard;
+  private final String bind;
 
-  private ApiServer(HttpServer server, ApiMetrics metrics, List<ApiRoute> routes) {
+  private ApiServer(
+      HttpServer server, ApiMetrics metrics, List<ApiRoute> routes, SiteGuard guard, String bind) {
+    this.guard = guard;
+    this.bind = bind;
     this.server = server;
     this.metrics = metrics;
     this.routes = routes;
@@ -69,15 +75,21 @@ public final class ApiServer implements AutoCloseable {
         Stream.concat(routes.stream().map(ApiRoute::route), pages.stream()).toList();
     Router router = new Router(served, callers::of, Json::error);
     HttpConfig http = config.http();
+    var guard = new SiteGuard(config, router);
     try {
-      HttpServer server =
-          HttpServer.start(http, new SiteGuard(config, router), Json::error, metrics::answered);
+      HttpServer server = HttpServer.start(http, guard, Json::error, metrics::answered);
       started.complete(server);
-      return new ApiServer(server, metrics, routes);
+      return new ApiServer(server, metrics, routes, guard, config.bind());
     } catch (RuntimeException e) {
       metrics.close();
       throw e;
     }
+  }
+
+  /// See [HttpServer#listenOnNetwork].
+  public void listenOnNetwork(boolean enabled) {
+    server.listenOnNetwork(enabled);
+    guard.boundTo(enabled ? Hosts.ALL_INTERFACES : bind);
   }
 
   /// The port that is bound.

@@ -72,10 +72,15 @@ public final class HostNames {
 
   /// An address of this machine that others are likely to reach: the first one, IPv4 if possible.
   static String mainAddress() {
+    return networkAddresses().stream().findFirst().orElse("127.0.0.1");
+  }
+
+  /// The addresses at which other machines may reach this one, IPv4 first.
+  public static List<String> networkAddresses() {
     return machineAddresses().stream()
-        .min(Comparator.comparing(address -> !(address instanceof Inet4Address)))
+        .sorted(Comparator.comparing(address -> !(address instanceof Inet4Address)))
         .map(address -> address.getHostAddress().split("%", 2)[0])
-        .orElse("127.0.0.1");
+        .toList();
   }
 
   private static List<InetAddress> machineAddresses() {

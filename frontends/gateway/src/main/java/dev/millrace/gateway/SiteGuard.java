@@ -18,16 +18,23 @@ final class SiteGuard implements HttpHandler {
   private static final int MISDIRECTED_REQUEST = 421;
   private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
 
-  private final HostNames hosts;
+  private final ApiConfig config;
+  private volatile HostNames hosts;
   private final Site site;
   private final String basePath;
   private final HttpHandler next;
 
   SiteGuard(ApiConfig config, HttpHandler next) {
+    this.config = config;
     this.hosts = new HostNames(config.bind(), config.hosts(), config.site());
     this.site = config.site();
     this.basePath = site.url().map(URI::getRawPath).orElse("");
     this.next = new AuthorityProof(config, next);
+  }
+
+  /// Accepts the names under which a server on this address can be reached.
+  void boundTo(String bind) {
+    hosts = new HostNames(bind, config.hosts(), site);
   }
 
   @Override

@@ -84,6 +84,11 @@ public final class S3Server implements AutoCloseable {
     return new S3Server(HttpServer.start(http, handler, handler::refusal, (_, _, _, _) -> {}));
   }
 
+  /// See [HttpServer#listenOnNetwork].
+  public void listenOnNetwork(boolean enabled) {
+    server.listenOnNetwork(enabled);
+  }
+
   /// The port that is bound.
   public int port() {
     return server.port();

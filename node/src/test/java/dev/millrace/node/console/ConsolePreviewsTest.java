@@ -75,7 +75,8 @@ final class ConsolePreviewsTest {
       /invitation /jobs/{id}/cancel /links/{id} /links/{id}/keep /links/{id}/revoke /machines/add
       /machines/scrub /machines/volunteers /machines/volunteers/buckets/{bucket}/allow
       /machines/volunteers/buckets/{bucket}/deny /machines/volunteers/{name}/revoke
-      /machines/{id}/drain /machines/{id}/remove /people/groups /people/groups/{name}/attach
+      /machines/{id}/drain /machines/{id}/remove /network/disable /network/enable
+      /people/groups /people/groups/{name}/attach
       /people/groups/{name}/detach /people/groups/{name}/grant /people/groups/{name}/members
       /people/groups/{name}/members/{user}/remove /people/groups/{name}/remove
       /people/groups/{name}/revoke /people/policies /people/policies/remove /people/sign-in

@@ -2,8 +2,9 @@ package dev.millrace.client.operation;
 
 import dev.millrace.client.access.Permission;
 import java.util.List;
+import java.util.Optional;
 
-/// The network between the machines of a cluster.
+/// The network between the machines of a cluster, and access to a node from other computers.
 public final class NetworkOperations {
 
   /// One direction between two members, by their full ids.
@@ -35,7 +36,44 @@ public final class NetworkOperations {
           Gateways.class,
           "Lists the cluster's gateways and their certificates, so that a client can fail over");
 
-  static final List<Operation<?, ?>> ALL = List.of(MEASURE_LINE, LIST_GATEWAYS);
+  /// Whether other computers can connect to this node.
+  ///
+  /// @param switchable false if the node's settings decide, as they do in a cluster or when
+  ///   `api.host` is set
+  /// @param url the address with which links and invitations begin
+  /// @param addresses the machine's network addresses, one of which is used in links
+  /// @param fingerprint the SHA-256 fingerprint of the HTTPS certificate, while access is enabled
+  public record NetworkAccess(
+      boolean enabled,
+      boolean switchable,
+      String url,
+      List<String> addresses,
+      Optional<String> fingerprint) {}
+
+  /// Turns network access on or off.
+  ///
+  /// @param address the one to use in links; absent for the machine's first address
+  public record SetNetworkAccess(boolean enabled, Optional<String> address) {}
+
+  public static final Operation<Operation.None, NetworkAccess> GET_ACCESS =
+      Operation.of(
+          "get-network-access",
+          "GET /network-access",
+          Permission.ADMINISTRATOR,
+          Operation.None.class,
+          NetworkAccess.class,
+          "Shows whether other computers can connect to this node");
+  public static final Operation<SetNetworkAccess, NetworkAccess> SET_ACCESS =
+      Operation.of(
+          "set-network-access",
+          "POST /network-access",
+          Permission.ADMINISTRATOR,
+          SetNetworkAccess.class,
+          NetworkAccess.class,
+          "Lets other computers connect to a standalone node over HTTPS, or stops them");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(MEASURE_LINE, LIST_GATEWAYS, GET_ACCESS, SET_ACCESS);
 
   private NetworkOperations() {}
 }

@@ -52,6 +52,24 @@ public final class OwnCertificate {
     return key;
   }
 
+  /// Replaces the certificate unless it is valid for `host`. Returns whether it was replaced.
+  synchronized boolean renewUnlessValidFor(String host) {
+    if (SelfSignedCertificates.covers(certificate(), host)) {
+      return false;
+    }
+    try {
+      // Otherwise a crash could leave the old certificate beside the new key.
+      Files.deleteIfExists(files.certificate());
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "folder %s: can't replace its certificate: make the folder writable".formatted(folder),
+          e);
+    }
+    key = create();
+    return true;
+  }
+
   private <T> T stored(Supplier<T> read) {
     try {
       return read.get();

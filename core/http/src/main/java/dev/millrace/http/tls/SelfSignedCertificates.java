@@ -1,15 +1,19 @@
 package dev.millrace.http.tls;
 
 import dev.millrace.base.Clock;
+import dev.millrace.http.Hosts;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -67,6 +71,22 @@ final class SelfSignedCertificates {
           pair.getPrivate(), List.of(new JcaX509CertificateConverter().getCertificate(signed)));
     } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
       throw new IllegalStateException("bug: every JDK has ECDSA over P-256", e);
+    }
+  }
+
+  /// Whether a host name or address is among a certificate's subject alternative names.
+  static boolean covers(X509Certificate certificate, String host) {
+    try {
+      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      return names != null
+          && names.stream()
+              .map(name -> String.valueOf(name.get(1)))
+              .anyMatch(name ->
+                  name.equalsIgnoreCase(host)
+                      || (Hosts.literal(name).isPresent()
+                          && Hosts.literal(name).equals(Hosts.literal(host))));
+    } catch (CertificateParsingException _) {
+      return false;
     }
   }
 

@@ -76,6 +76,15 @@ public final class ServerCertificates {
     }
   }
 
+  /// Replaces the self-signed certificate if it is in use and isn't valid for `host`. Clients that
+  /// remember its fingerprint must then confirm the new one.
+  public synchronized void cover(String host) {
+    if (given == null && own.renewUnlessValidFor(host)) {
+      context = null;
+      LOG.info("event=certificate-replaced host={} fingerprint={}", host, fingerprint());
+    }
+  }
+
   /// The fingerprint of the certificate that browsers get. Throws CONFIGURATION.
   public synchronized Fingerprint fingerprint() {
     return Fingerprint.of(given == null ? own.certificate() : given.chain().getFirst());

@@ -104,7 +104,7 @@ public final class ShareCommand implements Command {
     }
     if (Hosts.isLoopbackUrl(link.url().orElseThrow())) {
       session.remark(
-          "this link works only on this machine: to allow access from other machines, set api.host in millrace.toml");
+          "this link works only on this machine: enable network access in the console's Settings, or set api.host in millrace.toml");
     }
     if (!session.millrace().remote()) {
       session.remark(

@@ -74,7 +74,7 @@ public final class OverviewPage {
             request -> request.fragment("overview/backup", BackupPages.status(request)));
     routes.get(
         "/recent-files", request -> request.fragment("overview/recent", RecentFiles.of(request)));
-    routes.get("/network", request -> request.page("overview/network", ""));
+    NetworkPages.addTo(routes);
     routes.get(
         "/live/overview", request -> request.fragment("overview/state", view(request, live)));
   }

@@ -14,7 +14,7 @@ enum ConfigKey {
       "127.0.0.1",
       0,
       0,
-      "The address that the HTTP API listens on. In a cluster, the default is `cluster.listen`."),
+      "The address that the HTTP API listens on. In a cluster, the default is `cluster.listen`. Setting it removes the console's switch for network access."),
   API_PORT(
       "api.port", Unit.COUNT, "9001", 0, 65_535, "The HTTP API port. Use 0 to pick a free port."),
   API_NAMES(

@@ -44,7 +44,7 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.see("This link works only on this computer");
       jane.checkBothWidths("local-link");
       jane.follow("Enable network access");
-      jane.see("api.host");
+      jane.seePage("Network access");
       jane.checkBothWidths("network");
 
       jane.follow("Jobs");

@@ -1,0 +1,140 @@
+package dev.millrace.home;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.http.Hosts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The switch that opens a standalone node to other computers without a restart. While it is on,
+/// the home has a file `network-access`, which holds the address that links use. The switch has no
+/// effect if `api.host` is set. Thread-safe. See decision 263.
+public final class NetworkSwitch {
+  private static final Logger LOG = LoggerFactory.getLogger(NetworkSwitch.class);
+
+  /// The servers of the running node.
+  public interface Servers {
+    /// Listens on all interfaces and uses `address` in links, or only on loopback if it is absent.
+    ///
+    /// @param renewCertificate whether to replace a self-signed certificate that lacks the address
+    void listenOnNetwork(Optional<String> address, boolean renewCertificate);
+  }
+
+  private final Path file;
+  private final boolean switchable;
+  private final Supplier<List<String>> addresses;
+
+  @GuardedBy("this")
+  private Servers servers = (_, _) -> {};
+
+  /// The address that the running servers use in links. Absent while the switch is off.
+  @GuardedBy("this")
+  private Optional<String> active = Optional.empty();
+
+  /// Reads nothing yet.
+  ///
+  /// @param switchable false if the settings decide where the node listens
+  /// @param addresses returns the machine's current network addresses, the preferred one first
+  public NetworkSwitch(Path home, boolean switchable, Supplier<List<String>> addresses) {
+    this.file = home.resolve("network-access");
+    this.switchable = switchable;
+    this.addresses = addresses;
+  }
+
+  public boolean switchable() {
+    return switchable;
+  }
+
+  /// The address for links, or empty if the switch is off. If the machine has lost the chosen
+  /// address, for example to DHCP, this is its first current one.
+  public Optional<String> savedAddress() {
+    if (!switchable) {
+      return Optional.empty();
+    }
+    try {
+      String saved = Files.readString(file).strip();
+      List<String> current = addresses.get();
+      return current.contains(saved) || current.isEmpty()
+          ? Hosts.literal(saved).map(_ -> saved)
+          : Optional.of(current.getFirst());
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
+    } catch (IOException e) {
+      LOG.warn("event=network-access-unreadable file={} reason=\"{}\"", file, e.toString());
+      return Optional.empty();
+    }
+  }
+
+  /// Applies the saved position to servers that have started on loopback. If that fails, they stay
+  /// there, so that an administrator can still sign in.
+  public synchronized void attach(Servers started) {
+    servers = started;
+    try {
+      savedAddress().ifPresent(address -> apply(Optional.of(address), false));
+    } catch (MillraceException e) {
+      LOG.error("event=network-access-failed reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  /// Turns the switch on. If this fails, the switch keeps its position.
+  ///
+  /// @param wanted the address for links; absent for the machine's first one
+  public synchronized void enable(Optional<String> wanted) {
+    requireSwitchable();
+    List<String> current = addresses.get();
+    if (current.isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "network access: this computer has no network address: connect it to a network and try again");
+    }
+    String address = wanted.orElse(current.getFirst());
+    if (!current.contains(address)) {
+      throw MillraceException.invalid(
+          "address '%s': it doesn't belong to this computer: use %s"
+              .formatted(Text.printable(address), String.join(" or ", current)));
+    }
+    Optional<String> previous = active;
+    apply(Optional.of(address), true);
+    try {
+      HomeFiles.writeAtomically(file, address + "\n");
+    } catch (MillraceException e) {
+      apply(previous, false);
+      throw e;
+    }
+  }
+
+  /// Turns the switch off. This needs no free disk space.
+  public synchronized void disable() {
+    requireSwitchable();
+    HomeFiles.remove(file);
+    apply(Optional.empty(), false);
+  }
+
+  @GuardedBy("this")
+  private void apply(Optional<String> address, boolean renewCertificate) {
+    try {
+      servers.listenOnNetwork(address, renewCertificate);
+    } catch (MillraceException e) {
+      servers.listenOnNetwork(active, false);
+      throw e;
+    }
+    active = address;
+  }
+
+  private void requireSwitchable() {
+    if (!switchable) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "network access: this node's settings decide where it listens: change api.host in millrace.toml and restart the node");
+    }
+  }
+}
