@@ -1,13 +1,9 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.admin.MachinePages.View view
-<div class="page__body" id="machine-list" data-live="/live/machines" data-topics="store" data-poll>
+<div class="page__body page__body--wide" id="machine-list" data-live="/live/machines" data-topics="store" data-poll>
   <div class="row">
     <p class="status-line">${view.status(request.formats())}@if(view.machines().size() == 1) <span>Add a machine to keep a second copy of each file.</span>@endif</p>
-    <select class="input push resources__range" id="resource-range" aria-label="Time range of the charts">
-      <option value="3600">Last hour</option>
-      <option value="900">Last 15 minutes</option>
-      <option value="300">Last 5 minutes</option>
-    </select>
+    @template.admin.range()
   </div>
   @if(view.scrub().isPresent())
     @template.admin.scrub(request = request, view = view.scrub().get())

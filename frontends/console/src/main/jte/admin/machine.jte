@@ -1,4 +1,3 @@
-@import dev.millrace.console.admin.ResourcePanel
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.admin.MachinePages.View view
 @param dev.millrace.console.admin.Machine machine
@@ -26,13 +25,7 @@
     <p class="small muted">No current data: ${error.get()}.</p>
   @endif
   <div class="resources">
-    @for(var panel : ResourcePanel.values())
-      <div class="resource">
-        <h3>${panel.title()}</h3>
-        <p class="num">@for(var value : current.map(it -> panel.describe(it, formats)).orElse(java.util.List.of("No data")))<span>${value}</span> @endfor</p>
-        <div class="resource__chart" data-resource="${panel.name()}" data-node="${id}" data-keep role="img" aria-label="${panel.title()} history of ${machine.name()}"></div>
-      </div>
-    @endfor
+    @template.admin.resources(formats = formats, node = id, name = machine.name(), current = current)
     <div class="resource resource--space">
       <h3>Disk space</h3>
       @for(var disk : machine.disks())

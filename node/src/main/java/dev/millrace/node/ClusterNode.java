@@ -1,6 +1,5 @@
 package dev.millrace.node;
 
-import dev.millrace.home.NetworkSwitch;
 import dev.millrace.backup.ClusterBackupMasters;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -24,6 +23,7 @@ import dev.millrace.gateway.Availability;
 import dev.millrace.gateway.AvailabilityCheck;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.home.GatewayList;
+import dev.millrace.home.NetworkSwitch;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClientUsage;
@@ -224,7 +224,9 @@ final class ClusterNode implements AutoCloseable {
         .handlers()
         .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(members.askAll(), true));
     ResourceListing.addTo(
-        service.handlers(), new ClusterResources(membership(), network.peers())::askAll);
+        service.handlers(),
+        cluster::admin,
+        new ClusterResources(membership(), network.peers())::askAll);
     GatewayListing.addTo(
         service.handlers(),
         service.volunteers().records(),

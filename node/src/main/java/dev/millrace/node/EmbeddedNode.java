@@ -1,7 +1,5 @@
 package dev.millrace.node;
 
-import dev.millrace.gateway.HostNames;
-import dev.millrace.home.NetworkSwitch;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.Balancer;
 import dev.millrace.balancer.ResumeRule;
@@ -26,8 +24,10 @@ import dev.millrace.cluster.alert.AlertChannel;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.cluster.resources.ResourceSampler;
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.gateway.HostNames;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeTime;
+import dev.millrace.home.NetworkSwitch;
 import dev.millrace.home.NodeClock;
 import dev.millrace.home.config.ConfigReader;
 import dev.millrace.home.config.NodeConfig;
@@ -120,11 +120,7 @@ public final class EmbeddedNode implements Millrace {
     SecureRandom random = new SecureRandom();
     this.ids = new IdSource(clock, random);
     this.config = ConfigReader.read(home.folder().resolve("millrace.toml"), settings);
-    this.network =
-        new NetworkSwitch(
-            home.folder(),
-            config.cluster().listen().apiBind().isEmpty(),
-            HostNames::networkAddresses);
+    this.network = networkSwitch(home, config);
     this.keys = HomeKeys.open(home, random);
     DiskSet diskSet = new DiskSet(home, config, ids, clock);
     Disks disks = closer.add(diskSet.openAlone());
@@ -188,6 +184,11 @@ public final class EmbeddedNode implements Millrace {
                 compute.guardedSandbox(),
                 health::report),
             compute.slots());
+  }
+
+  private static NetworkSwitch networkSwitch(Home home, NodeConfig config) {
+    boolean switchable = config.cluster().listen().apiBind().isEmpty();
+    return new NetworkSwitch(home.folder(), switchable, HostNames::networkAddresses);
   }
 
   private static void resumeJobs(Balancer balancer, Resume resume, ResumeRule inFlight) {
@@ -285,6 +286,7 @@ public final class EmbeddedNode implements Millrace {
           .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(health.duties(), running));
       ResourceListing.addTo(
           service.handlers(),
+          this::admin,
           seconds ->
               List.of(sampler.report(seconds).of(home.node(), admin.nodes().getFirst().host())));
       GatewayListing.addTo(service.handlers(), service.volunteers().records(), List::of);

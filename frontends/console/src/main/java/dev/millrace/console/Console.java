@@ -80,7 +80,7 @@ public final class Console {
     ResultActions.addTo(routes);
     JobLogs.addTo(routes, live);
     Routes admin = routes.forAdministrators();
-    MachinePages.addTo(admin);
+    MachinePages.addTo(routes);
     VolunteerPages.addTo(admin);
     PeoplePages.addTo(admin);
     QuotaForms.addTo(routes);

@@ -102,6 +102,7 @@ final class RouteRightsTest {
           "GET /quotas",
           "GET /health",
           "GET /links",
+          "GET /load",
           "GET /shares",
           "GET /attention",
           "GET /last-backup",

@@ -42,7 +42,9 @@ final class ConsoleAdminTest {
   void everyPageForAdministratorsIsRefusedToAUser() {
     List<Route> routes =
         console.routes().stream()
-            .filter(route -> route.template().matches("/(access|people|machines|audit|settings).*"))
+            .filter(route ->
+                route.template().matches("/(access|people|machines|audit|settings|network/).*"))
+            .filter(route -> !route.template().matches("/machines(/\\{id}/history)?"))
             .toList();
     assertThat(routes).hasSizeGreaterThan(30);
     for (Route route : routes) {

@@ -269,7 +269,7 @@ class ConsoleJobsTest {
       assertThat(bob.get(url).text())
           .as(url)
           .contains("No jobs yet")
-          .doesNotContain("secret-word", "Machines");
+          .doesNotContain("secret-word", "Manage machines");
     }
     List<Route> routes =
         console.routes().stream().filter(it -> it.template().contains("/jobs/{id}")).toList();

@@ -23,7 +23,7 @@ final class ConsoleMachinesTest {
   @TempDir Path home;
 
   @Test
-  void onlyAdministratorsSeeResourceUse() throws Exception {
+  void administratorsSeeEverythingAndUsersSeeOnlyTheLoad() throws Exception {
     try (var console = new ConsoleNode(home)) {
       ConsoleUser admin = console.add("ada", Role.ADMINISTRATOR);
       String live = admin.get("/machines").one("[data-live]").attr("data-live");
@@ -37,8 +37,18 @@ final class ConsoleMachinesTest {
       assertThat(admin.get(table).text()).contains("Resource use of");
 
       ConsoleUser user = console.add("bob", Role.USER);
-      assertThat(List.of(live, live + "/history", table, "/api/v1/resources"))
-          .allSatisfy(url -> assertThat(user.get(url).status()).isEqualTo(403));
+      var machine = console.node().admin().nodes().getFirst();
+      assertThat(user.get("/machines").one("#main").text())
+          .contains("0 of " + machine.slots() + " task slot", "The machine", "Running tasks 0")
+          .doesNotContain("Add machine", "Verify integrity", "Address", "stored");
+      assertThat(List.of(live, live + "/history", table, "/api/v1/load"))
+          .allSatisfy(url -> {
+            assertThat(user.get(url).status()).isEqualTo(200);
+            assertThat(user.get(url).body())
+                .contains("The machine")
+                .doesNotContain(home.toString(), '"' + machine.host() + '"');
+          });
+      assertThat(user.get("/api/v1/resources").status()).isEqualTo(403);
     }
   }
 

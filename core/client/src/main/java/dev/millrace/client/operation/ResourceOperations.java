@@ -25,7 +25,25 @@ public final class ResourceOperations {
           ResourceList.class,
           "Lists each machine's CPU, memory, disk and network use, with up to an hour of history");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST_RESOURCES);
+  /// What every account may know about a machine's load. It doesn't reveal whose work is running.
+  ///
+  /// @param resources with a generic name in place of the machine's own
+  /// @param slots how many tasks the machine can run at once; 0 if it is not an available worker,
+  ///   and absent while the cluster has no leader to ask
+  public record MachineLoad(NodeResources resources, Optional<Integer> slots) {}
+
+  public record LoadList(List<MachineLoad> machines) {}
+
+  public static final Operation<ResourceQuery, LoadList> LIST_LOAD =
+      Operation.of(
+          "list-load",
+          "GET /load",
+          Permission.SIGNED_IN,
+          ResourceQuery.class,
+          LoadList.class,
+          "Lists each machine's task slots and resource use, without its name or its jobs");
+
+  static final List<Operation<?, ?>> ALL = List.of(LIST_RESOURCES, LIST_LOAD);
 
   private ResourceOperations() {}
 }

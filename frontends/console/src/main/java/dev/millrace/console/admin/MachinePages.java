@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The Machines page, which shows resource use, and adds, drains, removes and verifies machines.
+/// People who aren't administrators see only the [LoadView].
 public final class MachinePages {
   static final String PATH = "/machines";
 
@@ -64,11 +65,30 @@ public final class MachinePages {
 
   public static void addTo(Routes routes) {
     var scrub = new BackgroundScrub();
-    routes.get(PATH, request -> request.page("admin/machines", view(request, scrub)));
     routes.get(
-        "/live" + PATH, request -> request.fragment("admin/machine-list", view(request, scrub)));
+        PATH,
+        request -> {
+          if (request.caller().administrator()) {
+            request.page("admin/machines", view(request, scrub));
+          } else {
+            request.page("admin/load", LoadView.of(request));
+          }
+        });
+    routes.get(
+        "/live" + PATH,
+        request -> {
+          if (request.caller().administrator()) {
+            request.fragment("admin/machine-list", view(request, scrub));
+          } else {
+            request.fragment("admin/load-list", LoadView.of(request));
+          }
+        });
     routes.get("/live" + PATH + "/history", MachinePages::sendHistory);
     routes.get(PATH + "/{id}/history", MachinePages::showHistory);
+    addActionsTo(routes.forAdministrators(), scrub);
+  }
+
+  private static void addActionsTo(Routes routes, BackgroundScrub scrub) {
     routes.post(PATH + "/add", MachinePages::add);
     routes.post(
         PATH + "/scrub",
@@ -102,13 +122,21 @@ public final class MachinePages {
         status.isPresent(),
         scrub.last(),
         VolunteerPages.all(request).volunteers(),
-        request.call(ResourceOperations.LIST_RESOURCES, ResourceQuery.CURRENT).nodes());
+        resources(request, ResourceQuery.CURRENT));
+  }
+
+  private static List<NodeResources> resources(ConsoleRequest request, ResourceQuery query) {
+    return request.caller().administrator()
+        ? request.call(ResourceOperations.LIST_RESOURCES, query).nodes()
+        : request.call(ResourceOperations.LIST_LOAD, query).machines().stream()
+            .map(ResourceOperations.MachineLoad::resources)
+            .toList();
   }
 
   /// Serves `machines.js`. Polling the API instead would keep an idle session alive.
   private static void sendHistory(ConsoleRequest request) {
     var query = new ResourceQuery(request.query().number("seconds"));
-    byte[] json = RecordJson.bytes(request.call(ResourceOperations.LIST_RESOURCES, query));
+    byte[] json = RecordJson.bytes(new ResourceOperations.ResourceList(resources(request, query)));
     var headers =
         Map.of(
             "Content-Type",
@@ -125,7 +153,7 @@ public final class MachinePages {
     var everything = new ResourceQuery(Optional.of(Long.MAX_VALUE));
     request.dialog(
         "admin/machine-history",
-        request.call(ResourceOperations.LIST_RESOURCES, everything).nodes().stream()
+        resources(request, everything).stream()
             .filter(it -> it.node().equals(id.toString()))
             .findFirst()
             .orElseThrow(() -> notAMember(id)));

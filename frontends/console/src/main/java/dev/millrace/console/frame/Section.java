@@ -24,7 +24,7 @@ public record Section(String label, String icon, String path, boolean forAdminis
             new Section("Shared links", "link", "/links", false),
             new Section("Connect", "download", "/connect", false),
             new Section("Watchers", "upload", "/watchers", false),
-            new Section("Machines", "machine", "/machines", true),
+            new Section("Machines", "machine", "/machines", false),
             new Section("Backup", "space", "/backup", true),
             new Section("People", "people", "/people", true),
             new Section("Access", "lock", "/access", true),
