@@ -60,6 +60,7 @@ final class ConsolePreviewsTest {
   /// Actions that don't move, copy, restore or replace files.
   private static final String OTHER =
       """
+      /access/add /access/remove
       /access/end /access/withheld /account/access-keys /account/access-keys/{id}/revoke
       /account/credentials/{id}/revoke /account/name /account/password /account/second-factor
       /account/second-factor/remove /account/tokens /analyses/{bucket}/confirm

@@ -26,7 +26,12 @@ public final class AccessPages {
   /// The page about a place, or about the policies and ACLs of all buckets.
   ///
   /// @param place empty for all buckets
-  public record View(String place, AccessReport report, AccessOperations.Withheld withheld) {}
+  /// @param members absent for all buckets
+  public record View(
+      String place,
+      AccessReport report,
+      AccessOperations.Withheld withheld,
+      Optional<GranteePages.Members> members) {}
 
   /// What the page of a person shows in addition to the account.
   public record OfPerson(AccessKeyOperations.AccessKeys keys, AccessOperations.Withheld withheld) {}
@@ -35,6 +40,7 @@ public final class AccessPages {
 
   public static void addTo(Routes routes) {
     routes.get("/access", AccessPages::show);
+    GranteePages.addTo(routes);
     routes.get(
         "/access/public",
         request -> request.fragment("access/public", request.call(AccessOperations.LIST_PUBLIC)));
@@ -103,7 +109,8 @@ public final class AccessPages {
             place.orElse(""),
             request.call(
                 AccessOperations.LIST, new ListAccess(place, Optional.empty(), place.isEmpty())),
-            request.call(AccessOperations.WITHHELD, new OfUser(Optional.empty()))));
+            request.call(AccessOperations.WITHHELD, new OfUser(Optional.empty())),
+            place.map(it -> GranteePages.members(request, it))));
   }
 
   /// The page of a person loads this later, because it searches all buckets.

@@ -1,0 +1,141 @@
+package dev.millrace.console.access;
+
+import static dev.millrace.base.MillraceException.invalid;
+
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AccessOperations;
+import dev.millrace.console.files.Folder;
+import dev.millrace.console.frame.Confirmation;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Adds people and groups to a folder in Manage access, and removes them.
+public final class GranteePages {
+  /// The folder to which permissions on a place apply.
+  ///
+  /// @param file the key, if the place is a single file in that folder
+  public record Target(Folder folder, Optional<String> file) {
+    /// Reads `BUCKET[/PATH]` as the access report does: a path without a final slash means a
+    /// folder, unless a file has that name.
+    static Target of(ConsoleRequest request, String place) {
+      String[] parts = place.replaceFirst("^(mr|s3)://", "").split("/", 2);
+      var bucket = new BucketName(parts[0]);
+      String path = parts.length > 1 ? parts[1] : "";
+      var first = new ListRequest(bucket, path, "", true, Optional.empty(), 1);
+      boolean file =
+          !path.endsWith("/")
+              && request.files().list(first).entries().stream()
+                  .anyMatch(it -> it.key().value().equals(path));
+      return file
+          ? new Target(Folder.containing(bucket, path), Optional.of(path))
+          : new Target(new Folder(bucket, path), Optional.empty());
+    }
+  }
+
+  /// The dialog that adds a person or group.
+  ///
+  /// @param target absent if the dialog must ask for a folder
+  public record Dialog(Optional<Target> target, List<Grantee> grantees) {}
+
+  /// The people and groups that have permissions on a folder.
+  public record Members(Folder folder, List<Grantee> grantees) {}
+
+  private GranteePages() {}
+
+  static void addTo(Routes routes) {
+    routes.get(
+        "/access/add",
+        request ->
+            request.dialog(
+                "access/add",
+                new Dialog(
+                    request.query().optional("place").map(it -> Target.of(request, it)),
+                    Grantee.all(request))));
+    routes.post("/access/add", GranteePages::add);
+    routes.get("/access/remove", GranteePages::askToRemove);
+    routes.post("/access/remove", GranteePages::remove);
+  }
+
+  static Members members(ConsoleRequest request, String place) {
+    Folder folder = Target.of(request, place).folder();
+    return new Members(
+        folder,
+        Grantee.all(request).stream().filter(it -> !it.rightsOn(folder).isEmpty()).toList());
+  }
+
+  /// Gives a person or group a preset, in place of the one that it had on this folder.
+  private static void add(ConsoleRequest request) {
+    Target target =
+        Target.of(
+            request,
+            request
+                .query()
+                .optional("place")
+                .orElseGet(() -> request.form().required("place").strip()));
+    if (target.file().isPresent()) {
+      throw invalid("This is a file. Enter a bucket or a folder, or share the file from Files");
+    }
+    Folder folder = target.folder();
+    Grantee grantee = Grantee.find(request, request.form().text("who"));
+    Preset preset =
+        Stream.of(Preset.values())
+            .filter(it -> it.name().equals(request.form().text("preset")))
+            .findFirst()
+            .orElseThrow(() -> invalid("Select Viewer or Editor"));
+    Set<Right> surplus = grantee.removableOn(folder);
+    surplus.removeIf(it -> it == Right.SHARE || preset.rights().contains(it));
+    grantee.grant(request, folder, preset.rights());
+    grantee.revoke(request, folder, surplus);
+    request.done(
+        "Added %s as %s.%s"
+            .formatted(
+                grantee.label(),
+                preset.label(),
+                preset == Preset.VIEWER && canStillEdit(request, grantee, folder)
+                    ? " Other permissions still allow changes here: check this list."
+                    : ""),
+        url(folder));
+  }
+
+  /// Permissions add up, so a role, a group or another folder can give a Viewer more.
+  private static boolean canStillEdit(ConsoleRequest request, Grantee grantee, Folder folder) {
+    var query =
+        new AccessOperations.ListAccess(Optional.of(folder.path()), Optional.empty(), false);
+    return request.call(AccessOperations.LIST, query).entries().stream()
+        .filter(it -> it.suspended().isEmpty() && grantee.accounts().contains(it.who()))
+        .anyMatch(it -> it.rights().contains(Right.WRITE) || it.rights().contains(Right.DELETE));
+  }
+
+  private static void askToRemove(ConsoleRequest request) {
+    new Confirmation(
+            "Remove " + Grantee.find(request, request.query().text("who")).label() + "?",
+            "This revokes the permissions that were granted on %s. Permissions on other folders, including its subfolders, are kept."
+                .formatted(request.formats().name(request.query().required("place"))),
+            "/access/remove?" + request.exchange().rawQuery(),
+            "Remove")
+        .ask(request);
+  }
+
+  private static void remove(ConsoleRequest request) {
+    Folder folder = Folder.parse(request.query().required("place"));
+    Grantee grantee = Grantee.find(request, request.query().text("who"));
+    grantee.revoke(request, folder, grantee.removableOn(folder));
+    AccessPages.done(
+        request,
+        "Removed " + grantee.label() + ".",
+        Optional.of(folder.path()),
+        grantee.accounts(),
+        url(folder));
+  }
+
+  private static String url(Folder folder) {
+    return Url.of("/access", "place", folder.path());
+  }
+}
