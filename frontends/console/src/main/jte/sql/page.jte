@@ -12,7 +12,7 @@
       <label for="answers">File format answers <span class="muted">(only if the query asks for them, one per line)</span></label>
       <textarea class="input" id="answers" name="answers" rows="${Math.max(1, view.answers().lines().count())}" spellcheck="false" autocapitalize="none">${view.answers()}</textarea>
     </div>
-    <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("run")Run</button></div>
+    <div class="row"><button class="button button--primary" type="submit" aria-keyshortcuts="Control+Enter Meta+Enter">@template.frame.icon("run")Run</button><span class="small muted wide-only">or press Ctrl+Enter</span></div>
   </form>
   <form class="card card--padded stack" id="sql-tables" hx-preserve="true" hx-post="/sql/columns" hx-include="#answers" hx-target="#sql-columns" hx-swap="innerHTML" hx-push-url="false" hx-trigger="${view.picker().chosen().isEmpty() ? "submit" : "submit, load"}">
     <details>

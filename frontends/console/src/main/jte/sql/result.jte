@@ -40,9 +40,16 @@
         <h3 class="job-text">${chart.title()}</h3>
         <div class="series small muted">
           <p class="series__values num"><span>${chart.most()}</span><span>${chart.least()}</span></p>
-          <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><path d="${chart.path()}"></path></svg>
+          <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">@for(var line : chart.lines())<path d="${line.path()}"></path>@endfor</svg>
           <p class="series__times"><span>${chart.first()}</span><span>${chart.last()}</span></p>
         </div>
+        @if(!chart.lines().getFirst().label().isEmpty())
+          <ul class="series__legend small" aria-label="Legend">
+            @for(var line : chart.lines())
+              <li><svg viewBox="0 0 28 4" aria-hidden="true"><path d="M1 2H27"></path></svg><span class="job-text">${request.formats().name(line.label())}</span></li>
+            @endfor
+          </ul>
+        @endif
       </section>
     @endfor
     @for(var chart : view.charts())

@@ -1,7 +1,7 @@
 // The keys of a desktop's file manager. An element with data-key is pressed by that key.
 
 import { linkOf, rows, showNeighbour } from "./list.js";
-import { on } from "./page.js";
+import { find, on } from "./page.js";
 import { boxes, confirmVisible, select, selectOnly } from "./selection.js";
 
 /** @type {Record<string, number | undefined>} */
@@ -121,5 +121,15 @@ on("keydown", "body:not(:has(dialog[open]))", (_, event) => {
 on("keydown", ".picker__new input", (_, event) => {
   if (event instanceof KeyboardEvent && event.key === "Enter" && press(".picker__new button")) {
     event.preventDefault();
+  }
+});
+
+// Ctrl+Enter, or Cmd+Enter on a Mac, runs a query from anywhere in its form.
+on("keydown", "form:has([aria-keyshortcuts~='Control+Enter'])", (form, event) => {
+  if (event instanceof KeyboardEvent && event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.isComposing) {
+    event.preventDefault();
+    if (!event.repeat) {
+      find(form, "[aria-keyshortcuts]", HTMLElement).click();
+    }
   }
 });

@@ -69,6 +69,17 @@ final class SqlInBrowserTest extends AbstractConsoleTest {
       window.press("Run");
       window.see("rate by ward");
       assertThat(window.page().getByTitle("10.214285714285714").textContent()).isEqualTo("10.214");
+
+      window.fill(
+          "Query",
+          "select d as day, ward, avg(hr) + sin(d + avg(hr)) * 9 as hr"
+              + " from 'mr://ward/in/a.csv', range(5) t(d) group by d, ward order by all");
+      window.page().press("#query", "Control+Enter");
+      window.see("hr by day and ward");
+      assertThat(window.page().locator(".series__legend li").allTextContents())
+          .contains("North", "=<b>East")
+          .hasSize(window.page().locator(".series path").count());
+      window.checkBothWidths("sql-groups");
     }
   }
 }

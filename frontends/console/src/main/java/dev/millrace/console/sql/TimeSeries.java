@@ -1,0 +1,127 @@
+package dev.millrace.console.sql;
+
+import dev.millrace.sql.Column;
+import dev.millrace.sql.ResultTable;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// A query result, split into groups that each have at most one row for any time. For example, the
+/// columns `day, ward, patients` give a group for each ward.
+///
+/// @param time the index of the column of times
+/// @param labels the indexes of the columns that identify a group; empty for a single group
+/// @param groups the rows by the values of those columns, and then by time
+record TimeSeries(
+    int time, List<Integer> labels, Map<List<String>, NavigableMap<Long, List<String>>> groups) {
+  /// Names of integer columns that count time, such as `day` or `study_week`.
+  private static final Pattern TIME_UNIT =
+      Pattern.compile("(?i)(.*_)?(year|month|week|day|hour|minute)(\\(.*)?");
+
+  /// Returns empty if the result has no times, or if no columns tell its simultaneous rows apart.
+  static Optional<TimeSeries> of(ResultTable table) {
+    List<Column> columns = table.columns();
+    return IntStream.range(0, columns.size())
+        .filter(i -> columns.get(i).type().matches("DATE|TIMESTAMP[A-Z_ ]*"))
+        .boxed()
+        .findFirst()
+        .or(() ->
+            IntStream.range(0, columns.size())
+                .filter(i -> holdsTimes(table, i))
+                .boxed()
+                .findFirst())
+        .flatMap(time -> of(table, time));
+  }
+
+  /// Tries the columns that aren't numbers as labels, and then adds integer columns such as a bed
+  /// number. The last column of numbers is never a label, because it holds the values.
+  private static Optional<TimeSeries> of(ResultTable table, int time) {
+    List<Column> columns = table.columns();
+    int values =
+        IntStream.range(0, columns.size())
+            .filter(i -> i != time && columns.get(i).numeric())
+            .max()
+            .orElse(0);
+    List<Integer> candidates = new ArrayList<>();
+    IntStream.range(0, columns.size())
+        .filter(i -> i != time && !columns.get(i).numeric())
+        .forEach(candidates::add);
+    int texts = candidates.size();
+    IntStream.range(0, values)
+        .filter(i -> i != time && isInteger(columns.get(i)))
+        .forEach(candidates::add);
+
+    Optional<TimeSeries> single = split(table, time, List.of());
+    if (single.isPresent()) {
+      // Groups may have been measured on different days, so that no time occurs twice.
+      return split(table, time, candidates.subList(0, Math.min(1, texts)))
+          .filter(it -> it.groups.values().stream().allMatch(rows -> rows.size() > 1))
+          .or(() -> single);
+    }
+    return IntStream.rangeClosed(1, candidates.size())
+        .mapToObj(count -> split(table, time, candidates.subList(0, count)))
+        .flatMap(Optional::stream)
+        .findFirst()
+        .filter(it -> it.groups.values().stream().anyMatch(rows -> rows.size() > 1));
+  }
+
+  private static Optional<TimeSeries> split(ResultTable table, int time, List<Integer> labels) {
+    Map<List<String>, NavigableMap<Long, List<String>>> groups = new LinkedHashMap<>();
+    for (List<String> row : table.rows()) {
+      Optional<Long> position = position(table.columns().get(time), row.get(time));
+      if (position.isPresent()) {
+        var group =
+            groups.computeIfAbsent(labels.stream().map(row::get).toList(), _ -> new TreeMap<>());
+        if (group.put(position.get(), row) != null) {
+          return Optional.empty();
+        }
+      }
+    }
+    return groups.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new TimeSeries(time, List.copyOf(labels), groups));
+  }
+
+  /// Whether a column holds dates as text, as `strftime` returns them, or numbered days or weeks.
+  private static boolean holdsTimes(ResultTable table, int index) {
+    Column column = table.columns().get(index);
+    if (column.numeric()) {
+      return isInteger(column) && TIME_UNIT.matcher(column.name()).matches();
+    }
+    List<String> cells =
+        table.rows().stream().map(row -> row.get(index)).filter(it -> !it.isEmpty()).toList();
+    return !cells.isEmpty() && cells.stream().allMatch(it -> position(column, it).isPresent());
+  }
+
+  private static boolean isInteger(Column column) {
+    return column.numeric() && column.type().contains("INT");
+  }
+
+  /// A cell's position on the time axis. Returns empty for NULL and infinity.
+  private static Optional<Long> position(Column column, String cell) {
+    if (column.numeric()) {
+      return cell.matches("-?\\d{1,18}") ? Optional.of(Long.parseLong(cell)) : Optional.empty();
+    }
+    String date = cell.matches("\\d{4}-\\d\\d") ? cell + "-01" : cell.replace(' ', 'T');
+    String iso = date.contains("T") ? date : date + "T00:00";
+    try {
+      OffsetDateTime time =
+          iso.matches(".*T.*[-+Z].*")
+              ? OffsetDateTime.parse(iso)
+              : LocalDateTime.parse(iso).atOffset(ZoneOffset.UTC);
+      return Optional.of(time.toInstant().toEpochMilli());
+    } catch (DateTimeParseException | ArithmeticException _) {
+      return Optional.empty();
+    }
+  }
+}
