@@ -19,7 +19,7 @@
           @for(var policy : view.policies())
             !{var name = request.formats().name(policy.name());}
             <tr>
-              <th scope="row">${name}@for(var note : policy.leftOut())<br><span class="muted small">${request.formats().name(note)}</span>@endfor</th>
+              <th scope="row">${name}@for(var note : policy.leftOut())<br><span class="muted small">${request.formats().text(note)}</span>@endfor</th>
               <td data-label="Accounts">@for(var user : policy.users())<a href="${PeoplePages.url(user)}">${user}</a> @endfor</td>
               <td data-label="Groups">@for(var group : policy.groups())<a href="${GroupPages.url(group)}">${group}</a> @endfor</td>
               <td class="num">

@@ -11,7 +11,7 @@
 !{var outcome = failed ? new Badge("Failed", "bad", "error") : Badge.of(assessment);}
 !{var item = view.finding().flatMap(it -> it.item());}
 !{var seen = view.finding().flatMap(it -> it.seen());}
-@template.frame.layout(request = request, title = formats.name(view.fileName()), printed = view.fullName(formats) + ". " + view.period(formats), above = view.crumbs(), actions = @`
+@template.frame.layout(request = request, title = formats.name(view.fileName()), printed = view.fullName(formats) + ". " + view.period(formats), above = view.crumbs(formats), actions = @`
   @if(!failed && view.has("cleaned.csv"))
     <a class="button" href="${folder.url("/download", "file", "cleaned.csv")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
   @endif

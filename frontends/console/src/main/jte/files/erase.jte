@@ -30,7 +30,7 @@
   <div class="erase-list" tabindex="0" role="group" aria-label="What remains">
     <ul class="small">
       @for(var remain : erasure.remains())
-        <li><b>${remain.untilMillis().map(end -> "Until " + request.formats().time(end)).orElse("No end date")}</b><br>${request.formats().name(remain.what())}</li>
+        <li><b>${remain.untilMillis().map(end -> "Until " + request.formats().time(end)).orElse("No end date")}</b><br>${request.formats().text(remain.what())}</li>
       @endfor
     </ul>
   </div>

@@ -10,7 +10,7 @@
   <div class="erase-list" tabindex="0" role="group" aria-label="${title}">
     <ul class="small">
       @for(var item : items.stream().limit(EraseDialog.MAX_SHOWN).toList())
-        <li><b>${item.version().isPresent() ? "" : item.kind() + " "}${request.formats().name(item.name())}</b><br>${request.formats().name(item.reason())}
+        <li><b>${item.version().isPresent() ? "" : item.kind() + " "}${request.formats().name(item.name())}</b><br>${request.formats().text(item.reason())}
           @if(asks && item.liveElsewhere())
             <label class="check"><input type="checkbox" name="spare" value="${Url.encode(item.name())}" aria-label="Exclude ${request.formats().name(item.name())}">Exclude this file</label>
           @endif

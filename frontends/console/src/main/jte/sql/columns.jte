@@ -8,9 +8,9 @@
   <p class="problem job-text">${job.failure()}</p>
 @else
   <div class="sql__columns" role="group" aria-label="Columns of ${view.table()}">
-    <button class="button" type="button" data-insert="${SqlQuotes.string(view.table())}" data-first="${view.firstQuery()}">@template.frame.icon("table")${view.table()}</button>
+    <button class="button" type="button" data-insert="${SqlQuotes.string(view.table())}" data-first="${view.firstQuery()}">@template.frame.icon("table")${request.formats().name(view.table())}</button>
     @for(var row : job.table().map(table -> table.rows()).orElse(java.util.List.of()).stream().filter(row -> row.size() > 1).toList())
-      <button class="button button--quiet" type="button" data-insert="${SqlQuotes.identifier(row.get(0))}">${row.get(0)} <small class="muted">${row.get(1)}</small></button>
+      <button class="button button--quiet" type="button" data-insert="${SqlQuotes.identifier(row.get(0))}">${request.formats().name(row.get(0))} <small class="muted">${row.get(1)}</small></button>
     @endfor
   </div>
 @endif

@@ -18,9 +18,9 @@
         <div class="row">
           <h2 id="watcher-${watcher.id()}">${watcher.host()}</h2>
           <span class="badge ${WatcherPages.tone(watcher.state())}">${WatcherPages.label(watcher.state())}</span>
-          <button class="button push" type="button" hx-get="/watchers/${watcher.id()}/remove" aria-label="Remove the watcher for ${watcher.folder()} on ${watcher.host()}">Remove</button>
+          <button class="button push" type="button" hx-get="/watchers/${watcher.id()}/remove" aria-label="Remove the watcher for ${formats.name(watcher.folder())} on ${watcher.host()}">Remove</button>
         </div>
-        <p>Uploads <code>${watcher.folder()}</code> to <code>${watcher.bucket().value()}/${watcher.prefix()}</code> as ${watcher.owner()}.</p>
+        <p>Uploads <code>${formats.name(watcher.folder())}</code> to <code>${watcher.bucket().value()}/${formats.name(watcher.prefix())}</code> as ${watcher.owner()}.</p>
         @if(!watcher.problems().isEmpty())
           <div class="notice notice--warn">
             <span class="notice__mark">@template.frame.icon("warning")</span>

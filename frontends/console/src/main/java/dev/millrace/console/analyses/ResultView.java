@@ -147,9 +147,9 @@ public record ResultView(
     return folder.url("/result", "person", report.persons().size() > 1 ? personIndex : "");
   }
 
-  public List<Breadcrumb> crumbs() {
+  public List<Breadcrumb> crumbs(Formats formats) {
     return List.of(
         new Breadcrumb("Analyses", ListPages.home(folder.bucket())),
-        new Breadcrumb(place().name(), ListPages.url(place(), "")));
+        new Breadcrumb(formats.name(place().name()), ListPages.url(place(), "")));
   }
 }

@@ -2,7 +2,6 @@ package dev.millrace.console.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.base.Text;
 import dev.millrace.client.operation.ChangePlan;
 import dev.millrace.client.operation.PreviewOperations;
 import dev.millrace.client.operation.PreviewOperations.Arrival;
@@ -187,7 +186,7 @@ public final class ChangePreview {
   /// Adds a file to the final report.
   void skip(ObjectKey key) {
     if (++skippedCount <= NAMED_FILES) {
-      skippedNames.add(Text.printable(key.value()));
+      skippedNames.add(request.formats().name(key.value()));
     }
   }
 

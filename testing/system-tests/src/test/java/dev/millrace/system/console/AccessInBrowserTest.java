@@ -3,8 +3,10 @@ package dev.millrace.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.FilePayload;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +65,52 @@ final class AccessInBrowserTest extends AbstractConsoleTest {
       window.press("Revoke access");
       window.see("Revoked the access");
       assertThat(cli.run("access", "anna").out()).contains("(home)").doesNotContain("public");
+
+      window.press("Add person or group");
+      window.page().selectOption("#who", "users/anna");
+      window.page().check("[value=EDITOR]");
+      window.checkBothWidths("add-person");
+      window.press("Add");
+      window.see("Added anna as Editor");
+      window.find(AriaRole.BUTTON, "Remove anna").waitFor();
+      window.checkBothWidths("members");
+      window.open("/access?place=anna/bed-1/ecg.csv");
+      window.press("Add person or group");
+      window.see("everything in anna/bed-1/");
+      window.checkBothWidths("add-to-file");
+      window.press("Share only this file");
+      window.see("Share with a colleague");
+
+      // NetworkAccessTest turns the switch on, in a network of its own.
+      window.open("/network");
+      window.checkBothWidths("network-off");
+      window.find(AriaRole.SWITCH, "Enable network access").click();
+      window.see("Enable network access?");
+      window.checkBothWidths("network-question");
+      window.press("Cancel");
+      assertThat(window.find(AriaRole.SWITCH, "Enable network access").isChecked()).isFalse();
+
+      showsHiddenCharacters(window);
     }
+  }
+
+  /// The upload tray marks names in the browser, and must agree with the server's file list.
+  private void showsHiddenCharacters(Window window) {
+    window.open("/files/admin");
+    Map.of(
+            "invoice\u202Etxt.exe", "invoice⟨U+202E⟩txt.exe",
+            " two  spaces .csv", "␣two␣␣spaces␣.csv",
+            "می\u200Cخواهم 👩\u200D🔬.txt", "می\u200Cخواهم 👩\u200D🔬.txt")
+        .forEach((name, shown) -> {
+          window
+              .page()
+              .locator("input[type=file]:not([webkitdirectory])")
+              .first()
+              .setInputFiles(new FilePayload(name, "text/plain", new byte[1]));
+          window.find(AriaRole.CHECKBOX, "Select " + shown).waitFor();
+          String script = "name => import('/assets/page.js').then(it => it.visibleName(name))";
+          assertThat(window.page().evaluate(script, name)).isEqualTo(shown);
+        });
+    window.checkBothWidths("hidden-characters");
   }
 }
