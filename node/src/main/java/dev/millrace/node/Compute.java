@@ -53,6 +53,7 @@ final class Compute implements AutoCloseable {
   private final int slots;
   private final Resources capacity;
   private final Plugins plugins;
+  private final EncryptedScratch scratch;
   private final BubblewrapSandbox sandbox;
   private final DowngradeGuard guarded;
   private final Views views;
@@ -78,12 +79,10 @@ final class Compute implements AutoCloseable {
     List<Path> secret = new ArrayList<>(config.disks());
     secret.add(home.folder());
     config.web().certificate().ifPresent(files -> secret.add(files.key()));
+    this.scratch = new EncryptedScratch(scratchDisk(home, config), clock);
     this.sandbox =
         new BubblewrapSandbox(
-            home.sandbox(),
-            clock,
-            new SharedFolders(config.sandboxFolders(), secret),
-            new EncryptedScratch(scratchDisk(home, config), clock));
+            home.sandbox(), clock, new SharedFolders(config.sandboxFolders(), secret), scratch);
     this.guarded = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
     this.views = new Views(sandbox, new FuseRefusal(home)::save);
     this.waiting = new WaitingProcesses(sandbox, views);
@@ -217,7 +216,8 @@ final class Compute implements AutoCloseable {
   }
 
   private LocalPrograms programs(Instructions instructions) {
-    return new LocalPrograms(instructions, guarded, shipped, views, environments, waiting);
+    return new LocalPrograms(instructions, guarded, shipped, views, environments, waiting)
+        .withSteps(scratch);
   }
 
   /// Decides which jobs of an earlier balancer continue.

@@ -312,6 +312,17 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return resources().newEnvironmentFolder();
   }
 
+  @Override
+  public Path scratchMountPoint() {
+    var _ = complete();
+    try {
+      return resources().scratch().orElseThrow().mountPoint();
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "mount point for scratch: " + e + ": check the disk", e);
+    }
+  }
+
   private synchronized ProgramStart complete() {
     SandboxReport found = report();
     ProgramStart start = sandboxed;

@@ -14,8 +14,10 @@ import java.util.stream.IntStream;
 /// names, as in `_v0='LD_PRELOAD=/lib/a.so'`. The last shell restores them just before it executes
 /// the program.
 final class ImageStart {
-  /// Removes the variables of the [HostTools], and those that their shells have added.
-  static final String UNSET = "unset HOME SHELL PWD OLDPWD SHLVL _ " + HostTools.VARIABLE;
+  /// Removes the variables of the [HostTools], and those that their shells have added. It also
+  /// replaces the node's umask with Docker's.
+  static final String UNSET =
+      "umask 022; unset HOME SHELL PWD OLDPWD SHLVL _ " + HostTools.VARIABLE;
 
   private static final String CARRIER = "_v";
 

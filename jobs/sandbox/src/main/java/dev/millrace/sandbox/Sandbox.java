@@ -44,6 +44,14 @@ public interface Sandbox {
   /// @throws dev.millrace.base.MillraceException IO_ERROR
   Path newEnvironmentFolder();
 
+  /// The mount point that this sandbox gives to its [DiskScratch]. Only this process and its
+  /// programs can reach it.
+  ///
+  /// @throws dev.millrace.base.MillraceException IO_ERROR; SANDBOX_INCOMPLETE as [#start] does
+  default Path scratchMountPoint() {
+    throw new IllegalStateException("bug: this sandbox has no scratch on a disk");
+  }
+
   /// The folders of this machine that programs can read in addition to the system's.
   default List<Path> sharedFolders() {
     return List.of();

@@ -31,8 +31,13 @@ final class ScratchPlace {
     if (limits.scratchBytes() <= limits.memoryBytes()) {
       return Optional.empty();
     }
+    return disk.open(mountPoint(), limits.scratchBytes());
+  }
+
+  /// Returns the mount point, after creating the folder above it.
+  Path mountPoint() throws IOException {
     var _ = shown.sibling(SUFFIX);
-    return disk.open(mountPoint, limits.scratchBytes());
+    return mountPoint;
   }
 
   /// Calls [DiskScratch#clear], and removes the mount point. A failure is logged.

@@ -28,6 +28,7 @@ import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.reserve.Reservations;
 import dev.millrace.worker.slice.Pipeline;
 import dev.millrace.worker.slice.SliceGate;
+import dev.millrace.worker.step.StepCall;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -75,6 +76,10 @@ final class LocalAttempt implements Runnable {
   private final TaskData data;
   private final BiConsumer<TaskOrder, TaskReport> reports;
   private final LogTail log = new LogTail();
+
+  /// Only a step's standard output is logged. For other programs, it is the result.
+  private final LogTail stdoutLog = new LogTail();
+
   private final Parts parts;
   private final Pipeline pipeline;
   private final TaskMeter meter;
@@ -128,7 +133,8 @@ final class LocalAttempt implements Runnable {
             log.input(),
             meter.elapsedMillis(),
             computesHere ? meter.load() : Optional.empty(),
-            log.read(logs.offsets().getOrDefault(order.attempt(), 0L), logs.maxBytes())));
+            (logs.stdout() ? stdoutLog : log)
+                .read(logs.offsets().getOrDefault(order.attempt(), 0L), logs.maxBytes())));
   }
 
   TaskStatus status() {
@@ -343,14 +349,14 @@ final class LocalAttempt implements Runnable {
   private Computed compute(TaskTools tools) throws IOException {
     Call call = job.call(data);
     long begin = nanoTime() - pipeline.waitedNanos();
-    TaskOutput output = TaskOutput.of(data, order, call.combine(), this);
+    TaskOutput output =
+        call instanceof StepCall step
+            ? new StepOutput(step, data, order, this)
+            : TaskOutput.of(data, order, call.combine(), this);
     Context context = new Context(tools, output);
     boolean computed = false;
     try {
-      Bytes state =
-          order.task().stage() == 0
-              ? call.run(StoredPieceInput.open(order, call.split(), data, this), output, context)
-              : runLater(job.later(order, data), output, context);
+      Bytes state = runCall(call, output, context);
       if (state.length() > STATE_BYTES) {
         throw new MillraceException(
             ErrorCode.BUG,
@@ -367,8 +373,15 @@ final class LocalAttempt implements Runnable {
     }
   }
 
-  private Bytes runLater(WorkerJob.Later later, TaskOutput output, Context context)
-      throws IOException {
+  private Bytes runCall(Call call, TaskOutput output, Context context) throws IOException {
+    if (output instanceof StepOutput step) {
+      step.run(stdoutLog, context);
+      return Bytes.EMPTY;
+    }
+    if (order.task().stage() == 0) {
+      return call.run(StoredPieceInput.open(order, call.split(), data, this), output, context);
+    }
+    WorkerJob.Later later = job.later(order, data);
     StoredStageInput input = new StoredStageInput(later.parts(), order, data, this);
     return later.stage().run(order.task().task(), input, output, context);
   }

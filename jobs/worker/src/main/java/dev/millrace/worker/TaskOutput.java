@@ -17,7 +17,7 @@ import java.util.Optional;
 /// The output of a task, which is written to volumes. If it is closed before [#finish], everything
 /// that was written is discarded. Only one thread at a time may use it.
 abstract sealed class TaskOutput extends OutputStream
-    permits PieceOutput, ReducedOutput, FilesOutput {
+    permits PieceOutput, ReducedOutput, FilesOutput, StepOutput {
   private final byte[] one = new byte[1];
   private final TaskOrder order;
   private final LocalAttempt attempt;

@@ -146,6 +146,11 @@ public final class DowngradeGuard implements Sandbox {
   }
 
   @Override
+  public Path scratchMountPoint() {
+    return sandbox.scratchMountPoint();
+  }
+
+  @Override
   public Path viewFolder() {
     return sandbox.viewFolder();
   }

@@ -33,6 +33,8 @@ import dev.millrace.worker.cut.UnpackingCall;
 import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.each.EachCall;
+import dev.millrace.worker.scratch.EncryptedScratch;
+import dev.millrace.worker.step.StepCall;
 import dev.millrace.worker.view.Views;
 import dev.millrace.worker.view.WithPaths;
 import java.lang.ref.WeakReference;
@@ -59,6 +61,7 @@ public final class LocalPrograms implements Programs {
   private final Views views;
   private final Environments environments;
   private final WaitingProcesses waiting;
+  private final Optional<EncryptedScratch> scratch;
 
   /// Calls of jobs under way, for their tasks: what is made of a program may take much of the heap.
   /// Weak: a call goes with its job.
@@ -73,29 +76,36 @@ public final class LocalPrograms implements Programs {
       Views views,
       Environments environments,
       WaitingProcesses waiting) {
-    this(instructions, instructions, sandbox, files, views, environments, waiting);
-  }
-
-  private LocalPrograms(
-      Instructions instructions,
-      Instructions builtIn,
-      Sandbox sandbox,
-      ShippedFiles files,
-      Views views,
-      Environments environments,
-      WaitingProcesses waiting) {
     this.environments = environments;
     this.views = views;
     this.waiting = waiting;
     this.instructions = instructions;
-    this.builtIn = builtIn;
+    this.builtIn = instructions;
     this.sandbox = sandbox;
     this.files = files;
+    this.scratch = Optional.empty();
+  }
+
+  private LocalPrograms(
+      LocalPrograms other, Instructions instructions, Optional<EncryptedScratch> scratch) {
+    this.environments = other.environments;
+    this.views = other.views;
+    this.waiting = other.waiting;
+    this.instructions = instructions;
+    this.builtIn = other.builtIn;
+    this.sandbox = other.sandbox;
+    this.files = other.files;
+    this.scratch = scratch;
   }
 
   /// Returns the programs of this machine with other instructions.
   public LocalPrograms with(Instructions others) {
-    return new LocalPrograms(others, builtIn, sandbox, files, views, environments, waiting);
+    return new LocalPrograms(this, others, scratch);
+  }
+
+  /// Returns programs that can also run steps, which keep their files in the sandbox's scratch.
+  public LocalPrograms withSteps(EncryptedScratch ofSandbox) {
+    return new LocalPrograms(this, instructions, Optional.of(ofSandbox));
   }
 
   @Override
@@ -130,6 +140,14 @@ public final class LocalPrograms implements Programs {
 
   @Override
   public Call call(Program program, JobOptions options) {
+    if (program.isStep()) {
+      return new StepCall(
+          program.settings().step().orElseThrow(),
+          program.settings().environmentArchive(),
+          options,
+          new StepCall.Machine(sandbox, environments, scratch),
+          requireSandbox(program, options));
+    }
     Call call =
         switch (program) {
           case Program.Instruction instruction ->

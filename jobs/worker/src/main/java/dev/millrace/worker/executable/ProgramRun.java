@@ -77,6 +77,7 @@ final class ProgramRun {
 
   private volatile boolean tooMuch;
   private @Nullable Runnable guard;
+  private @Nullable OutputStream errors;
 
   /// @param outputBytes that it may write
   ProgramRun(RunningProgram running, TaskContext context, long outputBytes) {
@@ -89,6 +90,12 @@ final class ProgramRun {
   /// throwing.
   ProgramRun guardedBy(Runnable check) {
     guard = check;
+    return this;
+  }
+
+  /// Makes this run copy standard error to `target` unchanged, instead of logging it.
+  ProgramRun withErrorsTo(OutputStream target) {
+    errors = target;
     return this;
   }
 
@@ -310,8 +317,12 @@ final class ProgramRun {
   }
 
   private void listen() throws IOException {
-    byte[] buffer = new byte[PIPE_BYTES];
     InputStream stderr = running.stderr();
+    if (errors != null) {
+      copy(stderr, errors);
+      return;
+    }
+    byte[] buffer = new byte[PIPE_BYTES];
     for (int n = stderr.read(buffer); n >= 0; n = stderr.read(buffer)) {
       log(discarded.filter(buffer, n));
       if (background == null && discarded.settling()) {

@@ -1,0 +1,70 @@
+package dev.millrace.worker;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.task.StepReport;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.program.TaskContext;
+import dev.millrace.wire.task.StepTable;
+import dev.millrace.worker.data.TaskData;
+import dev.millrace.worker.step.StepCall;
+import dev.millrace.worker.step.StepWriter;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The output of a step: its streams and changed files, which a [StepReport] describes.
+final class StepOutput extends TaskOutput {
+  private final StepCall call;
+  private final TaskData data;
+  private final StepWriter writer;
+  private @Nullable StepReport report;
+
+  StepOutput(StepCall call, TaskData data, TaskOrder order, LocalAttempt attempt) {
+    super(order, attempt);
+    this.call = call;
+    this.data = data;
+    this.writer = new StepWriter(data, order, attempt::check);
+  }
+
+  /// Runs the step. Everything that it wrote is durable afterwards.
+  void run(LogTail stdout, TaskContext context) {
+    report = call.execute(data, writer, stdout::add, context);
+  }
+
+  @Override
+  void take(byte[] source, int offset, int length) {
+    throw new IllegalStateException("bug: a step wrote to its task's output");
+  }
+
+  @Override
+  void beginFile(String name) {
+    throw new IllegalStateException("bug: a step began a file in its task's output");
+  }
+
+  /// Nothing is left to wait for once [#run] has returned.
+  @Override
+  boolean wroteNothing() {
+    return true;
+  }
+
+  @Override
+  Part finish(Bytes state) {
+    StepReport finished = Objects.requireNonNull(report);
+    Bytes table = StepTable.write(finished);
+    if (table.length() > StepReport.MAX_BYTES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "step: the list of its changes is larger than the %s allowed: change fewer files in one step"
+              .formatted(ByteUnits.format(StepReport.MAX_BYTES)));
+    }
+    writer.keep(finished);
+    return new Part(finished.manifest(), table);
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+  }
+}

@@ -1,0 +1,130 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.program.StoredFile;
+import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.ImageRoot;
+import dev.millrace.sandbox.RunningProgram;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxEnd;
+import dev.millrace.sandbox.SandboxRequest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Runs the command of a step, and reports its end with the exit statuses of `docker run`. When
+/// Millrace refuses or stops the command, the reason is the last line of standard error.
+public record ContainerRun(
+    Sandbox sandbox,
+    JobOptions options,
+    TaskContext context,
+    OutputStream stdout,
+    OutputStream stderr) {
+  /// The status of `timeout(1)`.
+  private static final int TIMED_OUT = 124;
+
+  private static final int NOT_STARTED = 125;
+  private static final int SIGNALLED = 128;
+  private static final int KILLED = SIGNALLED + 9;
+
+  /// Runs the command to its end, and returns its exit status.
+  ///
+  /// @throws MillraceException CANCELLED, and what reading or writing a stream fails with
+  public int run(
+      ImageRoot root,
+      List<String> command,
+      Map<String, String> variables,
+      Optional<StoredFile> stdin) {
+    TaskLimits limits = Shell.limits(options, context);
+    RunningProgram running;
+    try {
+      var request =
+          new SandboxRequest(
+              command,
+              variables,
+              List.of(),
+              Shell.sandboxLimits(limits),
+              false,
+              List.of(),
+              Optional.empty());
+      running = sandbox.start(request.in(root));
+    } catch (MillraceException e) {
+      return refuse(e);
+    }
+    ProgramRun.Ended ended =
+        new ProgramRun(running, context, Long.MAX_VALUE)
+            .withErrorsTo(stderr)
+            .run(
+                pipe -> {
+                  if (stdin.isPresent()) {
+                    feed(stdin.get(), pipe);
+                  }
+                },
+                pipe -> ProgramRun.copy(pipe, stdout));
+    return status(ended.end(), limits);
+  }
+
+  /// A command may stop reading, so a broken pipe must reach [ProgramRun] as it is.
+  private static void feed(StoredFile file, OutputStream pipe) throws IOException {
+    try {
+      file.transferTo(0, file.sizeBytes(), pipe);
+    } catch (MillraceException e) {
+      if (e.getCause() instanceof StdinPipe.BrokenPipeException broken) {
+        throw broken;
+      }
+      throw e;
+    }
+  }
+
+  /// Returns the exit status for a command that can't start because of a mistake in the step. Any
+  /// other failure is thrown again.
+  public int refuse(MillraceException why) {
+    if (why.code() != ErrorCode.INVALID_ARGUMENT) {
+      throw why;
+    }
+    return explain(NOT_STARTED, String.valueOf(why.getMessage()));
+  }
+
+  private int status(SandboxEnd end, TaskLimits limits) {
+    return switch (end) {
+      case SandboxEnd.Exited(int code) -> code;
+      case SandboxEnd.Signalled(int signal) -> SIGNALLED + signal;
+      case SandboxEnd.OutOfMemory _ ->
+          explain(
+              KILLED,
+              "the step used more than its %s of memory: give it more"
+                  .formatted(ByteUnits.format(limits.memoryBytes())));
+      case SandboxEnd.OutOfTime _ ->
+          explain(
+              TIMED_OUT,
+              "the step took longer than %d ms: raise its time limit"
+                  .formatted(limits.timeMillis()));
+      case SandboxEnd.OutOfProcesses _ ->
+          explain(
+              KILLED,
+              "the step had more than %d processes and threads: raise its limit"
+                  .formatted(limits.processes()));
+      case SandboxEnd.OutOfScratch _ ->
+          explain(
+              KILLED,
+              "the step's temporary files exceeded %s: raise its scratch limit"
+                  .formatted(ByteUnits.format(limits.scratchBytes())));
+      case SandboxEnd.Refused(String why) ->
+          explain(NOT_STARTED, "the sandbox could not start the step: " + why);
+    };
+  }
+
+  private int explain(int status, String reason) {
+    byte[] line = ("millrace: " + reason + "\n").getBytes(UTF_8);
+    ProgramRun.write(stderr, line, line.length);
+    return status;
+  }
+}

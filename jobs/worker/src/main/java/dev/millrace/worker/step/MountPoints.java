@@ -1,0 +1,61 @@
+package dev.millrace.worker.step;
+
+import dev.millrace.sandbox.ImageFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Reduces the paths of a step's binds to a few mounts, because bubblewrap needs several
+/// milliseconds for each mount.
+///
+/// A folder that is missing or empty in the image can be replaced as a whole. For example, the
+/// binds `/var/lib/cwl/a/x.bam` and `/var/lib/cwl/b/y.bam` need only the mount `/var/lib/cwl`, if
+/// the image has other files in `/var/lib`.
+final class MountPoints {
+  static final String TMP = "/tmp";
+
+  private MountPoints() {}
+
+  /// Returns paths that cover all of `paths`. None of them is inside another.
+  static List<String> covering(Collection<String> paths, ImageFiles image) {
+    Map<String, Boolean> vacant = new HashMap<>(Map.of(TMP, false));
+    Set<String> points = new TreeSet<>();
+    for (String path : paths) {
+      points.add(
+          foldersAbove(path)
+              .filter(folder -> vacant.computeIfAbsent(folder, _ -> isVacant(folder, image)))
+              .findFirst()
+              .orElse(path));
+    }
+    return points.stream().filter(path -> foldersAbove(path).noneMatch(points::contains)).toList();
+  }
+
+  /// The folders above an absolute path, from the top down, without the root.
+  static Stream<String> foldersAbove(String path) {
+    return Stream.iterate(path.indexOf('/', 1), end -> end > 0, end -> path.indexOf('/', end + 1))
+        .map(end -> path.substring(0, end));
+  }
+
+  private static boolean isVacant(String path, ImageFiles image) {
+    Optional<Path> real = image.resolve(Path.of(path));
+    if (real.isEmpty()) {
+      return true;
+    }
+    if (!image.folder(Path.of(path)).equals(Optional.of(Path.of(path)))) {
+      return false;
+    }
+    try (Stream<Path> names = Files.list(image.root().resolve(path.substring(1)))) {
+      return names.findAny().isEmpty();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

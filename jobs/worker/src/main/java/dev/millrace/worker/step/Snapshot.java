@@ -1,0 +1,240 @@
+package dev.millrace.worker.step;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Step;
+import dev.millrace.model.VersionId;
+import dev.millrace.mount.BucketTree;
+import dev.millrace.mount.Deadline;
+import dev.millrace.mount.Entry;
+import dev.millrace.program.StoredFile;
+import dev.millrace.worker.scratch.TreeEntry;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The stored files of a step as they were when it was accepted. Nothing is fetched before it is
+/// needed, and each folder is listed at most once. Thread-safe.
+final class Snapshot implements AutoCloseable {
+  /// The time of a folder that has no marker. It must be the same in every run.
+  private static final Instant FOLDER_TIME = Instant.parse("2000-01-01T00:00:00Z");
+
+  static final int FOLDER_MODE = 0755;
+  private static final int FILE_MODE = 0644;
+  private static final int MAX_LINK_BYTES = 4095;
+
+  /// This timeout is longer than the store's own attempts, so that the store gives the reason.
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
+
+  private final Function<ListRequest, ListPage> lister;
+  private final Function<ObjectRef, StoredFile> opener;
+  private final Deadline deadline = new Deadline(IDLE_TIMEOUT, Clock.system());
+  private final Set<VersionId> opened = ConcurrentHashMap.newKeySet();
+
+  Snapshot(Function<ListRequest, ListPage> lister, Function<ObjectRef, StoredFile> opener) {
+    this.lister = lister;
+    this.opener = opener;
+  }
+
+  /// @throws MillraceException NO_SUCH_KEY if a bound file doesn't exist
+  TreeEntry find(Step.Bind bind) {
+    if (bind.isFolder()) {
+      return new Folder(bind.bucket(), bind.key());
+    }
+    return list(ListRequest.all(bind.bucket(), bind.key()).limitedTo(1)).entries().stream()
+        .filter(listed -> listed.key().value().equals(bind.key()))
+        .map(listed -> new File(bind.bucket(), listed))
+        .findFirst()
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_KEY,
+                "bind '%s': mr://%s/%s does not exist: store the file first"
+                    .formatted(
+                        Text.printable(bind.path()), bind.bucket(), Text.printable(bind.key()))));
+  }
+
+  /// The versions whose bytes the command could see.
+  List<VersionId> opened() {
+    return List.copyOf(opened);
+  }
+
+  private ListPage list(ListRequest request) {
+    return deadline.call(Text.printable(request.prefix()), _ -> lister.apply(request));
+  }
+
+  /// Fails the requests that are under way, and all later ones.
+  void cancel() {
+    deadline.close();
+  }
+
+  @Override
+  public void close() {
+    cancel();
+  }
+
+  /// A stored file or link.
+  final class File implements TreeEntry {
+    private final ObjectRef ref;
+    private final Entry entry;
+    private volatile @Nullable StoredFile bytes;
+
+    File(BucketName bucket, Listed listed) {
+      FileAttributes attributes = listed.file();
+      boolean link =
+          attributes.link() && listed.sizeBytes() > 0 && listed.sizeBytes() <= MAX_LINK_BYTES;
+      this.ref = listed.in(bucket);
+      this.entry =
+          new Entry(
+              link ? Entry.Kind.LINK : Entry.Kind.FILE,
+              listed.sizeBytes(),
+              modified(listed),
+              link ? FileAttributes.MODE_BITS : attributes.mode().orElse(FILE_MODE),
+              1);
+    }
+
+    VersionId version() {
+      return ref.version().orElseThrow();
+    }
+
+    @Override
+    public Entry entry() {
+      return entry;
+    }
+
+    @Override
+    public Map<String, TreeEntry> children() {
+      return Map.of();
+    }
+
+    @Override
+    public Optional<StoredFile> source() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public void opened() {
+      opened.add(version());
+    }
+
+    @Override
+    public void transferTo(long offset, long length, OutputStream sink) {
+      var _ =
+          deadline.call(
+              Text.printable(ref.key().value()),
+              progress -> {
+                StoredFile known = bytes;
+                StoredFile file = known == null ? opener.apply(ref) : known;
+                // The record of a small file contains its bytes, so keeping it would fill the heap.
+                bytes = entry.sizeBytes() > Limits.INLINE_BYTES ? file : null;
+                file.transferTo(offset, length, progress.watching(sink));
+                return length;
+              });
+    }
+  }
+
+  private static Instant modified(Listed listed) {
+    return listed.file().modified().orElse(Instant.ofEpochMilli(listed.createdMillis()));
+  }
+
+  /// A stored folder. If a name is both a file and a folder, it shows the folder, as a mount does.
+  final class Folder implements TreeEntry {
+    private final ListRequest request;
+
+    @GuardedBy("this")
+    private final Map<String, TreeEntry> children = new TreeMap<>();
+
+    @GuardedBy("this")
+    private Optional<Listed> marker = Optional.empty();
+
+    /// The request for the next page that hasn't been read.
+    @GuardedBy("this")
+    private Optional<ListRequest> next;
+
+    Folder(BucketName bucket, String prefix) {
+      this.request =
+          new ListRequest(bucket, prefix, "/", false, Optional.empty(), Limits.PAGE_ENTRIES);
+      this.next = Optional.of(request);
+    }
+
+    @GuardedBy("this")
+    private void readPage() {
+      ListPage page = list(next.orElseThrow());
+      int skipped = request.prefix().length();
+      for (Listed listed : page.entries()) {
+        String name = listed.key().value().substring(skipped);
+        if (listed.folderMarker()) {
+          marker = Optional.of(listed);
+        } else if (BucketTree.isFileName(name)) {
+          children.put(name, new File(request.bucket(), listed));
+        }
+      }
+      for (String prefix : page.commonPrefixes()) {
+        String name = prefix.substring(skipped, prefix.length() - 1);
+        if (BucketTree.isFileName(name)) {
+          children.put(name, new Folder(request.bucket(), prefix));
+        }
+      }
+      next = page.next().map(request::from);
+    }
+
+    /// The marker, if there is one, is the first key of the listing.
+    private synchronized Optional<Listed> marker() {
+      if (next.equals(Optional.of(request))) {
+        readPage();
+      }
+      return marker;
+    }
+
+    boolean hasMarker() {
+      return marker().isPresent();
+    }
+
+    @Override
+    public Entry.Kind kind() {
+      return Entry.Kind.FOLDER;
+    }
+
+    @Override
+    public Entry entry() {
+      Instant modified = marker().map(Snapshot::modified).orElse(FOLDER_TIME);
+      int mode = marker().flatMap(listed -> listed.file().mode()).orElse(FOLDER_MODE);
+      return new Entry(Entry.Kind.FOLDER, 0, modified, mode, 1);
+    }
+
+    @Override
+    public synchronized Map<String, TreeEntry> children() {
+      while (next.isPresent()) {
+        readPage();
+      }
+      return children;
+    }
+
+    @Override
+    public Optional<StoredFile> source() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public void transferTo(long offset, long length, OutputStream sink) {
+      throw new IllegalStateException("bug: a folder has no bytes");
+    }
+  }
+}

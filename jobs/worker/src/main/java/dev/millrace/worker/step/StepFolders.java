@@ -1,0 +1,217 @@
+package dev.millrace.worker.step;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Step;
+import dev.millrace.mount.Entry;
+import dev.millrace.mount.Errno;
+import dev.millrace.sandbox.Bind;
+import dev.millrace.sandbox.DiskScratch;
+import dev.millrace.sandbox.ImageFiles;
+import dev.millrace.sandbox.ImageRoot;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.worker.scratch.EncryptedScratch;
+import dev.millrace.worker.scratch.ScratchTree;
+import dev.millrace.worker.scratch.TreeEntry;
+import dev.millrace.worker.scratch.Upload;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The files and folders of one run of a step. They form one tree with the same paths as in the
+/// container. Only the task's thread uses it.
+final class StepFolders implements AutoCloseable {
+  /// How many bound files are looked up at the same time.
+  private static final int LOOKUPS_AT_ONCE = 16;
+
+  /// The sandbox provides this folder in memory.
+  private static final String SHARED_MEMORY = "/dev/shm";
+
+  private final Step step;
+  private final Snapshot snapshot;
+  private final StepWriter writer;
+  private final Sandbox sandbox;
+  private final EncryptedScratch scratch;
+  private final ScratchTree tree;
+  private final Map<String, Step.Bind> binds = new HashMap<>();
+  private final Map<String, TreeEntry> stored = new HashMap<>();
+
+  /// The paths of all binds and temporary folders. An outer path sorts before those inside it.
+  private final NavigableSet<String> paths = new TreeSet<>();
+
+  private DiskScratch.@Nullable Folder mounted;
+  private @Nullable TreeCopy copy;
+
+  StepFolders(
+      Step step,
+      Snapshot snapshot,
+      StepWriter writer,
+      Sandbox sandbox,
+      EncryptedScratch scratch,
+      long scratchBytes) {
+    this.step = step;
+    this.snapshot = snapshot;
+    this.writer = writer;
+    this.sandbox = sandbox;
+    this.scratch = scratch;
+    step.binds().forEach(bind -> binds.put(bind.path(), bind));
+    paths.addAll(binds.keySet());
+    paths.addAll(step.temporaryDirectories());
+    paths.add(MountPoints.TMP);
+    paths.removeIf(path -> path.equals("/") || (path.equals(SHARED_MEMORY) && !isBind(path)));
+    this.tree = scratch.newTree(scratchBytes, this::beginUpload);
+  }
+
+  private boolean isBind(String path) {
+    return binds.containsKey(path);
+  }
+
+  /// Builds the tree, and returns the image with its mounts.
+  ///
+  /// @param progress is called regularly while files are copied
+  ImageRoot mountIn(ImageRoot image, String workingFolder, Runnable progress) {
+    return explained(() -> {
+      var files = new ImageFiles(image.host());
+      attachAll();
+      NavigableSet<String> needed = new TreeSet<>(paths);
+      if (mountPointOf(workingFolder).isPresent()
+          || files.folder(Path.of(workingFolder)).isEmpty()) {
+        tree.makeFolders(workingFolder);
+        needed.add(workingFolder);
+      }
+      Path host = show(progress);
+      if (copy != null && !isBind(MountPoints.TMP)) {
+        needed.remove(MountPoints.TMP); // It stays in memory, where it needs no encryption.
+      }
+      List<Bind> mounts =
+          MountPoints.covering(needed, files).stream().map(path -> mount(host, path)).toList();
+      return image.withBinds(mounts).withWorkingFolder(workingFolder);
+    });
+  }
+
+  private void attachAll() {
+    List<TreeEntry> found = Concurrently.map(step.binds(), LOOKUPS_AT_ONCE, snapshot::find);
+    for (int i = 0; i < found.size(); i++) {
+      stored.put(step.binds().get(i).path(), found.get(i));
+    }
+    for (String path : paths) {
+      Step.Bind bind = binds.get(path);
+      if (bind == null) {
+        tree.attachEmpty(path);
+      } else {
+        tree.attach(path, Objects.requireNonNull(stored.get(path)), bind.writable());
+      }
+    }
+  }
+
+  /// Returns the folder of this machine that has the tree's root.
+  private Path show(Runnable progress) {
+    mounted = scratch.show(sandbox.scratchMountPoint(), tree).orElse(null);
+    if (mounted != null) {
+      return mounted.path();
+    }
+    copy = new TreeCopy(sandbox.newEnvironmentFolder(), this::isReadOnly);
+    copy.fill(tree.root(), progress);
+    return copy.folder();
+  }
+
+  private Bind mount(Path host, String path) {
+    Entry.Kind kind = tree.root().find(path).orElseThrow().kind();
+    if (kind == Entry.Kind.LINK) {
+      // bubblewrap would follow the link, and mount whatever it leads to on this machine.
+      throw MillraceException.invalid(
+          "bind '%s': the stored file is a symbolic link: bind the file that it leads to"
+              .formatted(Text.printable(path)));
+    }
+    boolean writable =
+        !isReadOnly(path)
+            || paths.subSet(path + "/", path + "0").stream().anyMatch(inner -> !isReadOnly(inner));
+    return new Bind(host.resolve(path.substring(1)), path, kind == Entry.Kind.FOLDER, writable);
+  }
+
+  /// The innermost bind or temporary folder that has this path.
+  private Optional<String> mountPointOf(String path) {
+    return Stream.concat(MountPoints.foldersAbove(path), Stream.of(path))
+        .filter(paths::contains)
+        .reduce((_, inner) -> inner);
+  }
+
+  private boolean isReadOnly(String path) {
+    return mountPointOf(path).map(binds::get).filter(bind -> !bind.writable()).isPresent();
+  }
+
+  /// Only files that will probably be published are uploaded early. It is called on any thread.
+  private Optional<Upload> beginUpload(String path) {
+    return mountPointOf(path)
+        .map(binds::get)
+        .map(bind -> bind.key() + path.substring(bind.path().length()).replaceFirst("^/", ""))
+        .filter(key -> key.getBytes(StandardCharsets.UTF_8).length <= Limits.KEY_BYTES)
+        .flatMap(key -> writer.beginEarly(new ObjectKey(key)));
+  }
+
+  /// What the command has changed. None of its processes may still run.
+  Changes changes() {
+    return explained(() -> {
+      var changes = new Changes(paths);
+      TreeEntry root = copy == null ? tree.root() : copy.root();
+      for (Step.Bind bind : step.writableBinds()) {
+        TreeEntry after =
+            root.find(bind.path())
+                .filter(found -> (found.kind() == Entry.Kind.FOLDER) == bind.isFolder())
+                .orElseThrow(() -> removedMountPoint(bind));
+        changes.add(bind, Objects.requireNonNull(stored.get(bind.path())), after);
+      }
+      return changes;
+    });
+  }
+
+  /// This can only happen in a copy.
+  private static MillraceException removedMountPoint(Step.Bind bind) {
+    return new MillraceException(
+        ErrorCode.PROGRAM_FAILED,
+        "bind '%s': the step removed or renamed this mount point: change only what is inside it"
+            .formatted(Text.printable(bind.path())));
+  }
+
+  /// Runs work that uses the tree, and throws the tree's failure if it has had one.
+  <T> T explained(Supplier<T> work) {
+    try {
+      requireIntact();
+      T result = work.get();
+      requireIntact();
+      return result;
+    } catch (Errno.Refusal e) {
+      requireIntact();
+      throw e;
+    }
+  }
+
+  private void requireIntact() {
+    Optional<MillraceException> failure = tree.failure();
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+  }
+
+  @Override
+  public void close() {
+    try (tree;
+        var _ = copy) {
+      if (mounted != null) {
+        mounted.remove().run();
+      }
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package dev.millrace.worker.step;
+
+import dev.millrace.base.BlockOutput;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.Content;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.task.StepReport;
+import dev.millrace.model.task.StepReport.Written;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.program.StoredFile;
+import dev.millrace.worker.data.TaskData;
+import dev.millrace.worker.scratch.Upload;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the bytes that one attempt of a step produces: its two streams, the large files that are
+/// uploaded while it runs, and the other changed files at its end. Closing it frees everything that
+/// hasn't been handed over with [#keep]. Thread-safe.
+public final class StepWriter implements AutoCloseable {
+  /// An upload holds a chunk buffer for as long as the command keeps its file open.
+  private static final int MAX_EARLY_UPLOADS = 1;
+
+  /// Early uploads may be of temporary files, and must leave version ids for the published files.
+  private static final int MAX_EARLY_VERSIONS = 40_000;
+
+  /// Small files are sent together, so that they share their disk syncs.
+  private static final int SMALL_FILES_AT_ONCE = 256;
+
+  private static final int LARGE_FILES_AT_ONCE = 4;
+
+  /// The space that inline content takes in the report, in addition to its bytes.
+  private static final int INLINE_OVERHEAD_BYTES = 48;
+
+  private final TaskData data;
+  private final TaskOrder order;
+  private final long maxBytes;
+  private final Runnable checkCancelled;
+  private final Set<Version> versions = ConcurrentHashMap.newKeySet();
+  private final Semaphore earlyUploads = new Semaphore(MAX_EARLY_UPLOADS);
+  private final AtomicInteger nextIndex = new AtomicInteger();
+  private final AtomicLong totalBytes = new AtomicLong();
+
+  /// Creates a writer that has stored nothing yet.
+  ///
+  /// @param checkCancelled throws if the attempt has been cancelled. It is called on any thread
+  public StepWriter(TaskData data, TaskOrder order, Runnable checkCancelled) {
+    this.data = data;
+    this.order = order;
+    this.maxBytes = Math.min(order.mostBytes(), order.job().options().limits().outputBytes());
+    this.checkCancelled = checkCancelled;
+  }
+
+  /// Begins to upload a file that the command is still writing, unless too many are under way.
+  Optional<Upload> beginEarly(ObjectKey key) {
+    return nextIndex.get() < MAX_EARLY_VERSIONS && earlyUploads.tryAcquire()
+        ? Optional.of(new Version(key, false, false, earlyUploads::release))
+        : Optional.empty();
+  }
+
+  /// Begins standard output or standard error.
+  Version beginStream(String name) {
+    return new Version(new ObjectKey(name), true, false, () -> {});
+  }
+
+  /// Stores the files that aren't in the store yet. Files of up to 4 KiB travel inside the report,
+  /// as far as it has space, and so need no chunk and no disk sync of their own.
+  List<Written> store(List<Changes.Fresh> files) {
+    List<Written> written = new ArrayList<>();
+    List<Changes.Fresh> small = new ArrayList<>();
+    List<Changes.Fresh> large = new ArrayList<>();
+    Set<Version> used = new HashSet<>();
+    long inlineBytes = 0;
+    for (Changes.Fresh file : files) {
+      long sizeBytes = file.content().sizeBytes();
+      // Of several hard links to an uploaded file, only one can have its chunks.
+      if (file.content().source().orElse(null) instanceof Version early && used.add(early)) {
+        written.add(early.as(file.key(), file.attributes()));
+      } else if (sizeBytes <= Limits.INLINE_BYTES
+          && (inlineBytes += sizeBytes + INLINE_OVERHEAD_BYTES) <= StepReport.MAX_INLINE_BYTES) {
+        written.add(store(file, true));
+      } else {
+        (sizeBytes <= Limits.FRAME_BYTES ? small : large).add(file);
+      }
+    }
+    written.addAll(Concurrently.map(small, SMALL_FILES_AT_ONCE, file -> store(file, false)));
+    written.addAll(Concurrently.map(large, LARGE_FILES_AT_ONCE, file -> store(file, false)));
+    return written;
+  }
+
+  private Written store(Changes.Fresh file, boolean inline) {
+    Version version = new Version(file.key(), inline, true, () -> {});
+    long sizeBytes = file.content().sizeBytes();
+    if (sizeBytes > 0) {
+      file.content().transferTo(0, sizeBytes, version);
+    }
+    return version.as(file.key(), file.attributes());
+  }
+
+  /// Hands the content of a report over to the task's result.
+  public void keep(StepReport report) {
+    Set<VersionId> kept = new HashSet<>();
+    report.contents().forEach(file -> kept.add(file.version()));
+    versions.removeIf(version -> kept.contains(version.output.version()));
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(versions).forEach(Version::discard);
+  }
+
+  /// One new version. Its writer starts with the first byte. Thread-safe.
+  final class Version extends BlockOutput implements Upload, StoredFile {
+    private final WriteOrder output;
+    private final Runnable whenEnded;
+    private @Nullable ContentWriter writer;
+    private ContentWriter.@Nullable Written written;
+    private long sizeBytes;
+    private boolean discarded;
+
+    private Version(ObjectKey key, boolean inline, boolean md5, Runnable whenEnded) {
+      WriteOrder job = order.output();
+      VersionId id =
+          JobVersions.ofFile(
+              order.job().job(),
+              order.task().task(),
+              order.tried().number(),
+              nextIndex.getAndIncrement());
+      this.output = new WriteOrder(job.bucket(), key, id, job.dataKey(), 0, inline, md5, false);
+      this.whenEnded = whenEnded;
+      versions.add(this);
+    }
+
+    private ContentWriter writer() {
+      if (discarded) {
+        throw new MillraceException(
+            ErrorCode.CANCELLED, "step: its output was discarded: run it again");
+      }
+      if (writer == null) {
+        writer = data.write(output);
+      }
+      return writer;
+    }
+
+    @Override
+    public OutputStream stream() {
+      return this;
+    }
+
+    @Override
+    public synchronized void write(byte[] source, int offset, int length) {
+      checkCancelled.run();
+      sizeBytes += length;
+      if (totalBytes.addAndGet(length) > maxBytes) {
+        throw new MillraceException(
+            ErrorCode.TOO_LARGE,
+            "step: it writes more than the %s allowed: raise its output limit or your quota"
+                .formatted(ByteUnits.format(maxBytes)));
+      }
+      writer().write(source, offset, length);
+    }
+
+    @Override
+    public synchronized StoredFile finish() {
+      if (written == null) {
+        try {
+          written = writer().finish(true);
+        } catch (RuntimeException e) {
+          discard();
+          throw e;
+        }
+        writer = null;
+        whenEnded.run();
+      }
+      return this;
+    }
+
+    private synchronized ContentWriter.Written finished() {
+      var _ = finish();
+      return Objects.requireNonNull(written);
+    }
+
+    /// Ends the version, and describes it under its final name.
+    Written as(ObjectKey key, FileAttributes attributes) {
+      ContentWriter.Written end = finished();
+      return new Written(
+          key, output.version(), end.sizeBytes(), end.md5(), end.content(), attributes);
+    }
+
+    /// Ends a standard stream. An empty one is not stored.
+    Optional<Written> asStream() {
+      return sizeBytes() == 0
+          ? Optional.empty()
+          : Optional.of(as(output.key(), FileAttributes.NONE));
+    }
+
+    @Override
+    public synchronized long sizeBytes() {
+      return sizeBytes;
+    }
+
+    @Override
+    public void transferTo(long offset, long length, OutputStream sink) {
+      Content content = finished().content();
+      data.open(Stored.plain(sizeBytes(), "", content, output.dataKey(), Optional.empty()))
+          .transferTo(offset, length, sink);
+    }
+
+    @Override
+    public synchronized void discard() {
+      if (!versions.remove(this)) {
+        return;
+      }
+      discarded = true;
+      totalBytes.addAndGet(-sizeBytes);
+      if (written != null) {
+        data.discard(written.content());
+        return;
+      }
+      if (writer != null) {
+        writer.abort();
+      }
+      whenEnded.run();
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package dev.millrace.node.steps;
+
+import static dev.millrace.node.fixture.Lab.LAB;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.Steps;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Step;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.image.ImageSettings;
+import dev.millrace.node.fixture.Content;
+import dev.millrace.node.fixture.Lab;
+import dev.millrace.testkit.TestImages;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// A node that runs steps in a BusyBox image, through its HTTP API.
+final class StepNode implements AutoCloseable {
+  /// The output and exit status of a step whose changes were published.
+  record Ended(JobId job, int status, String out, String err) {}
+
+  private final Lab lab;
+  private final ObjectRef image;
+  private final List<Path> obstacles = new ArrayList<>();
+
+  final Millrace client;
+  final Steps steps;
+
+  StepNode(Path home) {
+    lab = new Lab(home);
+    client = lab.asHome();
+    steps = new Steps(client.jobs(), client.files());
+    var settings =
+        new ImageSettings(
+            TestImages.ARCHITECTURE,
+            Map.of("PATH", "/bin", "FROM_IMAGE", "image", "BOTH", "image"),
+            List.of("echo", "entry"),
+            List.of("default"),
+            "/usr");
+    image = Content.ref("lab", "image");
+    var _ = Content.put(client.files(), "lab", "image", TestImages.storedBusybox(settings));
+  }
+
+  /// Makes the worker's next mount fail, by unmounting its scratch and leaving a file in its place.
+  void breakFuse() throws IOException, InterruptedException {
+    String device = out(shell("grep ' /tmp ' /proc/self/mountinfo")).split(" ", -1)[2];
+    String point =
+        Files.readAllLines(Path.of("/proc/self/mountinfo")).stream()
+            .map(line -> line.split(" ", -1))
+            .filter(fields -> fields[2].equals(device))
+            .findFirst()
+            .orElseThrow()[4];
+    assertThat(point).endsWith("-scratch/mount");
+    assertThat(new ProcessBuilder("fusermount3", "-uz", point).start().waitFor()).isZero();
+    obstacles.add(Files.createFile(Path.of(point, "obstacle")));
+    assertThat(out(shell("stat -f -c %T /tmp"))).isEqualTo("tmpfs\n");
+  }
+
+  static Step shell(String script, Step.Bind... binds) {
+    return Step.of(List.of("sh", "-c", script)).withEntrypoint(List.of()).withBinds(List.of(binds));
+  }
+
+  static Step.Bind writable(String path, String key) {
+    return new Step.Bind(path, LAB, key, true);
+  }
+
+  static Step.Bind readOnly(String path, String key) {
+    return new Step.Bind(path, LAB, key, false);
+  }
+
+  JobId submit(Step step, TaskLimits limits) {
+    return steps.submit(step, image, limits).job().id();
+  }
+
+  Ended run(Step step) {
+    return run(step, Step.DEFAULT_LIMITS);
+  }
+
+  Ended run(Step step, TaskLimits limits) {
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    JobInfo job = steps.follow(submit(step, limits), out, err, false);
+    assertThat(job.state()).as("%s", job.failure()).isEqualTo(JobState.SUCCEEDED);
+    int status = job.stepResult().orElseThrow().exitStatus();
+    return new Ended(job.id(), status, out.toString(UTF_8), err.toString(UTF_8));
+  }
+
+  /// Runs a step that must exit with 0, and returns its standard output.
+  String out(Step step) {
+    Ended ended = run(step);
+    assertThat(ended.status()).as(ended.out() + ended.err()).isZero();
+    return ended.out();
+  }
+
+  void put(String key, String text) {
+    put(key, text, FileAttributes.NONE);
+  }
+
+  void put(String key, String text, FileAttributes attributes) {
+    PutRequest request = PutRequest.of(LAB, new ObjectKey(key)).with(attributes);
+    var _ = client.files().put(request, new ByteArrayInputStream(text.getBytes(UTF_8)));
+  }
+
+  byte[] bytes(String key) {
+    return Content.get(client.files(), "lab", key);
+  }
+
+  String text(String key) {
+    return new String(bytes(key), UTF_8);
+  }
+
+  List<Listed> list(String prefix) {
+    List<Listed> all = new ArrayList<>();
+    ListRequest first = ListRequest.all(LAB, prefix);
+    for (Optional<ListRequest> next = Optional.of(first); next.isPresent(); ) {
+      var page = client.files().list(next.get());
+      all.addAll(page.entries());
+      next = page.next().map(first::from);
+    }
+    return all;
+  }
+
+  List<String> keys(String prefix) {
+    return list(prefix).stream().map(file -> file.key().value()).toList();
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Path obstacle : obstacles) {
+      Files.delete(obstacle);
+    }
+    lab.close();
+  }
+}
