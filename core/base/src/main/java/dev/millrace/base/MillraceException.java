@@ -1,6 +1,8 @@
 package dev.millrace.base;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The only exception that Millrace throws for a failure. Its message has the form `what: why: what
@@ -10,6 +12,7 @@ public final class MillraceException extends RuntimeException {
 
   private final ErrorCode code;
   private final @Nullable String problem;
+  private final TreeMap<String, String> details = new TreeMap<>();
 
   public MillraceException(ErrorCode code, String message) {
     this(code, message, null);
@@ -49,8 +52,34 @@ public final class MillraceException extends RuntimeException {
     return code;
   }
 
+  /// The code and the named details, for callers that must not depend on the message.
+  public ErrorInfo info() {
+    return new ErrorInfo(code.name(), details);
+  }
+
+  /// Returns a copy with one more named detail. See [ErrorInfo].
+  public MillraceException with(String name, Object value) {
+    return withDetails(Map.of(name, value.toString()));
+  }
+
+  /// Returns a copy with these details added.
+  public MillraceException withDetails(Map<String, String> more) {
+    if (more.isEmpty()) {
+      return this;
+    }
+    var copy = new MillraceException(code, String.valueOf(getMessage()), problem, getCause());
+    copy.details.putAll(details);
+    copy.details.putAll(more);
+    return copy;
+  }
+
+  /// Wraps this failure in one with another message, and the same code and details.
+  public MillraceException reworded(String message) {
+    return new MillraceException(code, message, this).withDetails(details);
+  }
+
   /// Returns the message without its remedy. It is absent unless [#of] made this failure: one that
-  /// comes from another process has only its code and its message.
+  /// comes from another process has only its code, its message and its details.
   public Optional<String> problem() {
     return Optional.ofNullable(problem);
   }

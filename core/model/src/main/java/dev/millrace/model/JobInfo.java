@@ -1,5 +1,7 @@
 package dev.millrace.model;
 
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.SandboxLevel;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.function.UnaryOperator;
 /// @param failures the first tasks that were set aside
 /// @param provenance absent for a job that a version of Millrace without it accepted
 /// @param files what was published, when SUCCEEDED with an answer that is files
+/// @param errorInfo the code and details of `failure`; absent if the job ended before feature format 13
 public record JobInfo(
     JobId id,
     JobSpec spec,
@@ -25,10 +28,16 @@ public record JobInfo(
     Optional<String> failure,
     List<TaskFailure> failures,
     Optional<Provenance> provenance,
-    Optional<JobFiles> files) {
+    Optional<JobFiles> files,
+    Optional<ErrorInfo> errorInfo) {
   public JobInfo {
     spec = spec.withoutInputs();
     failures = List.copyOf(failures);
+  }
+
+  /// Creates a job without an [ErrorInfo].
+  public JobInfo(JobId id, JobSpec spec, JobState state, long createdMillis, long endedMillis, Optional<VersionId> output, Optional<String> failure, List<TaskFailure> failures, Optional<Provenance> provenance, Optional<JobFiles> files) {
+    this(id, spec, state, createdMillis, endedMillis, output, failure, failures, provenance, files, Optional.empty());
   }
 
   public static JobInfo of(Job job) {
@@ -42,7 +51,7 @@ public record JobInfo(
         job.failure(),
         job.failures(),
         job.provenance(),
-        job.files());
+        job.files(), job.errorInfo());
   }
 
   /// Returns a copy with the message of the job's failure, and those of its tasks, rewritten.
@@ -55,9 +64,21 @@ public record JobInfo(
         endedMillis,
         output,
         failure.map(rewrite),
-        failures.stream().map(task -> task.withMessage(rewrite.apply(task.message()))).toList(),
-        provenance,
-        files);
+        failures.stream().map(task -> task.withMessage(rewrite.apply(task.message()))).toList(), provenance, files, errorInfo);
+  }
+
+  /// Why the job failed or was cancelled.
+  public Optional<ErrorMessage> error() {
+    return failure.map(text -> new ErrorMessage(text, errorInfo));
+  }
+
+  /// Whether the job has failed, and has kept its finished tasks for `retry --failed`.
+  public boolean canRetryFailed() {
+    // Earlier releases recorded this only in the advice of the message.
+    return state == JobState.FAILED
+        && errorInfo
+            .map(info -> info.detail(ErrorInfo.RETRY_FAILED).equals(Optional.of("true")))
+            .orElseGet(() -> failure.orElse("").contains("'millrace retry " + id + " --failed'"));
   }
 
   /// The job that computed this one's answer, when it was given that answer instead of being run.

@@ -128,7 +128,7 @@ public record JobProgress(
         job.failure(),
         job.failures(),
         job.provenance(),
-        job.files());
+        job.files(), job.errorInfo());
   }
 
   public JobProgress with(JobSpread over) {

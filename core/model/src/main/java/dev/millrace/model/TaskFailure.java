@@ -1,6 +1,9 @@
 package dev.millrace.model;
 
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import java.util.List;
+import java.util.Optional;
 
 /// Explains to a person how an attempt of a task failed.
 ///
@@ -9,6 +12,7 @@ import java.util.List;
 /// @param inputBytes length of its piece
 /// @param message `what: why: what to do`
 /// @param log the end of the attempt's standard error
+/// @param errorInfo absent if the failure was recorded before feature format 13
 
 public record TaskFailure(
     TaskId task,
@@ -18,9 +22,24 @@ public record TaskFailure(
     long inputBytes,
     FailureKind kind,
     String message,
-    String log) {
+    String log,
+    Optional<ErrorInfo> errorInfo) {
   private static final int LAST_LINES = 10;
   private static final int LINE_CHARS = 1000;
+
+  /// Creates a failure without an [ErrorInfo].
+  public TaskFailure(TaskId task, int attempt, NodeId node, long inputOffset, long inputBytes, FailureKind kind, String message, String log) {
+    this(task, attempt, node, inputOffset, inputBytes, kind, message, log, Optional.empty());
+  }
+
+  public ErrorMessage error() {
+    return new ErrorMessage(message, errorInfo);
+  }
+
+  /// Returns a copy with another message and [ErrorInfo].
+  public TaskFailure with(ErrorMessage error) {
+    return new TaskFailure(task, attempt, node, inputOffset, inputBytes, kind, error.text(), log, error.info());
+  }
 
   /// The last few lines of the log. Very long ones are shortened.
   public List<String> lastLines() {
@@ -32,6 +51,6 @@ public record TaskFailure(
   }
 
   TaskFailure withMessage(String other) {
-    return new TaskFailure(task, attempt, node, inputOffset, inputBytes, kind, other, log);
+    return with(error().reworded(other));
   }
 }

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
+import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.model.catalog.Page;
@@ -78,6 +80,14 @@ final class Json {
   }
 
   static Response error(int status, ErrorCode code, String message) {
+    return error(status, AdminJson.error(code, message));
+  }
+
+  static Response error(MillraceException failure) {
+    return error(ErrorStatus.of(failure.code()), AdminJson.error(failure));
+  }
+
+  private static Response error(int status, JsonObject body) {
     Map<String, String> headers = new HashMap<>();
     headers.put("Content-Type", ApiNames.JSON);
     if (status == 401) {
@@ -85,7 +95,7 @@ final class Json {
     } else if (status == 503) {
       headers.put("Retry-After", "1");
     }
-    return new Response(status, headers, AdminJson.error(code, message).bytes());
+    return new Response(status, headers, body.bytes());
   }
 
   /// Reads the request's body. A missing body reads as an empty object.

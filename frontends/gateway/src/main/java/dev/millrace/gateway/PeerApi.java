@@ -87,7 +87,7 @@ public final class PeerApi implements HttpHandler {
       }
       // The port would write the failure in the form of its own calls.
       exchange.respond(
-          Json.error(ErrorStatus.of(e.code()), e.code(), String.valueOf(e.getMessage())));
+          Json.error(e));
     }
   }
 

@@ -239,7 +239,7 @@ final class UploadRoutes {
   }
 
   private static Response failure(MillraceException e) {
-    return Json.error(ErrorStatus.of(e.code()), e.code(), String.valueOf(e.getMessage()));
+    return Json.error(e);
   }
 
   private static Response empty(int status, Map<String, String> headers) {

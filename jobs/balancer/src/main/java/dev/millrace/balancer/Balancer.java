@@ -13,12 +13,15 @@ import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.balancer.reuse.Origins;
 import dev.millrace.balancer.reuse.PartialReuse;
 import dev.millrace.balancer.reuse.Reuse;
+import dev.millrace.balancer.run.CatalogAction.End;
 import dev.millrace.balancer.run.JobViews;
 import dev.millrace.balancer.schedule.AnswerFinder;
 import dev.millrace.balancer.schedule.LiveJobs;
 import dev.millrace.balancer.schedule.OwnedProgram;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
@@ -40,6 +43,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -252,29 +256,22 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private boolean resume(Job job, ResumeRule rule) {
     List<TaskResult> done = tasks(job.id());
     Optional<Refusal> refusal = rule.refusal(job, done.size());
-    Optional<String> failure = refusal.isPresent() ? refusal.map(Refusal::why) : resume(job, done);
+    Optional<ErrorMessage> failure = refusal.map(it -> ErrorMessage.of(ErrorCode.JOB_FAILED, it.why())).or(() -> resume(job, done));
     if (failure.isEmpty()) {
       LOG.info("event=job-resumed job={} tasks={}", job.id(), done.size());
       return true;
     }
     Optional<NodeId> suspect = refusal.flatMap(Refusal::suspectAt);
-    catalog.execute(
-        new CatalogCommand.EndJob(
-            job.id(),
-            JobState.FAILED,
-            failure.get(),
-            suspect.stream()
-                .map(node ->
-                    JobViews.suspect(done, admission.inputBytes(job.spec()), node, failure.get()))
-                .toList(),
-            suspect.isPresent() && !done.isEmpty(),
-            JobHistory.NONE));
-    LOG.info("event=job-not-resumed job={} reason=\"{}\"", job.id(), failure.get());
-    return false;
+    boolean keep = suspect.isPresent() && !done.isEmpty();
+ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, keep);
+List<TaskFailure> tasks = suspect.stream().map(node -> JobViews.suspect(done, admission.inputBytes(job.spec()), node, why)).toList();
+catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), JobHistory.NONE));
+    LOG.info("event=job-not-resumed job={} reason=\"{}\"", job.id(), why.text());
+ return false;
   }
 
   /// Returns why the job can't go on.
-  private Optional<String> resume(Job job, List<TaskResult> done) {
+  private Optional<ErrorMessage> resume(Job job, List<TaskResult> done) {
     try {
       sandboxes.recheck(job.spec());
       live.begin(job, admission.readmit(job), done);
@@ -283,12 +280,10 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      return Optional.of(String.valueOf(e.getMessage()));
-    } catch (IllegalStateException e) {
+      return Optional.of(ErrorMessage.of(e));
+ } catch (IllegalStateException e) {
       LOG.error("event=job-does-not-fit job={}", job.id(), e);
-      return Optional.of(
-          "job %s: its program has changed, and its finished pieces don't match it: submit it again"
-              .formatted(job.id()));
+      return Optional.of(JobViews.programChanged(job.id()));
     }
   }
 
@@ -398,10 +393,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private void disown(JobId id) {
     try {
       String why = "job " + id + ": accepting it took too long: submit it again";
-      catalog.execute(
-          new CatalogCommand.EndJob(
-              id, JobState.CANCELLED, why, List.of(), false, JobHistory.NONE));
-    } catch (MillraceException e) {
+      var error = ErrorMessage.of(ErrorCode.TIMEOUT, why);
+ catalog.execute(End.of(JobState.CANCELLED, error).command(id, JobHistory.NONE));
+ } catch (MillraceException e) {
       LOG.warn("event=job-disown-failed job={} reason=\"{}\"", id, e.getMessage());
     }
   }
@@ -543,12 +537,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     }
     JobProgress progress = fromCatalog(id);
     if (!progress.job().state().ended()) {
-      String why = JobViews.cancelled(id);
-      Job job =
-          catalog.execute(
-              new CatalogCommand.EndJob(
-                  id, JobState.CANCELLED, why, List.of(), false, JobHistory.NONE));
-      return JobViews.recorded(job, 0);
+      End end = End.of(JobState.CANCELLED, JobViews.cancelled(id));
+ return JobViews.recorded(catalog.execute(end.command(id, JobHistory.NONE)), 0);
     }
     return progress;
   }

@@ -58,7 +58,7 @@ final class AnswerStreamTest {
 
   @Test
   void aPieceThatWasFreedGivesTheFailureOfItsJob() {
-    var cancelled = new MillraceException(ErrorCode.CANCELLED, JobViews.cancelled(JOB));
+    var cancelled = new MillraceException(ErrorCode.CANCELLED, JobViews.cancelled(JOB).text());
     store.failNextRead(ErrorCode.CORRUPT_DATA);
     AnswerStream stream =
         new AnswerStream(

@@ -138,8 +138,7 @@ public final class MemoryCatalog implements Catalog {
         new EntryCodec.Entry(clock.currentMillis(), List.of(command), List.of(), EntryCodec.FORMAT);
     return switch (new CatalogCore(tables).apply(position, entry).getFirst()) {
       case Outcome.Executed(Object result) -> (R) result;
-      case Outcome.Refused(ErrorCode code, String message) ->
-          throw new MillraceException(code, message);
+      case Outcome.Refused refused -> throw refused.failure();
     };
   }
 

@@ -13,6 +13,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
 import java.util.List;
+import java.util.Map;
 
 /// Nodes, disks, reports and failures as JSON.
 public final class AdminJson {
@@ -159,7 +160,14 @@ public final class AdminJson {
         .with("message", message);
   }
 
+  /// A failure with its details, if it has any.
+  public static JsonObject error(MillraceException failure) {
+    JsonObject json = error(failure.code(), String.valueOf(failure.getMessage()));
+    Map<String, String> details = failure.info().details();
+    return details.isEmpty() ? json : json.withTextMap("details", details);
+  }
+
   public static MillraceException error(JsonObject json) {
-    return new MillraceException(ErrorCode.ofNumber(json.integer("code")), json.text("message"));
+    return new MillraceException(ErrorCode.ofNumber(json.integer("code")), json.text("message")).withDetails(json.has("details") ? json.textMap("details") : Map.of());
   }
 }

@@ -327,7 +327,8 @@ public final class JobJson {
             .withOptional("output", job.output())
             .withOptional("failure", job.failure())
             .withObjects("failures", job.failures(), ProgramJson::of);
-    job.provenance().ifPresent(from -> json.with("provenance", ProvenanceJson.of(from)));
+    ProgramJson.with(json, job.errorInfo());
+ job.provenance().ifPresent(from -> json.with("provenance", ProvenanceJson.of(from)));
     job.files()
         .ifPresent(files ->
             json.with(
@@ -361,7 +362,7 @@ public final class JobJson {
         json.has("provenance")
             ? Optional.of(ProvenanceJson.provenance(json.object("provenance")))
             : Optional.empty(),
-        json.has("files") ? Optional.of(files(json)) : Optional.empty());
+        json.has("files") ? Optional.of(files(json)) : Optional.empty(), ProgramJson.errorInfo(json));
   }
 
   private static JobFiles files(JsonObject job) {

@@ -1,5 +1,6 @@
 package dev.millrace.client.api;
 
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
@@ -273,7 +274,7 @@ final class ProgramJson {
   }
 
   static JsonObject of(TaskFailure failure) {
-    return new JsonObject()
+ return with(new JsonObject()
         .with("stage", failure.task().stage())
         .with("task", failure.task().task())
         .with("attempt", failure.attempt())
@@ -282,7 +283,21 @@ final class ProgramJson {
         .with("inputBytes", failure.inputBytes())
         .with("kind", failure.kind().name().toLowerCase(Locale.ROOT))
         .with("message", failure.message())
-        .with("log", failure.log());
+        .with("log", failure.log()), failure.errorInfo());
+  }
+
+  /// Adds the field `errorInfo` to an object, and returns that object.
+  static JsonObject with(JsonObject json, Optional<ErrorInfo> info) {
+    info.ifPresent(it -> json.with("errorInfo", new JsonObject().with("code", it.code()).withTextMap("details", it.details())));
+    return json;
+  }
+
+  static Optional<ErrorInfo> errorInfo(JsonObject json) {
+    if (!json.has("errorInfo")) {
+      return Optional.empty();
+    }
+    JsonObject info = json.object("errorInfo");
+    return Optional.of(new ErrorInfo(info.text("code"), info.textMap("details")));
   }
 
   static TaskFailure failure(JsonObject json) {
@@ -294,7 +309,7 @@ final class ProgramJson {
         json.number("inputBytes"),
         json.parsed("kind", text -> parse(FailureKind.values(), "kind of failure", text)),
         json.text("message"),
-        json.text("log"));
+        json.text("log"), errorInfo(json));
   }
 
   static <E extends Enum<E>> E parse(E[] values, String what, String text) {

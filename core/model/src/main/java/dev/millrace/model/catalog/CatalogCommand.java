@@ -1,6 +1,7 @@
 package dev.millrace.model.catalog;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.Limits;
 import dev.millrace.model.AnswerParts;
 import dev.millrace.model.Bucket;
@@ -467,7 +468,7 @@ public sealed interface CatalogCommand<R>
     public static final int FILES = 20_000;
 
     public PublishFiles {
-      files = PublishedFile.ofCommand(files);
+      files = PublishedFiles.ofCommand(files);
       nodes = List.copyOf(nodes);
       notes = List.copyOf(notes);
       removals = OutputRemoval.ofCommand(removals);
@@ -493,27 +494,14 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  record PublishedFile(ObjectKey key, VersionId versionId, Stored stored) {
-    private static List<PublishedFile> ofCommand(List<PublishedFile> files) {
-      Check.that(files.size() <= PublishFiles.FILES, "%d files", files.size());
-      long versions = files.stream().map(PublishedFile::versionId).distinct().count();
-      long keys = files.stream().map(PublishedFile::key).distinct().count();
-      Check.that(
-          versions == files.size() && keys == files.size(),
-          "%d files with %d keys and %d versions",
-          files.size(),
-          keys,
-          versions);
-      return List.copyOf(files);
-    }
-  }
+  record PublishedFile(ObjectKey key, VersionId versionId, Stored stored) {}
 
   /// Adds and removes files as [PublishFiles] does, but ends no job. Fails with NO_SUCH_BUCKET;
   /// with CHUNK_GONE.
   record ReplaceOutputs(BucketName bucket, List<PublishedFile> files, List<OutputRemoval> removals)
       implements CatalogCommand<Done> {
     public ReplaceOutputs {
-      files = PublishedFile.ofCommand(files);
+      files = PublishedFiles.ofCommand(files);
       removals = OutputRemoval.ofCommand(removals);
     }
   }
@@ -531,12 +519,14 @@ public sealed interface CatalogCommand<R>
       JobState state,
       String failure,
       List<TaskFailure> failures,
-      boolean keepTasks,
-      JobHistory history)
-      implements CatalogCommand<Job> {
+      boolean keepTasks, JobHistory history, Optional<ErrorInfo> errorInfo) implements CatalogCommand<Job> {
     public EndJob {
       failures = List.copyOf(failures);
       Check.that(failures.size() <= Job.FAILURES, "%d failures", failures.size());
+    }
+
+    public EndJob(JobId id, JobState state, String failure, List<TaskFailure> failures, boolean keepTasks, JobHistory history) {
+      this(id, state, failure, failures, keepTasks, history, Optional.empty());
     }
 
     /// @deprecated Use the canonical constructor.

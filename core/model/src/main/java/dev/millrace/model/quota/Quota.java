@@ -2,6 +2,7 @@ package dev.millrace.model.quota;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import java.util.Optional;
@@ -19,13 +20,27 @@ public record Quota(
   /// From this share on, people are warned.
   public static final double NEARLY_FULL = 0.9;
 
-  /// Also matches the wording of 0.5.0, which remains in stored jobs and rules.
+  private static final String NEEDED_BYTES = "neededBytes";
+  private static final String NEEDED_FILES = "neededFiles";
+
+  /// The wordings of 0.5.0 and 0.6.0, which remain in stored jobs and rules.
   private static final Pattern REFUSAL =
       Pattern.compile(
           "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");
 
-  /// The room that was lacking, if a message is a refusal of [#require]. A failed job keeps nothing
-  /// else. The bytes are rounded up, because the message has only three digits.
+  /// The space that a change needed, if this failure is a refusal of [#require].
+  public static Optional<StorageUse> refused(ErrorMessage failure) {
+    if (failure.info().filter(info -> !info.is(ErrorCode.QUOTA_EXCEEDED)).isPresent()) {
+      return Optional.empty();
+    }
+    return failure
+        .info()
+        .flatMap(info -> info.number(NEEDED_BYTES).flatMap(sizeBytes -> info.number(NEEDED_FILES).map(count -> StorageUse.ofVersions(sizeBytes, count))))
+        .or(() -> refused(failure.text()));
+  }
+
+  /// Parses a refusal from an earlier release, which has no details. The bytes are rounded up,
+  /// because the message has only three digits.
   public static Optional<StorageUse> refused(String message) {
     Matcher refusal = REFUSAL.matcher(message);
     if (!refusal.lookingAt()) {
@@ -75,14 +90,14 @@ public record Quota(
               .formatted(
                   ByteUnits.format(use.bytes()),
                   ByteUnits.format(bytes.orElseThrow()),
-                  ByteUnits.format(change.bytes())));
+                  ByteUnits.format(change.bytes()))).with(NEEDED_BYTES, change.bytes()).with(NEEDED_FILES, 0);
     }
     if (exceeds(files, use.files(), change.files())) {
       throw refusal(
           scope,
           use,
           "%s of %s files are stored, so %s more can't be added"
-              .formatted(use.files(), files.orElseThrow(), change.files()));
+              .formatted(use.files(), files.orElseThrow(), change.files())).with(NEEDED_BYTES, 0).with(NEEDED_FILES, change.files());
     }
   }
 
@@ -103,6 +118,6 @@ public record Quota(
                     .bucket()
                     .map(name -> "quota " + name)
                     .orElse("users set " + accountName + " --quota"),
-                scope.bucket().map(BucketName::value).orElse("BUCKET")));
+                scope.bucket().map(BucketName::value).orElse("BUCKET"))).with(scope.bucket().isPresent() ? "bucket" : "account", scope.bucket().map(BucketName::value).orElse(accountName));
   }
 }

@@ -1,8 +1,11 @@
 package dev.millrace.model.task;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import java.util.Map;
 
 /// What a worker tells of an attempt.
 public sealed interface TaskReport {
@@ -30,10 +33,18 @@ public sealed interface TaskReport {
   ///   with, or BUG
   /// @param message `what: why: what to do`
   /// @param log the end of what the program wrote to standard error
-  record Failed(AttemptId attempt, ErrorCode code, String message, String log, ResourceUsage usage)
-      implements TaskReport {
+  /// @param details those of an [ErrorInfo]
+  record Failed(AttemptId attempt, ErrorCode code, String message, String log, ResourceUsage usage, Map<String, String> details) implements TaskReport {
+    public Failed(AttemptId attempt, ErrorCode code, String message, String log, ResourceUsage usage) {
+      this(attempt, code, message, log, usage, Map.of());
+    }
+
     public Failed(AttemptId attempt, ErrorCode code, String message, String log) {
       this(attempt, code, message, log, ResourceUsage.NONE);
+    }
+
+    public ErrorMessage error() {
+      return ErrorMessage.of(new ErrorInfo(code.name(), details), message);
     }
 
     public static Failed cancelled(AttemptId attempt, TaskId task) {

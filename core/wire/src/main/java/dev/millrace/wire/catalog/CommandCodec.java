@@ -135,16 +135,7 @@ public final class CommandCodec {
           message.setPublishFiles(OutputsCodec.write(publish));
       case CatalogCommand.ReplaceOutputs replace ->
           message.setReplaceOutputs(OutputsCodec.write(replace));
-      case CatalogCommand.EndJob end -> {
-        Command.EndJob.Builder ended =
-            Command.EndJob.newBuilder()
-                .setId(ValueCodec.write(end.id().value()))
-                .setState(RowCodec.message(end.state()))
-                .setFailure(end.failure())
-                .setKeepTasks(end.keepTasks());
-        end.failures().forEach(failure -> ended.addFailures(ProgramCodec.write(failure)));
-        message.setEndJob(ended.setHistory(HistoryCodec.field(end.history())));
-      }
+      case CatalogCommand.EndJob end -> message.setEndJob(message(end));
       case CatalogCommand.RetryJob retry ->
           message.setRetryJob(
               Command.RetryJob.newBuilder().setId(ValueCodec.write(retry.id().value())));
@@ -377,14 +368,7 @@ public final class CommandCodec {
       case PUBLISH_STEP -> StepCodec.read(message.getPublishStep());
       case PUBLISH_FILES -> OutputsCodec.read(message.getPublishFiles());
       case REPLACE_OUTPUTS -> OutputsCodec.read(message.getReplaceOutputs());
-      case END_JOB ->
-          new CatalogCommand.EndJob(
-              ValueCodec.jobId(message.getEndJob().getId()),
-              RowCodec.fromProto(message.getEndJob().getState()),
-              message.getEndJob().getFailure(),
-              message.getEndJob().getFailuresList().stream().map(ProgramCodec::read).toList(),
-              message.getEndJob().getKeepTasks(),
-              HistoryCodec.read(message.getEndJob().getHistory()));
+      case END_JOB -> endJob(message.getEndJob());
       case RETRY_JOB ->
           new CatalogCommand.RetryJob(ValueCodec.jobId(message.getRetryJob().getId()));
       case FORGET_JOB ->
@@ -514,4 +498,26 @@ public final class CommandCodec {
   private static Command.RedactJob.Builder message(CatalogCommand.RedactJob redact) {
     return Command.RedactJob.newBuilder().setId(ValueCodec.write(redact.id().value()));
   }
+
+  private static Command.EndJob.Builder message(CatalogCommand.EndJob end) {
+        Command.EndJob.Builder ended =
+            Command.EndJob.newBuilder()
+                .setId(ValueCodec.write(end.id().value()))
+                .setState(RowCodec.message(end.state()))
+                .setFailure(end.failure())
+                .setKeepTasks(end.keepTasks());
+        end.failures().forEach(failure -> ended.addFailures(ProgramCodec.write(failure)));
+end.errorInfo().ifPresent(info -> ended.setErrorInfo(ProgramCodec.write(info)));
+return ended.setHistory(HistoryCodec.field(end.history()));
+}
+
+  private static CatalogCommand.EndJob endJob(Command.EndJob end) {
+ return           new CatalogCommand.EndJob(
+              ValueCodec.jobId(end.getId()),
+              RowCodec.fromProto(end.getState()),
+              end.getFailure(),
+              end.getFailuresList().stream().map(ProgramCodec::read).toList(),
+              end.getKeepTasks(),
+              HistoryCodec.read(end.getHistory()), ProgramCodec.errorInfo(end.getErrorInfo()));
+}
 }

@@ -1,5 +1,6 @@
 package dev.millrace.wire.catalog;
 
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.CompanionRule;
@@ -18,6 +19,7 @@ import dev.millrace.model.TaskLimits;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.WithFiles;
 import dev.millrace.wire.proto.CutUnitRow;
+import dev.millrace.wire.proto.ErrorInfoRow;
 import dev.millrace.wire.proto.FailureKindRow;
 import dev.millrace.wire.proto.FailureRow;
 import dev.millrace.wire.proto.JobOptionsRow;
@@ -291,7 +293,7 @@ public final class ProgramCodec {
   }
 
   static FailureRow write(TaskFailure failure) {
-    return FailureRow.newBuilder()
+    FailureRow.Builder row = FailureRow.newBuilder()
         .setStage(failure.task().stage())
         .setTask(failure.task().task())
         .setAttempt(failure.attempt())
@@ -306,8 +308,18 @@ public final class ProgramCodec {
               case FINAL -> FailureKindRow.FAILURE_KIND_FINAL;
             })
         .setMessage(failure.message())
-        .setLog(failure.log())
-        .build();
+        .setLog(failure.log());
+    failure.errorInfo().ifPresent(info -> row.setErrorInfo(write(info)));
+    return row.build();
+  }
+
+  static ErrorInfoRow write(ErrorInfo info) {
+    return ErrorInfoRow.newBuilder().setCode(info.code()).putAllDetails(info.details()).build();
+  }
+
+  /// A field that isn't set has an empty code.
+  static Optional<ErrorInfo> errorInfo(ErrorInfoRow row) {
+    return row.getCode().isEmpty() ? Optional.empty() : Optional.of(new ErrorInfo(row.getCode(), row.getDetailsMap()));
   }
 
   static TaskFailure read(FailureRow row) {
@@ -328,6 +340,6 @@ public final class ProgramCodec {
         row.getInputBytes(),
         kind,
         row.getMessage(),
-        row.getLog());
+        row.getLog(), errorInfo(row.getErrorInfo()));
   }
 }

@@ -242,6 +242,7 @@ public final class RowCodec {
             .setSessionKey(ValueCodec.write(job.sessionKey()));
     job.output().ifPresent(version -> row.setOutput(ValueCodec.write(version.value())));
     job.failure().ifPresent(row::setFailure);
+    job.errorInfo().ifPresent(info -> row.setErrorInfo(ProgramCodec.write(info)));
     job.failures().forEach(failure -> row.addFailures(ProgramCodec.write(failure)));
     job.provenance().ifPresent(from -> row.setProvenance(ProvenanceCodec.message(from)));
     job.files().map(RowCodec::message).ifPresent(row::setFiles);
@@ -266,7 +267,7 @@ public final class RowCodec {
         row.hasProvenance()
             ? Optional.of(ProvenanceCodec.fromProto(row.getProvenance()))
             : Optional.empty(),
-        row.hasFiles() ? Optional.of(fromProto(row.getFiles())) : Optional.empty());
+        row.hasFiles() ? Optional.of(fromProto(row.getFiles())) : Optional.empty(), ProgramCodec.errorInfo(row.getErrorInfo()));
   }
 
   private static JobFilesRow message(JobFiles files) {

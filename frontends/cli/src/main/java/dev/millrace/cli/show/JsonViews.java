@@ -1,5 +1,6 @@
 package dev.millrace.cli.show;
 
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.client.Admin.Finding;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.Bucket;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The values of the model as JSON objects. Scripts rely on the names of the fields, so fields can
@@ -110,6 +112,7 @@ public final class JsonViews {
     fields.put("outputVersion", job.output().map(Object::toString).orElse(null));
     fields.put("outputFiles", job.files().map(JobFiles::count).orElse(null));
     fields.put("failure", job.failure().orElse(null));
+ fields.put("errorInfo", errorInfo(job.errorInfo()));
     fields.put("failures", job.failures().stream().map(JsonViews::failure).toList());
     fields.put("stage", progress.stage());
     fields.put("reusedFrom", job.reusedFrom().map(Object::toString).orElse(null));
@@ -157,7 +160,12 @@ public final class JsonViews {
     fields.put("kind", Printable.word(failure.kind()));
     fields.put("message", failure.message());
     fields.put("log", failure.log());
+    fields.put("errorInfo", errorInfo(failure.errorInfo()));
     return fields;
+  }
+
+  private static @Nullable Map<String, Object> errorInfo(Optional<ErrorInfo> info) {
+    return info.<Map<String, Object>>map(it -> new TreeMap<>(Map.of("code", it.code(), "details", it.details()))).orElse(null);
   }
 
   public static Map<String, @Nullable Object> node(NodeInfo node) {

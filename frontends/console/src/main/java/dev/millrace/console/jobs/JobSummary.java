@@ -78,10 +78,9 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         : Math.min(99, progress.inputBytesDone() * 100 / total);
   }
 
-  /// Whether the job has failed and has kept its finished pieces. Only its message tells that.
+  /// Whether the job has failed and has kept its finished pieces.
   public boolean canRetryFailed() {
-    return job().state() == JobState.FAILED
-        && job().failure().orElse("").contains("'millrace retry " + job().id() + " --failed'");
+    return job().canRetryFailed();
   }
 
   /// Rewords one of its failures or notes for a person who has no terminal.

@@ -2,11 +2,12 @@ package dev.millrace.gateway.schema;
 
 import dev.millrace.base.SandboxLevel;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Describes the JSON of nodes, disks, checks and failures.
 public final class AdminSchemas {
-  public record Failure(int code, String name, String message) {}
+  public record Failure(int code, String name, String message, Optional<Map<String, String>> details) {}
 
   public record Nodes(List<Node> nodes) {}
 

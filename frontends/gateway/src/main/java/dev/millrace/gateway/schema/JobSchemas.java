@@ -1,6 +1,7 @@
 package dev.millrace.gateway.schema;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Jobs.JobRequest.Reuse;
 import dev.millrace.gateway.schema.FileSchemas.Reference;
@@ -171,7 +172,8 @@ public final class JobSchemas {
       List<TaskFailure> failures,
       Optional<Provenance> provenance,
       Optional<PublishedFiles> files,
-      Optional<StepResult> stepResult) {}
+      Optional<StepResult> stepResult,
+      Optional<ErrorInfo> errorInfo) {}
 
   record TaskFailure(
       int stage,
@@ -181,8 +183,7 @@ public final class JobSchemas {
       long inputOffset,
       long inputBytes,
       FailureKind kind,
-      String message,
-      String log) {}
+      String message, String log, Optional<ErrorInfo> errorInfo) {}
 
   record Provenance(
       String programDigest,

@@ -1,9 +1,13 @@
 package dev.millrace.balancer.run;
 
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobState;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.task.JobHistory;
 import java.util.List;
 
 /// What a job needs done in the catalog next.
@@ -30,8 +34,19 @@ public sealed interface CatalogAction {
   /// End the job without an answer, FAILED or CANCELLED.
   ///
   /// @param keepTasks whether what is finished is kept for another try
-  record End(JobState state, String failure, List<TaskFailure> failures, boolean keepTasks)
-      implements CatalogAction {}
+  record End(JobState state, ErrorMessage error, List<TaskFailure> failures, boolean keepTasks) implements CatalogAction {
+    public static End of(JobState state, ErrorMessage error) {
+      return new End(state, error, List.of(), false);
+    }
+
+    public String failure() {
+      return error.text();
+    }
+
+    public CatalogCommand.EndJob command(JobId id, JobHistory history) {
+      return new CatalogCommand.EndJob(id, state, error.text(), failures, keepTasks, history, error.info());
+    }
+  }
 
   /// The job has ended.
   record Done() implements CatalogAction {}

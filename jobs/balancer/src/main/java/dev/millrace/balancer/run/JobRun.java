@@ -4,6 +4,7 @@ import dev.millrace.balancer.plan.Estimate.Pace;
 import dev.millrace.base.Backoff;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.Job;
@@ -118,8 +119,8 @@ public final class JobRun {
   }
 
   /// Why the files that tasks wrote can't be published together.
-  private Optional<String> unpublishable() {
-    return files.flatMap(FilesAnswer::refusal);
+  private Optional<ErrorMessage> unpublishable() {
+    return files.flatMap(FilesAnswer::refusal).map(JobViews::unpublishable);
   }
 
   public Job job() {
@@ -282,10 +283,10 @@ public final class JobRun {
     }
     stage.setAside();
     if (FailureRule.endsJob(how.kind(), stage, job.spec().program().settings().each())) {
-      stop(Optional.of(how.message()), now);
+      stop(Optional.of(how.error()), now);
     } else {
       Phase.Running after =
-          new Phase.Running(running.setAside().or(() -> Optional.of(how.message())));
+          new Phase.Running(running.setAside().or(() -> Optional.of(how.error())));
       phase = after;
       settle(after, now);
     }
@@ -348,7 +349,7 @@ public final class JobRun {
   }
 
   /// @param why the job fails; absent when it was cancelled
-  private void stop(Optional<String> why, long now) {
+  private void stop(Optional<ErrorMessage> why, long now) {
     stage.stop();
     enter(new Phase.Stopping(why, now));
   }
@@ -381,7 +382,7 @@ public final class JobRun {
   /// The plan failed.
   public void planFailed(MillraceException why, long now) {
     Check.that(phase instanceof Phase.Planning, "plan failed in %s", phase);
-    stop(Optional.of(String.valueOf(why.getMessage())), now);
+    stop(Optional.of(ErrorMessage.of(why)), now);
     revision++;
   }
 
@@ -436,23 +437,21 @@ public final class JobRun {
     };
   }
 
-  private CatalogAction end(Optional<String> failure) {
+  private CatalogAction end(Optional<ErrorMessage> failure) {
     if (failure.isEmpty()) {
-      return new CatalogAction.End(
-          JobState.CANCELLED, JobViews.cancelled(job.id()), List.of(), false);
+      return CatalogAction.End.of(JobState.CANCELLED, JobViews.cancelled(job.id()));
     }
-    String why = failure.get();
+    ErrorMessage why = failure.get();
     if (!tasksCanRunAgain()) {
       return new CatalogAction.End(JobState.FAILED, why, List.copyOf(failures), false);
     }
     if (job.spec().program().settings().each()) {
-      String message = JobViews.inputsFailed(job, stage, why);
+      ErrorMessage message = JobViews.inputsFailed(job, stage, why);
       return new CatalogAction.End(
           JobState.FAILED, message, List.copyOf(failures), stage.finishedTasks() > 0);
     }
     boolean keep = stage.stage() + stage.finishedTasks() > 0;
-    String message =
-        keep ? JobViews.setAside(job.id(), stage, why) : JobViews.failed(job.id(), why);
+    ErrorMessage message = keep ? JobViews.setAside(job.id(), stage, why) : JobViews.failed(job.id(), why);
     return new CatalogAction.End(JobState.FAILED, message, List.copyOf(failures), keep);
   }
 
@@ -499,7 +498,7 @@ public final class JobRun {
     if (stopping()) {
       unrecorded.drop();
     } else if (why.code() == ErrorCode.CHUNK_GONE && !awaitsExplanation()) {
-      stop(Optional.of(String.valueOf(why.getMessage())), now);
+      stop(Optional.of(ErrorMessage.of(why)), now);
     } else {
       backoff.begin(now);
     }
@@ -520,7 +519,7 @@ public final class JobRun {
     } else if (why.code() == ErrorCode.CHUNK_GONE && awaitsExplanation()) {
       backoff.begin(now);
     } else {
-      stop(Optional.of(String.valueOf(why.getMessage())), now);
+      stop(Optional.of(ErrorMessage.of(why)), now);
     }
     revision++;
   }
@@ -533,13 +532,12 @@ public final class JobRun {
       revision++;
       return;
     }
-    Optional<String> failure =
-        phase instanceof Phase.Stopping stopping ? stopping.why() : Optional.empty();
+    Optional<ErrorMessage> failure = phase instanceof Phase.Stopping stopping ? stopping.why() : Optional.empty();
     ended(
         job.stopped(
             failure.isEmpty() ? JobState.CANCELLED : JobState.FAILED,
             job.createdMillis(),
-            failure.orElseGet(() -> String.valueOf(why.getMessage())),
+            failure.orElseGet(() -> ErrorMessage.of(why)),
             failures));
   }
 

@@ -1,5 +1,8 @@
 package dev.millrace.balancer.run;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
@@ -86,31 +89,41 @@ public final class JobViews {
   /// Why a job failed, when its finished tasks are kept.
   ///
   /// @param first what the first task failed with
-  static String setAside(JobId id, StageRun stage, String first) {
-    return "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
-        .formatted(id, stage.setAsideTasks(), stage.tasks(), first, id);
+  static ErrorMessage setAside(JobId id, StageRun stage, ErrorMessage first) {
+ String text = "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
+        .formatted(id, stage.setAsideTasks(), stage.tasks(), first.text(), id);
+    return counted(first.reworded(text), stage).with(ErrorInfo.RETRY_FAILED, true);
+  }
+
+  private static ErrorMessage counted(ErrorMessage failure, StageRun stage) {
+    return failure.with("failedTasks", stage.setAsideTasks()).with("tasks", stage.tasks());
   }
 
   /// Why a job failed that gives each input an output of its own.
-  static String inputsFailed(Job job, StageRun stage, String first) {
+  static ErrorMessage inputsFailed(Job job, StageRun stage, ErrorMessage first) {
     int inputs =
         job.spec().inputs().size() / job.spec().program().settings().companions().groupSize();
-    return "job %s: %s of %s %s failed, see 'millrace job %s': %s, then run it again%s"
+    String text = "job %s: %s of %s %s failed, see 'millrace job %s': %s, then run it again%s"
         .formatted(
             job.id(),
             stage.setAsideTasks(),
             stage.tasks(),
             stage.tasks() == inputs ? "inputs" : "tasks",
             job.id(),
-            first,
-            stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
+            first.text(), stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
+ return counted(first.reworded(text), stage);
   }
 
   /// Why a job failed, when nothing of it is kept.
   ///
   /// @param first what its first task failed with
-  static String failed(JobId id, String first) {
-    return first + ", and see 'millrace job " + id + "'";
+  static ErrorMessage failed(JobId id, ErrorMessage first) {
+    return first.reworded(first.text() + ", and see 'millrace job " + id + "'");
+  }
+
+  /// Why a job failed whose tasks wrote files that can't be published together.
+  static ErrorMessage unpublishable(String why) {
+    return ErrorMessage.of(ErrorCode.JOB_FAILED, why).with(ErrorInfo.REASON, "invalid-outputs");
   }
 
   /// The failure of a job with which the node ended abnormally. It names all that is not finished
@@ -118,7 +131,7 @@ public final class JobViews {
   ///
   /// @param inputBytes of the job
   public static TaskFailure suspect(
-      List<TaskResult> done, long inputBytes, NodeId node, String why) {
+      List<TaskResult> done, long inputBytes, NodeId node, ErrorMessage why) {
     List<TaskResult> pieces =
         done.stream()
             .filter(task -> task.stage() == 0)
@@ -141,22 +154,26 @@ public final class JobViews {
         node,
         offset,
         Math.max(0, end - offset),
-        FailureKind.FINAL,
-        why,
-        "");
+        FailureKind.FINAL, why.text(), "", why.info());
   }
 
-  public static String deadly(TaskId task, int deaths) {
-    return "task %s: %s workers stopped while running it: check their logs to see whether the program crashed them"
+  public static ErrorMessage deadly(TaskId task, int deaths) {
+ String text = "task %s: %s workers stopped while running it: check their logs to see whether the program crashed them"
         .formatted(task, deaths);
+ return ErrorMessage.of(ErrorCode.PROGRAM_FAILED, text).with(ErrorInfo.REASON, "workers-stopped");
   }
 
-  static String notRepeatable(TaskId task) {
-    return "task %s: its output was lost, and running it again gave a different result: run the job again"
+  static ErrorMessage notRepeatable(TaskId task) {
+ String text = "task %s: its output was lost, and running it again gave a different result: run the job again"
         .formatted(task);
+ return ErrorMessage.of(ErrorCode.JOB_FAILED, text).with(ErrorInfo.REASON, "not-repeatable");
   }
 
-  public static String cancelled(JobId id) {
-    return "job " + id + ": it was cancelled: submit it again";
+  public static ErrorMessage programChanged(JobId id) {
+    return ErrorMessage.of(ErrorCode.JOB_FAILED, "job %s: its program has changed, and its finished pieces don't match it: submit it again".formatted(id));
+  }
+
+  public static ErrorMessage cancelled(JobId id) {
+ return ErrorMessage.of(ErrorCode.CANCELLED, "job " + id + ": it was cancelled: submit it again");
   }
 }

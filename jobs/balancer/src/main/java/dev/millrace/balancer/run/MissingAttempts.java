@@ -1,5 +1,6 @@
 package dev.millrace.balancer.run;
 
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.task.AttemptId;
@@ -102,7 +103,7 @@ public final class MissingAttempts {
       Piece piece = piece(attempt);
       int deaths = run.stage().history(piece.task()).deaths();
       if (waits(attempt, run.stage()) && deaths >= run.rule().deaths()) {
-        String message = JobViews.deadly(attempt.task(), deaths);
+        ErrorMessage error = JobViews.deadly(attempt.task(), deaths);
         run.started(piece.task(), now);
         run.failed(
             piece,
@@ -113,8 +114,7 @@ public final class MissingAttempts {
                 piece.offset(),
                 piece.lengthBytes(),
                 FailureKind.PROGRAM,
-                message,
-                ""),
+                error.text(), "", error.info()),
             now);
       }
     }

@@ -1,5 +1,6 @@
 package dev.millrace.balancer.run;
 
+import dev.millrace.base.ErrorMessage;
 import java.util.Optional;
 
 /// Where the life of a job stands, and what is known only there. [JobRun] lists what leads from one
@@ -8,7 +9,7 @@ sealed interface Phase {
   /// Tasks of the present stage run.
   ///
   /// @param setAside what the first task failed with that was set aside, if one was
-  record Running(Optional<String> setAside) implements Phase {}
+  record Running(Optional<ErrorMessage> setAside) implements Phase {}
 
   /// A stage is complete, and it is not known yet what follows.
   record Planning() implements Phase {}
@@ -22,7 +23,7 @@ sealed interface Phase {
   ///
   /// @param why the job fails; absent when it was cancelled
   /// @param sinceNanos when the phase began
-  record Stopping(Optional<String> why, long sinceNanos) implements Phase {}
+  record Stopping(Optional<ErrorMessage> why, long sinceNanos) implements Phase {}
 
   /// The job has ended. Its record says how.
   record Ended() implements Phase {}

@@ -2,6 +2,9 @@ package dev.millrace.balancer.schedule;
 
 import dev.millrace.balancer.run.JobRun;
 import dev.millrace.balancer.run.JobViews;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskFailure;
@@ -176,9 +179,10 @@ final class AttemptTable {
               attempt.worker.volunteer()
                   ? FailureKind.LOST
                   : attempt.live.run.rule().kind(failed.code());
+ ErrorMessage error = attempt.worker.volunteer() ? ErrorMessage.of(ErrorCode.UNAVAILABLE, failed.message()) : failed.error();
           fail(
               attempt,
-              attempt.failure(kind, failed.message(), failed.log()),
+              attempt.failure(kind, error, failed.log()),
               Outcome.of(kind),
               now);
         }
@@ -196,7 +200,8 @@ final class AttemptTable {
       String message =
           "task %s: the result of node %s %s: look at that node's log"
               .formatted(attempt.task, attempt.worker.node().brief(), flaw.get());
-      fail(attempt, attempt.failure(FailureKind.LOST, message, ""), Outcome.REFUSED, now);
+      var error = ErrorMessage.of(ErrorCode.UNAVAILABLE, message);
+ fail(attempt, attempt.failure(FailureKind.LOST, error, ""), Outcome.REFUSED, now);
       refusedReports++;
       return Optional.empty();
     }
@@ -286,8 +291,7 @@ final class AttemptTable {
         ? attempt.failure(FailureKind.PROGRAM, JobViews.deadly(attempt.task, deaths), "")
         : attempt.failure(
             FailureKind.LOST,
-            "task %s: node %s was lost: see 'millrace nodes'"
-                .formatted(attempt.task, attempt.worker.node().brief()),
+            ErrorMessage.of(ErrorCode.UNAVAILABLE, "task %s: node %s was lost: see 'millrace nodes'".formatted(attempt.task, attempt.worker.node().brief())).with(ErrorInfo.REASON, "node-lost"),
             "");
   }
 

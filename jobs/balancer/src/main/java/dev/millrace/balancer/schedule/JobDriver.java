@@ -5,6 +5,8 @@ import dev.millrace.balancer.reuse.ReusedParts;
 import dev.millrace.balancer.run.CatalogAction;
 import dev.millrace.balancer.run.FilesAnswer;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.AnswerParts;
 import dev.millrace.model.EachNames;
@@ -83,21 +85,21 @@ final class JobDriver implements Runnable {
       drive();
     } catch (RuntimeException | Error e) {
       LOG.error("event=job-driver-failed job={}", id, e);
-      abort("job " + id + ": internal error: " + e + ": report this");
+      abort(ErrorMessage.of(ErrorCode.BUG, "job " + id + ": internal error: " + e + ": report this"));
     }
   }
 
   /// Fails the job after an unexpected exception. It bypasses the job's state machine, whose next
   /// step would probably throw again.
-  private void abort(String why) {
+  private void abort(ErrorMessage why) {
     Job ended = recordFailure(why);
     jobs.change(live, (run, _) -> run.ended(ended));
   }
 
-  private Job recordFailure(String why) {
+  private Job recordFailure(ErrorMessage why) {
     try {
       return catalog.execute(
-          new CatalogCommand.EndJob(id, JobState.FAILED, why, List.of(), false, JobHistory.NONE));
+          CatalogAction.End.of(JobState.FAILED, why).command(id, JobHistory.NONE));
     } catch (RuntimeException e) {
       // Waiting clients still see the failure. The next balancer will run the job again.
       LOG.warn("event=job-not-ended job={} reason=\"{}\"", id, e.getMessage());
@@ -361,14 +363,12 @@ final class JobDriver implements Runnable {
             && live.job.spec().options().protectsFiles()) {
       outputConflict = true;
       // The job of a Python call can't be retried, because its executor deletes the job's inputs.
-      String remedy =
-          live.job.spec().program().settings().callGroup().isEmpty()
-              ? "run 'millrace retry %s --failed' to store the result without computing it again"
+      boolean canRetry = live.job.spec().program().settings().callGroup().isEmpty();
+ String remedy = canRetry ? "run 'millrace retry %s --failed' to store the result without computing it again"
                   .formatted(id)
               : "submit the call again";
       notPublished(
-          new MillraceException(
-              why.code(), "job %s: %s, then %s".formatted(id, why.getMessage(), remedy)));
+          why.reworded("job %s: %s, then %s".formatted(id, why.getMessage(), remedy)).with(ErrorInfo.REASON, "output-conflict").with(ErrorInfo.RETRY_FAILED, canRetry));
     } else {
       notPublished(why);
     }
@@ -478,7 +478,7 @@ final class JobDriver implements Runnable {
       Job ended =
           catalog.execute(
               new CatalogCommand.EndJob(
-                  id, duty.state(), failure, duty.failures(), keepTasks, jobs.unsaved(live)));
+                  id, duty.state(), failure, duty.failures(), keepTasks, jobs.unsaved(live), duty.error().info()));
       LOG.info(
           "event=job-ended job={} state={} reason=\"{}\"",
           ended.id(),

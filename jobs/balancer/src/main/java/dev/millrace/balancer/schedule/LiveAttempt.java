@@ -2,6 +2,7 @@ package dev.millrace.balancer.schedule;
 
 import dev.millrace.balancer.run.FilesAnswer;
 import dev.millrace.balancer.run.StepReports;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.Step;
 import dev.millrace.model.TaskFailure;
@@ -83,9 +84,9 @@ final class LiveAttempt {
     return inPlace && sent();
   }
 
-  TaskFailure failure(FailureKind kind, String message, String log) {
+  TaskFailure failure(FailureKind kind, ErrorMessage error, String log) {
     return new TaskFailure(
-        task, tried, worker.node(), piece.offset(), piece.lengthBytes(), kind, message, log);
+        task, tried, worker.node(), piece.offset(), piece.lengthBytes(), kind, error.text(), log, error.info());
   }
 
   /// Why a result can't be that of this attempt.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.balancer.plan.Estimate.Pace;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
@@ -180,8 +182,7 @@ final class JobRunTest {
         piece.offset(),
         piece.lengthBytes(),
         FailureKind.of(code),
-        why,
-        "log");
+        why, "log", Optional.of(ErrorInfo.of(code)));
   }
 
   private static void fail(JobRun run, Piece piece, ErrorCode code, String why, long now) {
@@ -482,8 +483,7 @@ final class JobRunTest {
     assertThat(run.action(now))
         .isEqualTo(
             new CatalogAction.End(
-                JobState.FAILED,
-                "slow",
+                JobState.FAILED, ErrorMessage.of(ErrorCode.TIMEOUT, "slow"),
                 List.of(how(0, pieces.getFirst(), ErrorCode.TIMEOUT, "slow")),
                 false));
   }

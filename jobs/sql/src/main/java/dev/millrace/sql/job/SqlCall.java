@@ -77,7 +77,7 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
           context);
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.LIMIT_HIT
-          ? new MillraceException(e.code(), e.getMessage() + Program.BEYOND_ONE_WORKER, e)
+          ? e.reworded(e.getMessage() + Program.BEYOND_ONE_WORKER)
           : e;
     }
     RunNotes.report(notes, context);

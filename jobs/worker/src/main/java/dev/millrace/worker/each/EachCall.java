@@ -2,6 +2,7 @@ package dev.millrace.worker.each;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -98,8 +99,7 @@ public final class EachCall implements Call {
     String name = Text.printable(label);
     return new MillraceException(
         badInput ? ErrorCode.PROGRAM_FAILED : failure.code(),
-        why.contains(badInput ? name : "'" + name + "'") ? why : "'" + name + "': " + why,
-        failure);
+        why.contains(badInput ? name : "'" + name + "'") ? why : "'" + name + "': " + why, failure).withDetails(failure.info().details()).with(ErrorInfo.INPUT, label);
   }
 
   private void run(

@@ -2,6 +2,7 @@ package dev.millrace.worker.executable;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Program.Executable;
@@ -261,8 +262,7 @@ final class ExecutableCall implements Call {
   /// Adds what is known of the input to the failure of its run.
   private static MillraceException explained(MillraceException why, String hint) {
     boolean ofProgram = why.code() == ErrorCode.PROGRAM_FAILED || why.code() == ErrorCode.LIMIT_HIT;
-    return ofProgram
-        ? new MillraceException(why.code(), why.getMessage() + " (" + hint + ")", why)
-        : why;
+    String hints = why.info().detail(ErrorInfo.HINT).map(it -> it + "; ").orElse("") + hint;
+    return ofProgram ? why.reworded(why.getMessage() + " (" + hint + ")").with(ErrorInfo.HINT, hints) : why;
   }
 }

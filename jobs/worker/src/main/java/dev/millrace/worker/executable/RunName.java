@@ -1,21 +1,25 @@
 package dev.millrace.worker.executable;
 
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.program.Segment;
 import dev.millrace.program.TaskContext;
 import dev.millrace.worker.cut.Portion;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The names of one run of a command.
 ///
 /// @param input the value of `MILLRACE_INPUT`, or empty if the input has no name
 /// @param subject how a failure's message begins, such as `mapper over 'a.txt'`
-record RunName(String input, String subject) {
+/// @param details the details of a failure, which name the inputs of the run
+record RunName(String input, String subject, Map<String, String> details) {
   /// @param role `program`, or `mapper` if a reducer follows
   private static RunName of(String role, String input) {
     return new RunName(
-        input, role + (input.isEmpty() ? "" : " over '" + Text.printable(input) + "'"));
+        input, role + (input.isEmpty() ? "" : " over '" + Text.printable(input) + "'"), Map.of());
   }
 
   /// Names a run over a part of one input, or over several inputs in a row.
@@ -25,19 +29,25 @@ record RunName(String input, String subject) {
     if (portions.getFirst().continues()) {
       subject += " from byte " + first.offset();
     }
+    Map<String, String> details = new HashMap<>();
+    if (!first.label().isEmpty()) {
+      details.put(ErrorInfo.INPUT, first.label());
+    }
     if (portions.size() > 1) {
+      details.put("lastInput", portions.getLast().segment().label());
+      details.put("inputs", Integer.toString(portions.size()));
       subject +=
           " to '%s' (%d inputs)"
               .formatted(Text.printable(portions.getLast().segment().label()), portions.size());
     }
-    return new RunName(first.label(), subject);
+    return new RunName(first.label(), subject, details);
   }
 
   /// Names a reducer's run, and attributes the task's log to it.
   static RunName startReducer(String range, TaskContext context) {
     String subject = "reducer over " + range;
     context.workingOn(subject);
-    return new RunName("", subject);
+    return new RunName("", subject, Map.of());
   }
 
   /// Runs the command. [Shell] knows only the input, so its failures get the full subject here.
@@ -54,8 +64,7 @@ record RunName(String input, String subject) {
     // house: only the wording of the message depends on its text
     String message = String.valueOf(failure.getMessage());
     return message.startsWith(general + ": ")
-        ? new MillraceException(
-            failure.code(), subject + message.substring(general.length()), failure)
+        ? failure.reworded(subject + message.substring(general.length())).withDetails(details)
         : failure;
   }
 }

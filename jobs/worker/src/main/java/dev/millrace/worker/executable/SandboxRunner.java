@@ -83,9 +83,9 @@ record SandboxRunner(
           Shell.limit(
               name,
               "it used more than its memory of " + ByteUnits.format(limits.memoryBytes()),
-              "--memory");
+              "--memory").withDetails(Shell.exceeded("memory", limits.memoryBytes()));
       case SandboxEnd.OutOfTime _ ->
-          Shell.limit(name, "it took longer than " + limits.timeMillis() + " ms", "--time");
+          Shell.limit(name, "it took longer than " + limits.timeMillis() + " ms", "--time").withDetails(Shell.exceeded("time", limits.timeMillis()));
       case SandboxEnd.OutOfProcesses _ -> failed("too many threads", ended);
       case SandboxEnd.OutOfScratch _ -> Shell.outOfScratch(name, limits);
       case SandboxEnd.Refused refused -> Shell.refusal(name, refused);

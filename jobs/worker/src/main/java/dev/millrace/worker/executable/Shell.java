@@ -2,6 +2,7 @@ package dev.millrace.worker.executable;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
@@ -272,8 +273,7 @@ final class Shell {
     if (ended.wroteTooMuch()) {
       throw limit(
           what,
-          "it wrote more than " + ByteUnits.format(limits.outputBytes()) + " to its output",
-          "--max-output");
+          "it wrote more than " + ByteUnits.format(limits.outputBytes()) + " to its output", "--max-output").withDetails(exceeded("output", limits.outputBytes()));
     }
     // The script that sends files accepts the command's status itself. Its own must be 0.
     check(what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
@@ -375,25 +375,15 @@ final class Shell {
     switch (ended.end()) {
       case SandboxEnd.Exited(int code) -> {
         if (!rule.accepts(code)) {
-          throw failed(
-              what,
-              said("exit code " + code, ended),
-              ended.reached().map(ReachedLimit::remedy).orElseGet(() -> remedy(code, ended)));
+          throw exited(what, code, ended);
         }
       }
-      case SandboxEnd.Signalled(int signal) ->
-          throw failed(
-              what,
-              said("ended by signal " + signal + Signals.name(signal), ended),
-              signal == Signals.PIPE
-                  ? "let the command after the pipe read to the end, as sed -n 1,10p does and head does not"
-                  : ended.reached().map(ReachedLimit::remedy).orElse("correct the program"));
+      case SandboxEnd.Signalled(int signal) -> throw signalled(what, signal, ended);
       case SandboxEnd.OutOfMemory _ ->
           throw limit(
               what,
               "it used more than its memory of %s%s"
-                  .formatted(ByteUnits.format(limits.memoryBytes()), scratchHint(ended, limits)),
-              "--memory");
+                  .formatted(ByteUnits.format(limits.memoryBytes()), scratchHint(ended, limits)), "--memory").withDetails(exceeded("memory", limits.memoryBytes()));
       case SandboxEnd.OutOfTime _ -> {
         String why =
             "it took longer than "
@@ -404,13 +394,12 @@ final class Shell {
                     : "");
         throw ended.reached().equals(Optional.of(ReachedLimit.PROCESSES))
             ? limit(what, said(why, ended), "--processes, or --time")
-            : limit(what, why, "--time");
+            : limit(what, why, "--time").withDetails(exceeded("time", limits.timeMillis()));
       }
       case SandboxEnd.OutOfProcesses _ ->
           throw limit(
               what,
-              "it had more than " + limits.processes() + " processes and threads",
-              "--processes");
+              "it had more than " + limits.processes() + " processes and threads", "--processes").withDetails(exceeded("process", limits.processes()));
       case SandboxEnd.OutOfScratch _ -> throw outOfScratch(what, limits);
       case SandboxEnd.Refused refused -> throw refusal(what, refused);
     }
@@ -434,21 +423,56 @@ final class Shell {
     return !options.unsandboxed() && sandbox.report().level().hasNamespaces();
   }
 
-  private String remedy(int code, ProgramRun.Ended ended) {
-    Optional<String> hint = hasNamespaces() ? Optional.empty() : hintWithoutNamespaces(ended);
-    if (hint.isPresent()) {
-      return hint.get();
+  private MillraceException exited(String what, int code, ProgramRun.Ended ended) {
+    Matcher notFound = NOT_FOUND.matcher(ended.lastLine());
+    Optional<String> missing =
+        code == NOT_FOUND_STATUS && notFound.matches() ? Optional.of(notFound.group(1)) : Optional.empty();
+    Optional<String> hint =
+        ended.reached().map(ReachedLimit::remedy)
+            .or(() -> hasNamespaces() ? Optional.empty() : hintWithoutNamespaces(ended))
+            .or(() -> hintInImage(code, ended))
+            .or(() -> missing.flatMap(this::hidden));
+    Map<String, String> details = details(ended, hint);
+    details.put("exitCode", Integer.toString(code));
+    details.put(ErrorInfo.REASON, missing.isPresent() ? "command-not-found" : "exit-code");
+    missing.ifPresent(command -> details.put("command", command));
+    return failed(what, said("exit code " + code, ended), hint.orElseGet(() -> remedy(code, ended))).withDetails(details);
+  }
+
+  private static MillraceException signalled(String what, int signal, ProgramRun.Ended ended) {
+    Optional<String> hint =
+        signal == Signals.PIPE
+            ? Optional.of("let the command after the pipe read to the end, as sed -n 1,10p does and head does not")
+            : ended.reached().map(ReachedLimit::remedy);
+    return failed(what, said("ended by signal " + signal + Signals.name(signal), ended), hint.orElse("correct the program"))
+        .withDetails(details(ended, hint))
+        .with(ErrorInfo.REASON, "signal")
+        .with("signal", signal);
+  }
+
+  private static Map<String, String> details(ProgramRun.Ended ended, Optional<String> hint) {
+    Map<String, String> details = new HashMap<>();
+    hint.ifPresent(text -> details.put(ErrorInfo.HINT, text));
+    if (!ended.lastLine().isEmpty()) {
+      details.put("lastLine", ended.lastLine());
     }
+    return details;
+  }
+
+  private Optional<String> hintInImage(int code, ProgramRun.Ended ended) {
     if (inImage && code == NOT_FOUND_STATUS) {
-      return "check the command's name: only the image's programs and shipped files are available";
+      return Optional.of("check the command's name: only the image's programs and shipped files are available");
     }
     if (inImage && ended.lastLine().contains("Read-only file system")) {
-      return "the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp";
+      return Optional.of("the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp");
     }
+    return Optional.empty();
+  }
+
+  private static String remedy(int code, ProgramRun.Ended ended) {
     return switch (code) {
       case 126 -> "ship a file that can be executed on this machine";
-      case NOT_FOUND_STATUS ->
-          hidden(ended).orElse("check the command's name, or ship it with --ship FILE");
+      case NOT_FOUND_STATUS -> "check the command's name, or ship it with --ship FILE";
       default ->
           code == 1 && ended.lastLine().isEmpty()
               ? "correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found"
@@ -465,13 +489,12 @@ final class Shell {
         .or(() -> NamespaceHints.of(ended.lastLine(), ended.errorTail(), restricted));
   }
 
-  private Optional<String> hidden(ProgramRun.Ended ended) {
-    Matcher missing = NOT_FOUND.matcher(ended.lastLine());
-    if (options.unsandboxed() || !missing.matches()) {
+  private Optional<String> hidden(String command) {
+ if (options.unsandboxed()) {
       return Optional.empty();
     }
     return sandbox
-        .hidden(missing.group(1))
+        .hidden(command)
         .map(tool ->
             "this machine has %s, but the sandbox hides it: ship it with --ship, or let an administrator add its folder to compute.sandbox-folders"
                 .formatted(Text.printable(tool.toString())));
@@ -480,8 +503,12 @@ final class Shell {
   static MillraceException outOfScratch(String what, TaskLimits limits) {
     return limit(
         what,
-        "its temporary files exceeded " + ByteUnits.format(limits.scratchBytes()),
-        "--scratch");
+        "its temporary files exceeded " + ByteUnits.format(limits.scratchBytes()), "--scratch").withDetails(exceeded("scratch", limits.scratchBytes()));
+  }
+
+  /// The details of a run that was stopped at a limit.
+  static Map<String, String> exceeded(String resource, long limit) {
+    return Map.of(ErrorInfo.REASON, resource + "-limit", "limit", Long.toString(limit));
   }
 
   static MillraceException refusal(String what, SandboxEnd.Refused refused) {

@@ -2,6 +2,8 @@ package dev.millrace.backup.restore;
 
 import dev.millrace.backup.format.TargetSecrets;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.access.Caller;
 import dev.millrace.content.erased.ErasedList;
@@ -25,6 +27,7 @@ import dev.millrace.service.erase.RestoredErasures;
 import dev.millrace.wire.seal.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Changes a restored catalog before anyone can use it, so that it neither acts on an old state nor
 /// gives back what was revoked or erased.
@@ -96,9 +99,7 @@ final class RestoredState {
               JobState.FAILED,
               "job: it was still running when the restored backup was taken: run it again with 'millrace retry %s'"
                   .formatted(job),
-              List.of(),
-              false,
-              JobHistory.NONE));
+              List.of(), false, JobHistory.NONE, Optional.of(ErrorInfo.of(ErrorCode.INTERRUPTED))));
     }
     return unfinished.size();
   }

@@ -11,6 +11,7 @@ import dev.millrace.model.cluster.Lease;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /// The state machine without its surroundings: executes the commands of log entries, in order, on
@@ -34,7 +35,15 @@ public final class CatalogCore {
     /// @param result as the command says
     record Executed(Object result) implements Outcome {}
 
-    record Refused(ErrorCode code, String message) implements Outcome {}
+    record Refused(ErrorCode code, String message, Map<String, String> details) implements Outcome {
+      public Refused(ErrorCode code, String message) {
+        this(code, message, Map.of());
+      }
+
+      public MillraceException failure() {
+        return new MillraceException(code, message).withDetails(details);
+      }
+    }
   }
 
   /// The latest time of all entries, 0 before the first that has one. It never goes back.
@@ -78,7 +87,7 @@ public final class CatalogCore {
       }
     }
 
-    Sessions sessions = new Sessions(overlay);
+    Sessions sessions = new Sessions(overlay, entry.format());
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     for (int i = 0; i < entry.commands().size(); i++) {
       CatalogCommand<?> command = entry.commands().get(i);
@@ -183,7 +192,7 @@ public final class CatalogCore {
         throw e;
       }
       Check.that(e.getMessage() != null, "a refusal without a message");
-      return new Outcome.Refused(e.code(), String.valueOf(e.getMessage()));
+      return new Outcome.Refused(e.code(), String.valueOf(e.getMessage()), e.info().details());
     }
   }
 }

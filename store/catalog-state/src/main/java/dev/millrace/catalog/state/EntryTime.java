@@ -44,7 +44,7 @@ public record EntryTime(long millis, OptionalLong earliestMillis) {
 
   /// Adds to a refusal why a lock may hold although the clock has passed its end.
   CatalogCore.Outcome explain(CatalogCore.Outcome outcome) {
-    return outcome instanceof CatalogCore.Outcome.Refused(ErrorCode code, String message)
+    return outcome instanceof CatalogCore.Outcome.Refused(ErrorCode code, String message, _)
             && code == ErrorCode.OBJECT_LOCKED
             && millis - lockMillis() > Clock.TOLERANCE.toMillis()
         ? new CatalogCore.Outcome.Refused(

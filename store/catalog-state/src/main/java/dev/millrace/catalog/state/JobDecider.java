@@ -1,6 +1,7 @@
 package dev.millrace.catalog.state;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.ChunkId;
@@ -52,6 +53,7 @@ final class JobDecider {
   private final boolean keepMarks;
   private final boolean keepSandbox;
   private final boolean keepOverwrite;
+  private final boolean keepErrorInfo;
   private final boolean keepUsage;
 
   /// @param format of the log entry
@@ -65,6 +67,7 @@ final class JobDecider {
     this.keepMarks = format >= FeatureFormat.RELEASE_05;
     this.keepSandbox = format >= FeatureFormat.RELEASE_06;
     this.keepOverwrite = format >= FeatureFormat.RELEASE_07;
+    this.keepErrorInfo = format >= FeatureFormat.RELEASE_07;
     this.keepUsage = format >= FeatureFormat.RELEASE_06;
     this.versions = versions;
     this.rows = rows;
@@ -447,9 +450,14 @@ final class JobDecider {
       return job;
     }
     keep(job, end.history());
-    Job ended = job.stopped(end.state(), timeMillis, end.failure(), end.failures());
+    var why = new ErrorMessage(end.failure(), end.errorInfo());
+    Job ended = storable(job.stopped(end.state(), timeMillis, why, end.failures()));
     records.add(new CatalogRecord.JobSet(ended));
     return ended;
+  }
+
+  private Job storable(Job job) {
+    return keepErrorInfo ? job : job.withoutErrorInfo();
   }
 
   Job retry(CatalogCommand.RetryJob retry) {
@@ -505,7 +513,7 @@ final class JobDecider {
 
   Done restore(Job job) {
     if (job.state().ended() && rows.job(job.id()).isEmpty()) {
-      records.add(new CatalogRecord.JobSet(job));
+      records.add(new CatalogRecord.JobSet(storable(job)));
     }
     return Done.DONE;
   }

@@ -5,6 +5,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.catalog.state.CatalogCore.Outcome;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,10 +24,12 @@ final class Sessions {
   static final int MAX_SESSIONS = 1_024;
 
   private final Overlay tables;
+  private final boolean keepDetails;
   private final Rows rows;
   private final Map<Id128, Session> used = new HashMap<>();
 
-  Sessions(Overlay tables) {
+  Sessions(Overlay tables, int format) {
+    this.keepDetails = format >= FeatureFormat.RELEASE_07;
     this.tables = tables;
     this.rows = new Rows(tables);
   }
@@ -51,7 +54,7 @@ final class Sessions {
       return refused.get();
     }
     Outcome outcome = execution.get();
-    session.note(id.number(), outcome);
+    session.note(id.number(), !keepDetails && outcome instanceof Outcome.Refused it ? new Outcome.Refused(it.code(), it.message()) : outcome);
     return outcome;
   }
 

@@ -42,7 +42,7 @@ public final class CatalogImport implements Catalog {
     return switch (catalog.apply(catalog.appliedIndex() + 1, entry).getFirst()) {
       case CatalogCore.Outcome.Executed executed -> (R) executed.result();
       case CatalogCore.Outcome.Refused refused ->
-          throw new MillraceException(refused.code(), refused.message());
+          throw refused.failure();
     };
   }
 
