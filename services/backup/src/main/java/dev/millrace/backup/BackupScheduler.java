@@ -2,6 +2,7 @@ package dev.millrace.backup;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
@@ -62,7 +63,7 @@ public final class BackupScheduler {
           && e.code() != ErrorCode.RECORD_EXISTS
           && records.restored().isEmpty()
           && (e.code() != ErrorCode.NO_SUCH_FILE || disks.of(request.target()).size() < 2)) {
-        records.update(request.target(), target -> target.failed(String.valueOf(e.getMessage())));
+        records.update(request.target(), target -> target.failed(ErrorMessage.of(e)));
       }
       throw e;
     }
@@ -96,11 +97,8 @@ public final class BackupScheduler {
             new BackupMaster.Assignment(row.value().task(), Optional.of(row.value().attempt())));
       } catch (MillraceException e) {
         if (silentSteps >= LAST_STEP) {
-          tasks.end(
-              row.value(),
-              BackupReport.failed(
-                  "backup: its node has stopped, and no other can take over: " + e.getMessage()),
-              true);
+          String why = "backup: its node has stopped, and no other can take over: " + e.getMessage();
+ tasks.fail(row.value(), ErrorMessage.of(e.reworded(why)), true);
         }
       }
     }

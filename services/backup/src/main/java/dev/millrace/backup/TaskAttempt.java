@@ -2,6 +2,7 @@ package dev.millrace.backup;
 
 import dev.millrace.backup.snapshot.TaskProgress;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
@@ -11,6 +12,7 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.service.backup.BackupRecords;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,16 +57,13 @@ final class TaskAttempt implements TaskProgress {
               claim.task().id(),
               claim.task().request().action());
           try (var _ = duties.start(Duty.BACKUP_RENEWAL, this::renew)) {
-            BackupReport report = outcome(work);
-            if (!stopped) {
-              StartBackupTask request = claim.task().request();
-              tasks.end(
-                  claim, report, !request.dryRun().orElse(false) && request.forget().isEmpty());
-              LOG.info(
-                  "event=backup-task-ended task={} failures={}",
-                  claim.task().id(),
-                  report.failures().size());
-            }
+            Outcome outcome = outcome(work);
+if (!stopped) {
+StartBackupTask request = claim.task().request();
+boolean blameTarget = !request.dryRun().orElse(false) && request.forget().isEmpty();
+outcome.error().ifPresentOrElse(why -> tasks.fail(claim, why, blameTarget), () -> tasks.end(claim, outcome.report(), blameTarget));
+LOG.info("event=backup-task-ended task={} failures={}", claim.task().id(), outcome.report().failures().size());
+}
           } catch (MillraceException e) {
             // The record falls silent, so the task is done again.
             LOG.warn(
@@ -77,25 +76,28 @@ final class TaskAttempt implements TaskProgress {
         });
   }
 
-  private static BackupReport outcome(Supplier<BackupReport> work) {
+  /// @param error what stopped the task before its end
+  private record Outcome(BackupReport report, Optional<ErrorMessage> error) {
+    static Outcome of(ErrorMessage error) {
+      return new Outcome(BackupReport.failed(error.text()), Optional.of(error));
+    }
+  }
+
+  private static Outcome outcome(Supplier<BackupReport> work) {
     try {
-      return work.get();
+      return new Outcome(work.get(), Optional.empty());
     } catch (MillraceException e) {
-      return BackupReport.failed(String.valueOf(e.getMessage()));
+      return Outcome.of(ErrorMessage.of(e));
     } catch (RuntimeException e) {
       LOG.error("event=backup-task-failed", e);
-      return BackupReport.failed(
-          "backup: %s: this is a bug, please report it with the node's log"
-              .formatted(Text.printable(e.toString())));
+      return Outcome.of(ErrorMessage.of(ErrorCode.BUG, "backup: %s: this is a bug, please report it with the node's log"
+              .formatted(Text.printable(e.toString()))));
     }
   }
 
   private void renew() {
     if (idleRenewals.incrementAndGet() > STALLED_RENEWALS) {
-      tasks.end(
-          claim,
-          BackupReport.failed(
-              "backup: no progress for 15 minutes: check the target's disk or server"),
+      tasks.fail(claim, ErrorMessage.of(ErrorCode.TIMEOUT, "backup: no progress for 15 minutes: check the target's disk or server"),
           true);
     }
     if (!stopped && !tasks.renew(claim, done.get(), total.get())) {

@@ -1,6 +1,8 @@
 package dev.millrace.backup;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
@@ -24,6 +26,9 @@ import java.util.function.Predicate;
 final class TaskRecords {
 
   private static final int KEPT_ENDED = 10;
+
+  /// Describes a task that ran to its end, but found missing, damaged or unreadable data.
+  private static final Optional<ErrorInfo> FINDINGS = Optional.of(ErrorInfo.of(ErrorCode.CORRUPT_DATA).with(ErrorInfo.REASON, "findings"));
 
   private final Records records;
 
@@ -82,7 +87,7 @@ final class TaskRecords {
     }
     return ofOtherTask && !runFailed
         ? target.withFailure(Optional.empty())
-        : target.failed("a backup failed, but a later verification found no damage");
+        : target.failed(ErrorMessage.of(ErrorCode.IO_ERROR, "a backup failed, but a later verification found no damage").with(ErrorInfo.REASON, "verified-after-failure"));
   }
 
   /// Makes a task the running one.
@@ -131,12 +136,20 @@ final class TaskRecords {
   ///
   /// @param blameTarget whether a failure becomes that of the target, which `health` shows
   void end(RunningTask attempt, BackupReport report, boolean blameTarget) {
-    Records.retry(
-        () -> of(attempt).ifPresent(row -> records.change(ending(row, report, blameTarget))));
+    end(attempt, report, blameTarget, FINDINGS);
+  }
+
+  /// Like [#end], for a task that an error has stopped.
+  void fail(RunningTask attempt, ErrorMessage why, boolean blameTarget) {
+    end(attempt, BackupReport.failed(why.text()), blameTarget, why.info());
+  }
+
+  private void end(RunningTask attempt, BackupReport report, boolean blameTarget, Optional<ErrorInfo> info) {
+    Records.retry(() -> of(attempt).ifPresent(row -> records.change(ending(row, report, blameTarget, info))));
   }
 
   private List<RecordChange> ending(
-      Row<RunningTask> row, BackupReport report, boolean blameTarget) {
+      Row<RunningTask> row, BackupReport report, boolean blameTarget, Optional<ErrorInfo> info) {
     BackupTask task = row.value().task();
     List<RecordChange> changes = new ArrayList<>();
     records.all(BackupRecords.ENDED, "").reversed().stream()
@@ -157,12 +170,13 @@ final class TaskRecords {
     if (blameTarget
         && task.request().action() != BackupAction.GET
         && !report.failures().isEmpty()) {
+ ErrorMessage why = records.storable(new ErrorMessage(report.failures().getFirst(), info));
       records
           .get(BackupRecords.TARGETS, task.request().target())
           .ifPresent(target ->
               changes.add(
                   BackupRecords.TARGETS.replace(
-                      target, target.value().failed(report.failures().getFirst()))));
+                      target, target.value().failed(why))));
     }
     return changes;
   }

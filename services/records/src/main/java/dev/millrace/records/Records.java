@@ -1,6 +1,7 @@
 package dev.millrace.records;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Retry;
@@ -80,6 +81,13 @@ public final class Records {
   /// Whether [#requireFormat] passes.
   public boolean inForce(int format) {
     return Failures.tolerating(ErrorCode.UNSUPPORTED, () -> requireFormat(format));
+  }
+
+  /// Returns a failure as it may be stored now. Its code and details need feature format 13.
+  public ErrorMessage storable(ErrorMessage failure) {
+    return failure.info().isEmpty() || inForce(FeatureFormat.RELEASE_07)
+        ? failure
+        : new ErrorMessage(failure.text(), Optional.empty());
   }
 
   /// The first key of a kind after `key`. Its record is not parsed.

@@ -2,6 +2,7 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Map;
@@ -57,14 +58,18 @@ public final class BackupOperations {
   /// @param unerasedDisks the names of the disks that can still give erased files back, also of an
   ///   only one
   /// @param onStoreDisk whether it is known to share a disk with the store
+  /// @param errorInfo the code and details of `failure`
   public record TargetStatus(
       String target,
       Optional<Long> lastGoodMillis,
       Optional<String> failure,
       Optional<Long> readBackMillis,
       List<DiskStatus> disks,
-      List<String> unerasedDisks,
-      boolean onStoreDisk) {
+      List<String> unerasedDisks, boolean onStoreDisk, Optional<ErrorInfo> errorInfo) {
+    public TargetStatus(String target, Optional<Long> lastGoodMillis, Optional<String> failure, Optional<Long> readBackMillis, List<DiskStatus> disks, List<String> unerasedDisks, boolean onStoreDisk) {
+      this(target, lastGoodMillis, failure, readBackMillis, disks, unerasedDisks, onStoreDisk, Optional.empty());
+    }
+
     public TargetStatus(
         String target,
         Optional<Long> lastGoodMillis,

@@ -2,6 +2,7 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectKey;
@@ -107,6 +108,7 @@ public final class RuleOperations {
   /// @param problem why it is BLOCKED, or what else a person should know
   /// @param note what it leaves out
   /// @param quietUntilMillis the first end of a quiet time for which a file waits
+  /// @param errorInfo the code and details of `problem`
   public record RuleStatus(
       String name,
       String owner,
@@ -120,7 +122,12 @@ public final class RuleOperations {
       long failed,
       Optional<String> problem,
       Optional<String> note,
-      Optional<Long> quietUntilMillis) {
+      Optional<Long> quietUntilMillis, Optional<ErrorInfo> errorInfo) {
+    /// Makes a status that has no [ErrorInfo].
+    public RuleStatus(String name, String owner, String input, String output, String program, RuleState state, long waiting, long running, long done, long failed, Optional<String> problem, Optional<String> note, Optional<Long> quietUntilMillis) {
+      this(name, owner, input, output, program, state, waiting, running, done, failed, problem, note, quietUntilMillis, Optional.empty());
+    }
+
     /// Makes a status that has no note.
     public RuleStatus(
         String name,
@@ -164,7 +171,13 @@ public final class RuleOperations {
   public record RuleOrphans(List<String> outputs, boolean more) {}
 
   /// A file that has failed or waits.
-  public record RuleInput(ObjectKey key, String reason, Optional<JobId> job) {}
+  ///
+  /// @param errorInfo the code and details of `reason`, if an error has caused it
+  public record RuleInput(ObjectKey key, String reason, Optional<JobId> job, Optional<ErrorInfo> errorInfo) {
+    public RuleInput(ObjectKey key, String reason, Optional<JobId> job) {
+      this(key, reason, job, Optional.empty());
+    }
+  }
 
   /// A rule with the first 1,000 files of each list.
   ///

@@ -1,6 +1,8 @@
 package dev.millrace.service.backup;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.BackupOperations.BackupInterval;
@@ -27,16 +29,22 @@ public final class BackupRecords {
   /// @param owner what its marker must say; empty in a restored store, until that takes it over
   /// @param attemptMillis when the last backup to it was begun
   /// @param cleanMillis it holds no bytes that were deleted before this time
+  /// @param errorInfo the code and details of `failure`, from feature format 13 on
   public record StoredTarget(
       SealedTarget sealed,
       String owner,
       long addedMillis,
       long attemptMillis,
       Optional<Long> lastGoodMillis,
-      Optional<String> failure,
-      long cleanMillis) {
+      Optional<String> failure, long cleanMillis, Optional<ErrorInfo> errorInfo) {
 
     private static final String BY_READER = "found while reading: ";
+    private static final String READER_REASON = "found-while-reading";
+
+    /// Creates a target that has no [ErrorInfo].
+    public StoredTarget(SealedTarget sealed, String owner, long addedMillis, long attemptMillis, Optional<Long> lastGoodMillis, Optional<String> failure, long cleanMillis) {
+      this(sealed, owner, addedMillis, attemptMillis, lastGoodMillis, failure, cleanMillis, Optional.empty());
+    }
 
     public String address() {
       return sealed.target();
@@ -44,7 +52,7 @@ public final class BackupRecords {
 
     public StoredTarget attempted(long millis) {
       return new StoredTarget(
-          sealed, owner, addedMillis, millis, lastGoodMillis, failure, cleanMillis);
+          sealed, owner, addedMillis, millis, lastGoodMillis, failure, cleanMillis, errorInfo);
     }
 
     public StoredTarget succeeded(long snapshotMillis) {
@@ -58,23 +66,28 @@ public final class BackupRecords {
           cleanMillis);
     }
 
-    public StoredTarget failed(String why) {
+    public StoredTarget failed(ErrorMessage why) {
       return withFailure(Optional.of(why));
     }
 
     /// Notes what a reader has found, unless a failure is known.
     public StoredTarget damaged(String why) {
-      return failed(failure.orElse(BY_READER + why));
+      return failure.isPresent() ? this : failed(ErrorMessage.of(ErrorCode.CORRUPT_DATA, BY_READER + why).with(ErrorInfo.REASON, READER_REASON));
     }
 
-    /// Whether its failure is one of [#damaged].
+    /// Whether its failure is one of [#damaged]. Earlier releases recorded that only in the text.
     public boolean failedInReader() {
-      return failure.filter(why -> why.startsWith(BY_READER)).isPresent();
+      return errorInfo.map(info -> info.reason().equals(READER_REASON)).orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
     }
 
-    public StoredTarget withFailure(Optional<String> why) {
+    /// Returns this target as the feature format in force allows it to be stored.
+    public StoredTarget storableIn(Records records) {
+      return withFailure(failure.map(text -> records.storable(new ErrorMessage(text, errorInfo))));
+    }
+
+    public StoredTarget withFailure(Optional<ErrorMessage> why) {
       return new StoredTarget(
-          sealed, owner, addedMillis, attemptMillis, lastGoodMillis, why, cleanMillis);
+          sealed, owner, addedMillis, attemptMillis, lastGoodMillis, why.map(ErrorMessage::text), cleanMillis, why.flatMap(ErrorMessage::info));
     }
 
     public StoredTarget disowned() {
@@ -91,12 +104,12 @@ public final class BackupRecords {
 
     StoredTarget withDisks(Optional<Long> goodMillis, long allCleanMillis) {
       return new StoredTarget(
-          sealed, owner, addedMillis, attemptMillis, goodMillis, failure, allCleanMillis);
+          sealed, owner, addedMillis, attemptMillis, goodMillis, failure, allCleanMillis, errorInfo);
     }
 
     public StoredTarget with(SealedTarget next) {
       return new StoredTarget(
-          next, owner, addedMillis, attemptMillis, lastGoodMillis, failure, cleanMillis);
+          next, owner, addedMillis, attemptMillis, lastGoodMillis, failure, cleanMillis, errorInfo);
     }
   }
 
@@ -173,7 +186,7 @@ public final class BackupRecords {
     Records.retry(() ->
         records
             .get(TARGETS, address)
-            .ifPresent(row -> records.change(TARGETS.replace(row, change.apply(row.value())))));
+            .ifPresent(row -> records.change(TARGETS.replace(row, change.apply(row.value()).storableIn(records)))));
   }
 
   public BackupSchedule schedule() {

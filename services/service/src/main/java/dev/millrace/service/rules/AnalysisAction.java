@@ -11,6 +11,7 @@ import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.TemplateJson;
 import dev.millrace.analysis.template.TemplateScript;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -240,11 +241,11 @@ record AnalysisAction(
   }
 
   @Override
-  public Map<ObjectKey, String> failures(JobInfo job, List<TrackedFile> files) {
+  public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
     TrackedFile file = files.getFirst();
     Optional<String> failure =
         job.state() == JobState.SUCCEEDED ? reportedFailure(file) : Optional.empty();
-    return failure.map(why -> Map.of(file.key(), why)).orElse(Map.of());
+    return failure.map(why -> Map.of(file.key(), ErrorMessage.of(ErrorCode.BAD_INPUT, why))).orElse(Map.of());
   }
 
   private Optional<String> reportedFailure(TrackedFile file) {

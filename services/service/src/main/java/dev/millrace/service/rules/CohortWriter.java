@@ -11,6 +11,8 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.Totals;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.access.Caller;
@@ -36,7 +38,12 @@ import java.util.function.Predicate;
 record CohortWriter(RuleParts parts, StoredRule rule) {
   /// @param outcomes of the [RuleProgress] that the files show
   /// @param failure why they could not be written
-  record Written(long outcomes, Optional<String> failure) {}
+  /// @param errorInfo the code and details of `failure`, from feature format 13 on
+  record Written(long outcomes, Optional<String> failure, Optional<ErrorInfo> errorInfo) {
+    Optional<ErrorMessage> error() {
+      return failure.map(text -> new ErrorMessage(text, errorInfo));
+    }
+  }
 
   /// The key is the rule's id.
   static final Kind<Written> KIND = new Kind<>("rule-cohort", Written.class, Kind.Access.NONE);
@@ -49,20 +56,19 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
         .records()
         .get(KIND, rule.id())
         .map(Row::value)
-        .orElse(new Written(0, Optional.empty()));
+        .orElse(new Written(0, Optional.empty(), Optional.empty()));
   }
 
   boolean isDue(RuleProgress progress) {
     return rule.summarizes() && written().outcomes() != progress.outcomes();
   }
 
-  /// The message of the quota that has refused the present files.
-  Optional<String> refusal(RuleProgress progress) {
+  /// The failure of the quota that has refused the present files, without the name of the summary.
+ Optional<ErrorMessage> refusal(RuleProgress progress) {
     return !rule.summarizes() || isDue(progress)
         ? Optional.empty()
         : written()
-            .failure()
-            .map(why -> why.substring(why.indexOf(": ") + 2))
+            .error().map(why -> why.reworded(why.text().substring(why.text().indexOf(": ") + 2)))
             .filter(why -> Quota.refused(why).isPresent());
   }
 
@@ -80,7 +86,7 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
   void writeNow(RuleLedger ledger) {
     RuleProgress progress = ledger.progress();
     RuleAction current = parts.action(rule, parts.owner(rule));
-    Optional<String> failure = Optional.empty();
+    Optional<ErrorMessage> failure = Optional.empty();
     try {
       switch (current) {
         case AnalysisAction action -> write(ledger, action);
@@ -91,11 +97,12 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
       if (e.code().kind() == ErrorCode.Kind.RETRYABLE || Catalog.inDoubt(e)) {
         throw e;
       }
-      failure =
-          Optional.of(
-              rule.summaryName().orElse(CohortTable.FILE) + " is out of date: " + e.getMessage());
+      String name = rule.summaryName().orElse(CohortTable.FILE);
+ ErrorMessage why = ErrorMessage.of(e.reworded(name + " is out of date: " + e.getMessage()));
+ failure = Optional.of(parts.records().storable(why.with("summary", name)));
     }
-    parts.records().change(KIND.put(rule.id(), new Written(progress.outcomes(), failure)));
+    var written = new Written(progress.outcomes(), failure.map(ErrorMessage::text), failure.flatMap(ErrorMessage::info));
+ parts.records().change(KIND.put(rule.id(), written));
   }
 
   private void write(RuleLedger ledger, AnalysisAction action) {

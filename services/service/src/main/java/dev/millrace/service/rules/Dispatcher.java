@@ -3,6 +3,7 @@ package dev.millrace.service.rules;
 import static dev.millrace.records.Versions.unlessMissing;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
@@ -66,33 +67,33 @@ record Dispatcher(
 
   private void collect(JobInfo job) {
     List<TrackedFile> files = ledger.files(job.id());
-    Map<ObjectKey, String> failures = files.isEmpty() ? Map.of() : action.failures(job, files);
+    Map<ObjectKey, ErrorMessage> failures = files.isEmpty() ? Map.of() : action.failures(job, files);
     settle(
         job.id(),
         files,
         file -> {
-          String failure = failures.get(file.key());
+          ErrorMessage failure = failures.get(file.key());
           if (failure != null) {
-            return file.failed(failure);
+            return file.failed(parts.records().storable(failure));
           }
           if (job.state() == JobState.SUCCEEDED) {
             return finished(file);
           }
           // The next job finds out which of the other files have got their outputs.
           return failures.isEmpty()
-              ? setBack(file, files.size(), job.failure().orElse(""))
+              ? setBack(file, files.size(), new ErrorMessage(job.failure().orElse(""), job.errorInfo()))
               : file.queued(file.setbacks());
         });
   }
 
-  private TrackedFile setBack(TrackedFile file, int filesOfJob, String why) {
+  private TrackedFile setBack(TrackedFile file, int filesOfJob, ErrorMessage why) {
     if (filesOfJob == 1
         && Quota.refused(why).isPresent()
         && parts.records().inForce(FeatureFormat.RELEASE_05)) {
-      return file.waitingForRoom(why);
+      return file.waitingForRoom(parts.records().storable(why));
     }
     return filesOfJob == 1 && file.setbacks() + 1 >= SETBACKS
-        ? file.failed(why)
+        ? file.failed(parts.records().storable(why))
         : file.queued(file.setbacks() + 1);
   }
 
@@ -131,26 +132,26 @@ record Dispatcher(
   /// Queues the files whose results a quota has refused, as far as these fit, and likewise the
   /// summary. Returns a refusal that still holds. Files with smaller results are not held up
   /// meanwhile.
-  Optional<String> resumeRefused() {
+  Optional<ErrorMessage> resumeRefused() {
     List<TrackedFile> waiting =
         ledger.progress().lacksRoom()
             ? ledger.files(TrackedFile.State.INCOMPLETE).filter(TrackedFile::lacksRoom).toList()
             : List.of();
-    Optional<String> ofSummary = new CohortWriter(parts, rule).refusal(ledger.progress());
+    Optional<ErrorMessage> ofSummary = new CohortWriter(parts, rule).refusal(ledger.progress());
     if (waiting.isEmpty() && ofSummary.isEmpty()) {
       return Optional.empty();
     }
     StorageUse room = QuotaCheck.room(parts.catalog(), rule.definition().outputBucket());
-    Predicate<String> fits = why -> Quota.refused(why).orElseThrow().fitsInto(room);
+    Predicate<ErrorMessage> fits = why -> Quota.refused(why).orElseThrow().fitsInto(room);
     ledger.apply(
         waiting.stream()
-            .filter(file -> fits.test(file.reason()))
+            .filter(file -> fits.test(file.error()))
             .map(file -> new RuleLedger.Transition(file, file.changed()))
             .toList());
     if (ofSummary.filter(fits).isPresent()) {
       ledger.commit(ledger.progress().withCohortDue());
     }
-    return Stream.concat(waiting.stream().map(TrackedFile::reason), ofSummary.stream())
+    return Stream.concat(waiting.stream().map(TrackedFile::error), ofSummary.stream())
         .filter(fits.negate())
         .findFirst();
   }
@@ -293,7 +294,7 @@ record Dispatcher(
         throw e;
       }
       action.check();
-      settle(job, files, file -> setBack(file, files.size(), String.valueOf(e.getMessage())));
+      settle(job, files, file -> setBack(file, files.size(), ErrorMessage.of(e)));
       return;
     }
     ledger.commit(ledger.progress().with(new RuleProgress.Batch(job, true)));

@@ -1,6 +1,7 @@
 package dev.millrace.service.rules;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
@@ -196,7 +197,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   }
 
   @Override
-  public Map<ObjectKey, String> failures(JobInfo job, List<TrackedFile> files) {
+  public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
     if (job.state() != JobState.FAILED) {
       return Map.of();
     }
@@ -213,7 +214,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
             .contains(0L)) {
       return Map.of();
     }
-    Map<ObjectKey, String> failures = new HashMap<>();
+    Map<ObjectKey, ErrorMessage> failures = new HashMap<>();
     failedTasks(job)
         .forEach((task, reason) -> {
           if (task < inputs.size()) {
@@ -224,18 +225,19 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   }
 
   /// The job has whole messages for its first failures, and its history has short ones for more.
-  private Map<Integer, String> failedTasks(JobInfo job) {
+  private Map<Integer, ErrorMessage> failedTasks(JobInfo job) {
     Jobs jobs = parts.guard().jobs(owner);
-    Map<Integer, String> reasons = new HashMap<>();
+    Map<Integer, ErrorMessage> reasons = new HashMap<>();
     for (var attempt : JobHistory.whole(from -> jobs.pieces(job.id(), from)).attempts()) {
       switch (attempt.outcome()) {
-        case FAILED, LIMIT -> reasons.put(attempt.task().task(), attempt.detail());
+        case FAILED -> reasons.put(attempt.task().task(), ErrorMessage.of(ErrorCode.PROGRAM_FAILED, attempt.detail()));
+ case LIMIT -> reasons.put(attempt.task().task(), ErrorMessage.of(ErrorCode.LIMIT_HIT, attempt.detail()));
         default -> reasons.remove(attempt.task().task());
       }
     }
     job.failures().stream()
         .filter(failure -> failure.kind() != FailureKind.LOST)
-        .forEach(failure -> reasons.put(failure.task().task(), failure.message()));
+        .forEach(failure -> reasons.put(failure.task().task(), failure.error()));
     return reasons;
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.service.rules;
 
 import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.AnalysisResults;
 import dev.millrace.model.ImportOrigin;
@@ -120,8 +121,9 @@ record Planner(
     } catch (MillraceException e) {
       if (Dispatcher.mayPass(e)) {
         throw e;
-      }
-      return new Plan(file, Optional.of(file.failed(String.valueOf(e.getMessage()))), finding);
+ }
+ ErrorMessage why = parts.records().storable(ErrorMessage.of(e));
+ return new Plan(file, Optional.of(file.failed(why)), finding);
     } catch (UncheckedIOException e) {
       return new Plan(file, Optional.of(file.failed(String.valueOf(e.getMessage()))), finding);
     }

@@ -1,5 +1,6 @@
 package dev.millrace.service.rules;
 
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.ObjectKey;
@@ -51,5 +52,5 @@ sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   void submit(JobId id, List<TrackedFile> files);
 
   /// The files of an ended job that are at fault, each with the reason.
-  Map<ObjectKey, String> failures(JobInfo job, List<TrackedFile> files);
+  Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files);
 }

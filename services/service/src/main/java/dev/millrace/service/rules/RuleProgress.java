@@ -1,5 +1,8 @@
 package dev.millrace.service.rules;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.model.JobId;
 import dev.millrace.records.Kind;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
 /// @param software what [RuleAction#software] gave at the start of the last listing
 /// @param programDigest the version of the built-in program that the rule has last seen
 /// @param recomputing present while outputs of an earlier version may be left
+/// @param errorInfo the code and details of `problem`, from feature format 13 on
 record RuleProgress(
     String writer,
     Map<String, Long> counts,
@@ -34,7 +38,7 @@ record RuleProgress(
     boolean leavesResults,
     Optional<String> software,
     Optional<String> programDigest,
-    Optional<Recomputation.Cursor> recomputing) {
+    Optional<Recomputation.Cursor> recomputing, Optional<ErrorInfo> errorInfo) {
   static final Kind<RuleProgress> KIND =
       new Kind<>("rule-progress", RuleProgress.class, Kind.Access.NONE);
 
@@ -47,19 +51,26 @@ record RuleProgress(
           Optional.of(""),
           Optional.empty(),
           Optional.empty(),
-          false,
-          Optional.empty(),
+          false, Optional.empty(), Optional.empty(),
           Optional.empty(),
           Optional.empty());
 
   /// The problem of a rule that waits for a node.
-  static final String OUTAGE =
-      "a node is not responding, so the rule will retry: see 'millrace health'";
+  static final ErrorMessage OUTAGE = ErrorMessage.of(ErrorCode.UNAVAILABLE, "a node is not responding, so the rule will retry: see 'millrace health'").with(ErrorInfo.REASON, "outage");
 
   /// Counts those of the incomplete files that wait for room, from format 11 on.
   private static final String NO_ROOM = "NO_ROOM";
 
   record Batch(JobId job, boolean submitted) {}
+
+  /// Whether a problem is [#OUTAGE]. The records of earlier releases have only its text.
+  static boolean isOutage(ErrorMessage problem) {
+    return problem.info().isPresent() ? problem.info().equals(OUTAGE.info()) : problem.text().equals(OUTAGE.text());
+  }
+
+  Optional<ErrorMessage> error() {
+    return problem.map(text -> new ErrorMessage(text, errorInfo));
+  }
 
   long count(TrackedFile.State state) {
     return counts.getOrDefault(state.name(), 0L);
@@ -109,8 +120,11 @@ record RuleProgress(
     return edit(it -> it.scanAfter = after);
   }
 
-  RuleProgress withProblem(Optional<String> other) {
-    return edit(it -> it.problem = other);
+  RuleProgress withProblem(Optional<ErrorMessage> other) {
+ return edit(it -> {
+ it.problem = other.map(ErrorMessage::text);
+ it.errorInfo = other.flatMap(ErrorMessage::info);
+ });
   }
 
   RuleProgress withQuiet(Optional<Long> millis) {
@@ -151,8 +165,8 @@ record RuleProgress(
         it.leavesResults,
         it.software,
         it.programDigest,
-        it.recomputing);
-  }
+        it.recomputing, it.errorInfo);
+ }
 
   private final class Builder {
     String writer = writer();
@@ -166,5 +180,6 @@ record RuleProgress(
     Optional<String> software = software();
     Optional<String> programDigest = programDigest();
     Optional<Recomputation.Cursor> recomputing = recomputing();
+ Optional<ErrorInfo> errorInfo = errorInfo();
   }
 }

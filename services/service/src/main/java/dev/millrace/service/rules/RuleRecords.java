@@ -52,7 +52,7 @@ public record RuleRecords(Records records) {
     Map<String, RuleProgress> byRule =
         records.stream(RuleProgress.KIND, "")
             .filter(row ->
-                row.value().problem().filter(why -> !why.equals(RuleProgress.OUTAGE)).isPresent())
+                row.value().error().filter(why -> !RuleProgress.isOutage(why)).isPresent())
             .collect(Collectors.toMap(Row::key, Row::value));
     return byRule.isEmpty()
         ? List.of()

@@ -1,6 +1,7 @@
 package dev.millrace.service.rules;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
 import dev.millrace.net.Registration;
@@ -81,7 +82,7 @@ public final class RuleRunner {
         .equals(Optional.of(rule))) {
       return;
     }
-    Optional<String> problem = Optional.empty();
+    Optional<ErrorMessage> problem;
     try {
       problem = work(rule, ledger);
     } catch (MillraceException e) {
@@ -97,23 +98,27 @@ public final class RuleRunner {
           Optional.of(
               e.code().kind() == ErrorCode.Kind.RETRYABLE
                   ? RuleProgress.OUTAGE
-                  : String.valueOf(e.getMessage()));
+                  : ErrorMessage.of(e));
     } catch (RuntimeException e) {
       problem =
           Optional.of(
-              "rule: an internal error: this is a bug, please report it with the node's log");
-      if (!problem.equals(ledger.progress().problem())) {
+              ErrorMessage.of(ErrorCode.BUG, "rule: an internal error: this is a bug, please report it with the node's log"));
+ if (!hasProblem(ledger, problem)) {
         LOG.error("event=rule-failed rule={}", rule.name(), e);
       }
     }
-    if (!problem.equals(ledger.progress().problem())) {
-      ledger.commit(ledger.progress().withProblem(problem));
+    if (!hasProblem(ledger, problem)) {
+ ledger.commit(ledger.progress().withProblem(problem.map(parts.records()::storable)));
       LOG.info("event=rule-changed rule={} blocked={}", rule.name(), problem.isPresent());
     }
   }
 
+  private static boolean hasProblem(RuleLedger ledger, Optional<ErrorMessage> problem) {
+    return problem.map(ErrorMessage::text).equals(ledger.progress().problem());
+  }
+
   /// Returns the refusal of a quota that blocks the rule.
-  private Optional<String> work(StoredRule rule, RuleLedger ledger) {
+  private Optional<ErrorMessage> work(StoredRule rule, RuleLedger ledger) {
     Caller owner = parts.owner(rule);
     RuleAction action = parts.action(rule, owner);
     var outputs = new Outputs(parts, rule, ledger, action);

@@ -1,6 +1,8 @@
 package dev.millrace.service.rules;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
@@ -33,7 +35,7 @@ record RuleViews(RuleParts parts) {
     RuleProgress progress = ledger.progress();
     var cohort = new CohortWriter(parts, rule);
     RuleScope scope = rule.scope();
-    Optional<String> problem = progress.problem().or(() -> cohort.refusal(progress));
+    Optional<ErrorMessage> problem = progress.error().or(() -> cohort.refusal(progress));
     Predicate<ObjectKey> taken = scope::selects;
     try {
       RuleAction action = parts.action(rule, parts.owner(rule));
@@ -44,13 +46,13 @@ record RuleViews(RuleParts parts) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      problem = Optional.of(String.valueOf(e.getMessage()));
+      problem = Optional.of(ErrorMessage.of(e));
     }
     long arrived = unread.entries().stream().map(FeedEntry::key).filter(taken).distinct().count();
     if (StorePause.isOn(parts.catalog())) {
       problem =
           Optional.of(
-              "store: it was restored from a backup, and is paused: run 'millrace backup resume'");
+              ErrorMessage.of(ErrorCode.PRECONDITION_FAILED, "store: it was restored from a backup, and is paused: run 'millrace backup resume'").with(ErrorInfo.REASON, "store-paused"));
     }
     Optional<Long> quiet =
         progress.count(State.INCOMPLETE) > 0 ? progress.quietMillis() : Optional.empty();
@@ -63,7 +65,8 @@ record RuleViews(RuleParts parts) {
             || cohort.isDue(progress)
             || behind
             || arrived > 0;
-    return new RuleStatus(
+    Optional<ErrorMessage> shown = problem.or(() -> cohort.written().error());
+ return new RuleStatus(
         rule.name(),
         rule.owner().name(),
         "mr://" + scope.bucket() + "/" + scope.selection(),
@@ -74,9 +77,7 @@ record RuleViews(RuleParts parts) {
         progress.count(State.RUNNING) + progress.count(State.OUTDATED),
         progress.count(State.DONE),
         progress.count(State.FAILED),
-        problem.or(() -> cohort.written().failure()),
-        note(progress, moving),
-        quiet);
+        shown.map(ErrorMessage::text), note(progress, moving), quiet, shown.flatMap(ErrorMessage::info));
   }
 
   private static Optional<String> note(RuleProgress progress, boolean moving) {
@@ -117,12 +118,12 @@ record RuleViews(RuleParts parts) {
                     || scope.changesOutput(bucket, it));
   }
 
-  private static RuleState state(StoredRule rule, Optional<String> problem, boolean working) {
+  private static RuleState state(StoredRule rule, Optional<ErrorMessage> problem, boolean working) {
     if (rule.paused()) {
       return RuleState.PAUSED;
     }
     if (problem.isPresent()) {
-      return problem.get().equals(RuleProgress.OUTAGE) ? RuleState.WORKING : RuleState.BLOCKED;
+      return RuleProgress.isOutage(problem.get()) ? RuleState.WORKING : RuleState.BLOCKED;
     }
     return working ? RuleState.WORKING : RuleState.IDLE;
   }
@@ -152,7 +153,7 @@ record RuleViews(RuleParts parts) {
     return ledger
         .files(state)
         .limit(Limits.PAGE_ENTRIES)
-        .map(file -> new RuleInput(file.input(), file.reason(), file.job()))
+        .map(file -> new RuleInput(file.input(), file.reason(), file.job(), file.errorInfo()))
         .toList();
   }
 }

@@ -3,6 +3,8 @@ package dev.millrace.service.rules;
 import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Jobs;
@@ -20,6 +22,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.records.DeltaTables;
 import dev.millrace.records.Row;
+import dev.millrace.model.quota.Quota;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -99,7 +102,7 @@ record SummaryAction(EachAction each) implements RuleAction {
   public void submit(JobId id, List<TrackedFile> files) {}
 
   @Override
-  public Map<ObjectKey, String> failures(JobInfo job, List<TrackedFile> files) {
+  public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
     return Map.of();
   }
 
@@ -209,7 +212,10 @@ record SummaryAction(EachAction each) implements RuleAction {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE, "rule: its summary has changed: try again");
       }
-      throw invalid(job.failure().orElse("its job was cancelled: retry the rule"));
+      // Whatever has ended the job, the rule must not retry it by itself. It does wait for a quota.
+      ErrorInfo info = job.errorInfo().orElse(ErrorInfo.of(ErrorCode.JOB_FAILED));
+      boolean overQuota = job.error().flatMap(Quota::refused).isPresent();
+      throw new MillraceException(overQuota ? ErrorCode.QUOTA_EXCEEDED : ErrorCode.JOB_FAILED, job.failure().orElse("its job was cancelled: retry the rule")).withDetails(info.details());
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.service.rules;
 
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Limits;
 import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
@@ -35,6 +37,7 @@ import java.util.function.Consumer;
 /// @param quietMillis the end of the quiet time for which it waits
 /// @param seenMillis when `version` was stored or got this name. It distinguishes later moves from
 ///   earlier ones when that version is gone
+/// @param errorInfo the code and details of `reason`, from feature format 13 on
 record TrackedFile(
     ObjectKey key,
     State state,
@@ -47,7 +50,7 @@ record TrackedFile(
     Optional<ObjectKey> versionOf,
     Optional<JobId> producer,
     Optional<Long> quietMillis,
-    Optional<Long> seenMillis) {
+    Optional<Long> seenMillis, Optional<ErrorInfo> errorInfo) {
   private static final int REASON_CHARACTERS = 1000;
 
   enum State {
@@ -86,10 +89,7 @@ record TrackedFile(
         "",
         0,
         version,
-        versionOf,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        versionOf, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /// Returns this input as if the rule had never seen it.
@@ -107,8 +107,12 @@ record TrackedFile(
     return new ObjectRef(bucket, input(), versionOf.flatMap(_ -> version));
   }
 
-  boolean lacksRoom() {
-    return state == State.INCOMPLETE && Quota.refused(reason).isPresent();
+  ErrorMessage error() {
+ return new ErrorMessage(reason, errorInfo);
+ }
+
+ boolean lacksRoom() {
+    return state == State.INCOMPLETE && Quota.refused(error()).isPresent();
   }
 
   boolean inJob() {
@@ -155,14 +159,15 @@ record TrackedFile(
     return equals(waitingForLog());
   }
 
-  TrackedFile waitingForRoom(String refusal) {
-    return to(State.INCOMPLETE, job, refusal, setbacks);
+  TrackedFile waitingForRoom(ErrorMessage refusal) {
+ return to(State.INCOMPLETE, job, refusal.text(), setbacks).edit(it -> it.errorInfo = refusal.info());
   }
 
   TrackedFile waitingUntil(long millis) {
     return edit(it -> {
       it.state = State.INCOMPLETE;
       it.reason = "it may still be growing";
+ it.errorInfo = Optional.empty();
       it.quietMillis = Optional.of(millis);
     });
   }
@@ -179,11 +184,16 @@ record TrackedFile(
     return to(State.FAILED, job, Text.printable(why, REASON_CHARACTERS), setbacks);
   }
 
-  private TrackedFile to(State next, Optional<JobId> nextJob, String why, int nextSetbacks) {
+  TrackedFile failed(ErrorMessage why) {
+ return failed(why.text()).edit(it -> it.errorInfo = why.info());
+ }
+
+ private TrackedFile to(State next, Optional<JobId> nextJob, String why, int nextSetbacks) {
     return edit(it -> {
       it.state = next;
       it.job = nextJob;
       it.reason = why;
+ it.errorInfo = Optional.empty();
       it.setbacks = nextSetbacks;
       it.quietMillis = Optional.empty();
     });
@@ -204,8 +214,8 @@ record TrackedFile(
         versionOf,
         it.producer,
         it.quietMillis,
-        it.seenMillis);
-  }
+        it.seenMillis, it.errorInfo);
+ }
 
   private final class Builder {
     State state = state();
@@ -218,5 +228,6 @@ record TrackedFile(
     Optional<JobId> producer = producer();
     Optional<Long> quietMillis = quietMillis();
     Optional<Long> seenMillis = seenMillis();
+ Optional<ErrorInfo> errorInfo = errorInfo();
   }
 }
