@@ -4,6 +4,7 @@ import dev.millrace.analysis.ecg.EcgWarnings;
 import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.report.RecordingClock;
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
@@ -44,12 +45,6 @@ final class Attention {
 
   private static final double MAX_REJECTED = 0.05;
   private static final int MAX_REASONS = 10;
-
-  /// Marks a warning that counts single values or rows. They are judged by their share.
-  private static final String COUNTED = " in all, first in line ";
-
-  /// Most devices write some column without rules. That matters only when nothing else is checked.
-  private static final String UNCHECKED = "the template has no rules for ";
 
   private record Ranked<T>(double priority, T what) {}
 
@@ -274,12 +269,13 @@ final class Attention {
         person.flatMap(Report.Person::news2).flatMap(Report.Scores::highest).isPresent();
     for (String warning : report.warnings()) {
       boolean judged =
-          warning.contains(COUNTED)
-              || warning.contains(Report.BY_VALUES)
-              || warning.equals(Report.Chart.TOO_MANY)
-              || (!(checked.isEmpty() && tooShort.isEmpty()) && warning.startsWith(UNCHECKED))
-              || (scored && warning.equals(Report.Scores.NO_ROUND))
-              || report.ecg().filter(ecg -> EcgWarnings.describes(ecg, warning)).isPresent();
+          switch (code(report, warning)) {
+            case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES -> true;
+            // Most devices write some column without rules, which matters only if no sign has any.
+            case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
+            case Warning.NO_NEWS2_ROUND -> scored;
+            default -> false;
+          };
       if (!judged) {
         obstacles.add(new Ranked<>(WARNING, withoutRemedy(warning)));
       }
@@ -291,6 +287,15 @@ final class Attention {
     if (checked.isEmpty() && obstacles.isEmpty()) {
       obstacle(0, "it has no sign with limits and enough values");
     }
+  }
+
+  /// The code of a warning. Reports of releases up to 0.6.0 have only its text.
+  private static String code(Report report, String warning) {
+    return report.warningInfo().stream()
+        .filter(info -> info.text().equals(warning))
+        .map(Warning::code)
+        .findFirst()
+        .orElseGet(() -> report.ecg().filter(ecg -> EcgWarnings.describes(ecg, warning)).isPresent() ? Warning.ECG_FIGURES : Warning.codeOf(warning));
   }
 
   /// Rows that name no known person may be anyone's.

@@ -22,7 +22,8 @@ public final class EcgWarnings {
 
   private EcgWarnings() {}
 
-  /// Whether a warning is one of those that only put the figures of this ECG into words.
+  /// Whether a warning only puts the figures of this ECG into words. Reports up to release 0.6.0
+  /// have no codes, and depend on this. Before you reword a warning, keep its old text for them.
   public static boolean describes(EcgSummary ecg, String warning) {
     return ecg.quality().isPresent()
         && (of(ecg, true).contains(warning) || of(ecg, false).contains(warning));

@@ -8,6 +8,7 @@ import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.qrs.QrsFinder;
 import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.tables.CsvWriter;
 import java.io.IOException;
@@ -93,7 +94,7 @@ final class RhythmResults {
     findings.chart(rate.describe(EcgAnalysis.RATE, "bpm"));
     EcgSummary summary = summary(seconds);
     findings.ecg(summary);
-    EcgWarnings.of(summary, rhythm.isMostlyRegular()).forEach(findings::warn);
+    EcgWarnings.of(summary, rhythm.isMostlyRegular()).forEach(text -> findings.warn(new Warning(Warning.ECG_FIGURES, text)));
     EcgWarnings.ofDoubtfulWaves(coverage.doubtfulWaves(), summary).ifPresent(findings::warn);
   }
 

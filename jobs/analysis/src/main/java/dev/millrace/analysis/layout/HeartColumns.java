@@ -5,6 +5,7 @@ import dev.millrace.analysis.ecg.EcgAnalysis;
 import dev.millrace.analysis.ecg.EcgProbe;
 import dev.millrace.analysis.ecg.LeadNames;
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.tables.BadRecording;
@@ -28,7 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Finds the columns from which beats come: the leads of an ECG, or else a list of intervals.
-record HeartColumns(Evidence evidence, Timing timing, Consumer<String> warnings) {
+record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings) {
   private static final int PROBE_SECONDS = 20;
   private static final int MAX_PROBE_SAMPLES = 100_000;
   private static final int MAX_PROBED = 12;
@@ -50,9 +51,9 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<String> warnings)
           .filter(name -> LeadNames.isLead(name) && timing.sampling().perSecond() > 2)
           .findFirst()
           .ifPresent(name ->
-              warnings.accept(
+              warnings.accept(Warning.other(
                   "no beats are searched in %s, which has fewer than 50 samples per second"
-                      .formatted(name)));
+                      .formatted(name))));
     }
     if (uses.isEmpty()) {
       evidence.intervals().stream()
@@ -95,7 +96,7 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<String> warnings)
         steps.length > 0.8 * times.size()
             && Arrays.stream(steps).anyMatch(step -> step % 500_000 != 0);
     if (beats) {
-      warnings.accept("the table is read as the times of heartbeats" + Report.BY_VALUES);
+      warnings.accept(new Warning(Warning.INFERRED, "the table is read as the times of heartbeats" + Report.BY_VALUES));
     }
     return beats;
   }
@@ -133,15 +134,15 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<String> warnings)
               unknown.stream().filter(i -> evidence.sample().heading(i).saysNothing()).toList(),
               check);
       leads.forEach(i ->
-          warnings.accept(
+          warnings.accept(Warning.inferred(name(i), 
               "%s is read as a lead of an ECG%s: --answer algorithm.name=vitals says otherwise"
-                  .formatted(name(i), Report.BY_VALUES)));
+                  .formatted(name(i), Report.BY_VALUES))));
     }
     if (leads.isEmpty() && !numeric.isEmpty()) {
-      warnings.accept(
+      warnings.accept(Warning.other(
           "no column is known as a lead of an ECG: to find beats, name one, as in --answer "
               + Doubt.quoted(
-                  "algorithm.lead=" + name((unknown.isEmpty() ? numeric : unknown).getFirst())));
+                  "algorithm.lead=" + name((unknown.isEmpty() ? numeric : unknown).getFirst()))));
     }
     return leads;
   }
@@ -209,9 +210,9 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<String> warnings)
       return true;
     }
     if (named) {
-      warnings.accept(
+      warnings.accept(Warning.other(
           name(column)
-              + " gives no variability, because its intervals do not add up to the times: if it has each beat, add --answer clock.rate=beats");
+              + " gives no variability, because its intervals do not add up to the times: if it has each beat, add --answer clock.rate=beats"));
     }
     return false;
   }

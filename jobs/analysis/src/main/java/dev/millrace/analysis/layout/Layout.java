@@ -1,6 +1,7 @@
 package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.ecg.EcgAnalysis;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.NameWords;
 import dev.millrace.analysis.template.Template;
@@ -46,7 +47,7 @@ public final class Layout {
 
   private final Evidence evidence;
   private final List<Doubt> doubts = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final List<Warning> warnings = new ArrayList<>();
   private final Optional<Timing> timing;
   private final Fields fields;
   private final boolean beatTimes;
@@ -123,7 +124,7 @@ public final class Layout {
   private Optional<Timing> decideRows() {
     try {
       unknownPersons.ifPresent(UnknownPersons::check);
-      return Optional.of(Timing.of(evidence, warnings::add));
+      return Optional.of(Timing.of(evidence, text -> warnings.add(Warning.other(text))));
     } catch (OpenDoubts open) {
       doubts.addAll(open.doubts());
       return Optional.empty();
@@ -197,16 +198,16 @@ public final class Layout {
 
   private void warnOfUnused() {
     if (table().ragged()) {
-      warnings.add("most rows have fewer cells than the header: their last columns count as empty");
+      warnings.add(Warning.other("most rows have fewer cells than the header: their last columns count as empty"));
     }
     if (table().hasUnnamedCells()) {
-      warnings.add(
-          "most rows have more cells than the header has names: the names count from the left, and the other cells are columns without names");
+      warnings.add(Warning.other(
+          "most rows have more cells than the header has names: the names count from the left, and the other cells are columns without names"));
     }
     if (fast() && !timing.orElseThrow().sampling().steady()) {
-      warnings.add(
+      warnings.add(Warning.other(
           "the times are uneven, so the samples count as evenly spaced at %s per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER"
-              .formatted(Math.round(rate())));
+              .formatted(Math.round(rate()))));
     }
     Set<String> unchecked = new LinkedHashSet<>();
     BiConsumer<List<Integer>, Profile> look =
@@ -221,8 +222,8 @@ public final class Layout {
                     || profile.hasLists()
                     || words.sign().isPresent()
                     || words.namesIntervals())) {
-              warnings.add(
-                  field.source() + " has no figures, because most of its cells are not one number");
+              warnings.add(Warning.other(
+                  field.source() + " has no figures, because most of its cells are not one number"));
             }
           }
         };
@@ -237,7 +238,7 @@ public final class Layout {
         .forEach((item, own) ->
             look.accept(own, Objects.requireNonNull(evidence.survey().items().get(item))));
     if (!unchecked.isEmpty()) {
-      warnings.add(
+      warnings.add(new Warning(Warning.NO_RULES, 
           "the template has no rules for %s%s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is%s"
               .formatted(
                   unchecked.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
@@ -246,7 +247,7 @@ public final class Layout {
                       : "",
                   evidence.numeric().stream().anyMatch(this::mayHaveIntervals)
                       ? ", and columns.NAME=beats that it has the intervals between heartbeats"
-                      : ""));
+                      : ""), Map.of("columns", Integer.toString(unchecked.size()))));
     }
   }
 
@@ -325,7 +326,7 @@ public final class Layout {
   }
 
   /// What was assumed, and what is left without figures.
-  public List<String> warnings() {
+  public List<Warning> warnings() {
     return List.copyOf(warnings);
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.clock.TimeParser;
 import dev.millrace.analysis.clock.TimeReader;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.base.Text;
 import dev.millrace.tables.BadRecording;
@@ -62,7 +63,7 @@ public record Preview(
         times,
         Stream.concat(columns, items).limit(MAX_ENTRIES).toList(),
         Math.max(0, header.names().size() + layout.fields().ofItems().size() - MAX_ENTRIES),
-        layout.warnings(),
+        layout.warnings().stream().map(Warning::text).toList(),
         failure(layout, times));
   }
 

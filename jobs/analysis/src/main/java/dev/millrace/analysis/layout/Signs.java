@@ -1,6 +1,7 @@
 package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.NameWords;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 /// understood counts only when the values are those of the sign.
 ///
 /// @param warnings gets what was assumed
-record Signs(Template template, Consumer<String> warnings) {
+record Signs(Template template, Consumer<Warning> warnings) {
   /// Matches the names of devices whose temperature is far under that of a healthy body.
   private static final Pattern OF_DEVICE =
       Pattern.compile("(?i)(?<![a-z])(?:ring|watch|band|patch|strap|case)");
@@ -102,22 +103,15 @@ record Signs(Template template, Consumer<String> warnings) {
   private Field accept(Heading heading, Column sign, Field field, Profile profile, boolean sure) {
     boolean unusual = isStandard(sign) && isFarTooLow(field, profile);
     if (!sure || unusual) {
-      warnings.accept(
-          "%s is read as %s%s: if that is wrong, add --answer %s"
-              .formatted(
-                  heading.written(),
-                  sign.name(),
-                  unusual
-                      ? ", although most of its values are very low for a person"
-                      : Report.BY_VALUES,
-                  Doubt.quoted("columns." + heading.name() + "=" + Template.NONE)));
+      String text = "%s is read as %s%s: if that is wrong, add --answer %s".formatted(heading.written(), sign.name(), unusual ? ", although most of its values are very low for a person" : Report.BY_VALUES, Doubt.quoted("columns." + heading.name() + "=" + Template.NONE));
+      warnings.accept(unusual ? Warning.other(text) : Warning.inferred(heading.name(), text));
     }
     if (profile.hasValueAndQuality()) {
-      warnings.accept(
+      warnings.accept(Warning.inferred(heading.name(), 
           heading.written()
               + " is read as a value and its quality"
               + Report.BY_VALUES
-              + ": only the first number of a cell counts");
+              + ": only the first number of a cell counts"));
       return field.usedAs(Field.Use.FIRST_NUMBER);
     }
     return field;
@@ -155,9 +149,9 @@ record Signs(Template template, Consumer<String> warnings) {
         profile.hasYes()
             || (profile.onlyN() && ASKS_FOR_OXYGEN.matcher(heading.written()).matches());
     if (profile.onlyN()) {
-      warnings.accept(
+      warnings.accept(Warning.other(
           "%s has only the code N, which is read as %s: write air or oxygen to be sure"
-              .formatted(heading.name(), yesOrNo ? "no oxygen" : "a nasal cannula"));
+              .formatted(heading.name(), yesOrNo ? "no oxygen" : "a nasal cannula")));
     }
     OxygenUnit unit = OxygenUnit.of(heading.name(), heading.unit());
     Column rules =
@@ -195,9 +189,9 @@ record Signs(Template template, Consumer<String> warnings) {
         OptionalSigns.inOtherUnit(sign, written.flatMap(Units::known), profile::mostlyBetween);
     if (converted.isPresent()) {
       if (written.flatMap(Units::known).isEmpty()) {
-        warnings.accept(
+        warnings.accept(Warning.other(
             "%s has no unit, and is assumed to be in %s: add the unit to the column name"
-                .formatted(heading.name(), converted.get().unit().orElseThrow()));
+                .formatted(heading.name(), converted.get().unit().orElseThrow())));
       }
       return Optional.of(
           new Field(
@@ -209,13 +203,13 @@ record Signs(Template template, Consumer<String> warnings) {
         && !unit.equals(expected)
         && unit.matches("°f|k")
         && profile.mostlyBetween(25, 45)) {
-      warnings.accept(
+      warnings.accept(Warning.inferred(heading.name(), 
           "%s is read in °C%s, although the file says %s"
-              .formatted(heading.name(), Report.BY_VALUES, written.orElseThrow()));
+              .formatted(heading.name(), Report.BY_VALUES, written.orElseThrow())));
     } else if (celsius
         && (unit.equals("°f") || (isStandard(sign) && profile.mostlyBetween(75, 115)))) {
       if (!unit.equals("°f")) {
-        warnings.accept(heading.name() + " is read in °F" + Report.BY_VALUES);
+        warnings.accept(Warning.inferred(heading.name(), heading.name() + " is read in °F" + Report.BY_VALUES));
       }
       column =
           column.as(
@@ -224,26 +218,26 @@ record Signs(Template template, Consumer<String> warnings) {
       scale = FROM_KELVIN;
     } else if (!expected.isEmpty() && !unit.equals(expected)) {
       if (listed) {
-        warnings.accept(
+        warnings.accept(Warning.other(
             "%s is in %s and not in %s, so its range and its limits are not checked"
-                .formatted(heading.name(), written.orElseThrow(), column.unit().orElseThrow()));
+                .formatted(heading.name(), written.orElseThrow(), column.unit().orElseThrow())));
       }
       return Optional.empty();
     } else if (isStandard(sign) && profile.mostly(value -> !sign.inRange(value) || value == 1)) {
       Optional<Field.Scale> fitting = scale(expected, profile);
       if (fitting.isPresent()) {
         scale = fitting.get();
-        warnings.accept(
+        warnings.accept(Warning.inferred(heading.name(), 
             "%s is converted to %s%s: %s"
                 .formatted(
                     heading.name(),
                     column.unit().orElseThrow(),
                     Report.BY_VALUES,
-                    example(profile, scale)));
+                    example(profile, scale))));
       } else if (profile.values().filter(value -> !sign.inRange(value)).distinct().count() > 3) {
-        warnings.accept(
+        warnings.accept(Warning.other(
             "most values of %s are not possible for %s: it has another unit or meaning, and is not checked"
-                .formatted(heading.name(), sign.name()));
+                .formatted(heading.name(), sign.name())));
         return Optional.empty();
       }
     }

@@ -14,8 +14,10 @@ import java.util.Set;
 /// Collects the report of one recording. Not thread-safe.
 public final class Findings {
   private static final int MAX_WARNINGS = 100;
+  private static final int MAX_WARNING_CHARS = 1000;
 
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final List<Warning> warningInfo = new ArrayList<>();
   private final Map<String, ChannelCounter> channels = new LinkedHashMap<>();
   private final List<Report.Person> persons = new ArrayList<>();
   private final List<Report.Chart> charts = new ArrayList<>();
@@ -60,11 +62,19 @@ public final class Findings {
   }
 
   /// Adds a sentence for the reader. The first 100 different ones are kept.
-  public void warn(String warning) {
-    warnings.add(
+  public void warn(String text) {
+    warn(Warning.other(text));
+  }
+
+  
+  public void warn(Warning warning) {
+    Warning shown =
         warnings.size() < MAX_WARNINGS
-            ? Text.printable(warning, 1000)
-            : "more warnings are left out");
+            ? warning.printable(MAX_WARNING_CHARS)
+            : Warning.other("more warnings are left out");
+    if (warnings.add(shown.text())) {
+      warningInfo.add(shown);
+    }
   }
 
   /// The counter of a channel. The report lists channels in the order of the first calls.
@@ -164,7 +174,6 @@ public final class Findings {
         done && proposesTemplate
             ? LikelySetting.of(all, ecg, start)
                 .filter(likely -> likely != setting)
-                .map(Template.Setting::template)
-            : Optional.empty());
+                .map(Template.Setting::template) : Optional.empty(), List.copyOf(warningInfo));
   }
 }

@@ -24,6 +24,7 @@ import java.util.Optional;
 /// @param setAside for each person, the rejected rows that have abnormal values
 /// @param setting that of the template; absent up to release 0.4.0
 /// @param proposedTemplate a built-in template that seems to fit the recording better
+/// @param warningInfo the warnings with their codes and details; empty up to release 0.6.0
 public record Report(
     int version,
     String file,
@@ -46,14 +47,14 @@ public record Report(
     Optional<ScriptReport> script,
     List<SetAside> setAside,
     Optional<Template.Setting> setting,
-    Optional<String> proposedTemplate) {
+    Optional<String> proposedTemplate,
+    List<Warning> warningInfo) {
   /// The edition of the checks. A report of an earlier one can't show that nothing stands out.
   public static final int CHECKS = 4;
 
   public static final String FILE = "report.json";
 
-  /// Marks a warning about a guess that the values have proved. It is not an obstacle to a
-  /// judgement.
+  /// The words of a warning with the code [Warning#INFERRED].
   public static final String BY_VALUES = ", by its values";
 
   /// No report is larger.

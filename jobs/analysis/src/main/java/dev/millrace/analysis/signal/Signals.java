@@ -123,7 +123,7 @@ public final class Signals {
         file, signs, template.answer("algorithm.name", "vitals"), output, own, output::create);
     output.files().keySet().removeAll(Set.of("cleaned.csv", "rejects.csv", "changes.csv"));
     Report report = own.report(file, template.name(), Optional.empty(), List.of());
-    report.warnings().forEach(findings::warn);
+    report.warningInfo().forEach(findings::warn);
     report.persons().forEach(findings::person);
     for (Report.Chart chart : report.charts()) {
       findings.chartFile();

@@ -3,6 +3,7 @@ package dev.millrace.analysis.table;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.layout.Fields;
 import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.base.Text;
 import dev.millrace.tables.CsvWriter;
 import java.io.IOException;
@@ -102,8 +103,6 @@ final class Trace {
     findings.rejected(rejected);
     findings.conflicts(conflicts);
     tallies.forEach((what, tally) ->
-        findings.warn(
-            "%s (%s in all, first in line %s: '%s')"
-                .formatted(what, tally.count(), tally.firstLine(), tally.firstText())));
+        findings.warn(new Warning(Warning.COUNTED, "%s (%s in all, first in line %s: '%s')".formatted(what, tally.count(), tally.firstLine(), tally.firstText()), Map.of("count", "" + tally.count(), "line", "" + tally.firstLine()))));
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.analysis.vitals;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Column.Parameter;
 import dev.millrace.analysis.template.OxygenUnit;
@@ -234,7 +235,7 @@ final class News2Table {
   Report.Scores endPerson() throws IOException {
     endRound();
     if (complete == 0 && ofPerson.size() == PARAMETERS.length) {
-      findings.warn(Report.Scores.NO_ROUND);
+      findings.warn(new Warning(Warning.NO_NEWS2_ROUND, Report.Scores.NO_ROUND));
     }
     var scores =
         new Report.Scores(

@@ -4,6 +4,7 @@ import dev.millrace.analysis.chart.ChartWriter;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.tables.BadRecording;
@@ -214,7 +215,7 @@ public final class VitalSigns implements Algorithm {
 
   private @Nullable ChartWriter chart(int field) {
     if (++chartCount > MAX_CHARTS) {
-      findings.warn(Report.Chart.TOO_MANY);
+      findings.warn(new Warning(Warning.TOO_MANY_CHARTS, Report.Chart.TOO_MANY));
       return null;
     }
     return new ChartWriter(output, chartFiles.computeIfAbsent(field, _ -> findings.chartFile()));

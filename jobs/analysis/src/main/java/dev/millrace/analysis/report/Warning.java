@@ -1,0 +1,78 @@
+package dev.millrace.analysis.report;
+
+import dev.millrace.base.Text;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A warning about a recording. Its code decides whether it prevents a judgement, so the text can
+/// be reworded, and can quote column names, without changing an outcome.
+///
+/// @param code one of the constants of this class. A reader treats an unknown code like [#OTHER]
+/// @param text the same text as in [Report#warnings]
+public record Warning(String code, String text, Map<String, String> details) {
+  /// Counts single values or rows, which are judged by their share instead.
+  public static final String COUNTED = "counted";
+
+  /// The meaning or the unit of a column was guessed, and its values support the guess.
+  public static final String INFERRED = "inferred";
+
+  /// The template has no rules for some columns.
+  public static final String NO_RULES = "no-rules";
+
+  /// A person has all parameters of NEWS2, but they are never close enough in time for a score.
+  public static final String NO_NEWS2_ROUND = "no-news2-round";
+
+  public static final String TOO_MANY_CHARTS = "too-many-charts";
+
+  /// Puts figures of the ECG into words. The figures themselves are judged.
+  public static final String ECG_FIGURES = "ecg-figures";
+
+  /// Any other warning. It prevents the outcome that nothing stands out.
+  public static final String OTHER = "other";
+
+  public Warning {
+    details = Collections.unmodifiableMap(new TreeMap<>(details));
+  }
+
+  public Warning(String code, String text) {
+    this(code, text, Map.of());
+  }
+
+  public static Warning other(String text) {
+    return new Warning(OTHER, text);
+  }
+
+  public static Warning inferred(String column, String text) {
+    return new Warning(INFERRED, text, Map.of("column", column));
+  }
+
+  /// Derives the code of a warning from its text, for the reports of releases up to 0.6.0. These
+  /// are the phrases that those releases wrote, so they must stay when a warning is reworded.
+  public static String codeOf(String text) {
+    if (text.contains(" in all, first in line ")) {
+      return COUNTED;
+    }
+    if (text.contains(", by its values")) {
+      return INFERRED;
+    }
+    if (text.equals("only the first 256 channels of all persons have a chart")) {
+      return TOO_MANY_CHARTS;
+    }
+    if (text.startsWith("the template has no rules for ")) {
+      return NO_RULES;
+    }
+    if (text.equals(
+        "NEWS2 has no score where its seven parameters never lie within 15 minutes: see the points in news2.csv")) {
+      return NO_NEWS2_ROUND;
+    }
+    return OTHER;
+  }
+
+  /// Returns this warning as one line of limited length. If that changes the text, the code follows
+  /// the text that is shown, as in earlier releases, so that no recording changes its outcome.
+  Warning printable(int maxChars) {
+    String shown = Text.printable(text, maxChars);
+    return shown.equals(text) ? this : new Warning(codeOf(shown), shown);
+  }
+}
