@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.api.ApiNames;
@@ -184,10 +185,16 @@ final class SqlRoutes {
           case LIMIT -> ErrorCode.LIMIT_HIT;
           case LOST -> ErrorCode.UNAVAILABLE;
           case PROGRAM, FINAL ->
-              // house: the catalog keeps only the kind and the words of a task's failure
-              message.contains("--answer ") ? ErrorCode.ANSWER_NEEDED : ErrorCode.JOB_FAILED;
+              asks(job) ? ErrorCode.ANSWER_NEEDED : ErrorCode.JOB_FAILED;
         };
-    return new MillraceException(code, message);
+    return new MillraceException(code, message).withDetails(job.errorInfo().map(ErrorInfo::details).orElse(Map.of()));
+  }
+
+  /// Whether a query has stopped to ask how to read a file. A failure without a reason comes from
+  /// an earlier release, or from reading a file's header, and only its advice shows that.
+  private static boolean asks(JobInfo job) {
+    String reason = job.errorInfo().map(ErrorInfo::reason).orElse("");
+    return reason.isEmpty() ? job.failure().orElse("").contains("--answer ") : reason.equals("question");
   }
 
   /// The notes as a JSON array in ASCII, without those that do not fit.

@@ -1,5 +1,8 @@
 package dev.millrace.sql;
 
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,8 +47,25 @@ public record QueryPosition(int line, int column) {
     return count;
   }
 
-  /// The place that the failure of a query names.
-  public static Optional<QueryPosition> namedIn(String failure) {
+  /// This position as details of an [ErrorInfo].
+  public Map<String, String> details() {
+    return Map.of("line", Integer.toString(line), "column", Integer.toString(column));
+  }
+
+  /// The position of the mistake in a failed query. Earlier releases gave it only in the message.
+  public static Optional<QueryPosition> of(ErrorMessage failure) {
+    if (failure.info().map(ErrorInfo::reason).orElse("").isEmpty()) {
+      return namedIn(failure.text());
+    }
+    ErrorInfo info = failure.info().orElseThrow();
+    return coordinate(info, "line").flatMap(line -> coordinate(info, "column").map(column -> new QueryPosition(line, column)));
+  }
+
+  private static Optional<Integer> coordinate(ErrorInfo info, String name) {
+    return info.number(name).filter(it -> it > 0 && it <= Integer.MAX_VALUE).map(Long::intValue);
+  }
+
+  private static Optional<QueryPosition> namedIn(String failure) {
     Matcher place = IN_MESSAGE.matcher(failure);
     return place.find()
         ? Optional.of(

@@ -6,7 +6,15 @@ import java.util.stream.Stream;
 
 /// Puts any text into a statement.
 public final class SqlQuotes {
+  /// Begins the text of an error that Millrace's own SQL raises to ask how to read a file.
+  public static final String QUESTION = "millrace asks: ";
+
   private SqlQuotes() {}
+
+  /// An expression that stops the query with a question.
+  public static String ask(String question) {
+    return "error(" + string(QUESTION + question) + ")";
+  }
 
   public static String string(String text) {
     return "'" + text.replace("'", "''") + "'";

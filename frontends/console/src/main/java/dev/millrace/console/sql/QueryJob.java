@@ -80,7 +80,7 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
   public record ErrorLine(String before, String word, String after) {}
 
   public Optional<ErrorLine> mistake() {
-    return summary.job().failure().flatMap(QueryPosition::namedIn).flatMap(this::mistakeAt);
+    return summary.job().error().flatMap(QueryPosition::of).flatMap(this::mistakeAt);
   }
 
   private Optional<ErrorLine> mistakeAt(QueryPosition place) {

@@ -219,8 +219,8 @@ public final class CsvTable {
     return column
             .doubt()
             .map(doubt ->
-                "(CASE WHEN %s IS NOT NULL THEN error(%s) END)::%s"
-                    .formatted(cell, SqlQuotes.string(doubt), column.type().sql()))
+                "(CASE WHEN %s IS NOT NULL THEN %s END)::%s"
+                    .formatted(cell, SqlQuotes.ask(doubt), column.type().sql()))
             .orElse(cell)
         + " AS "
         + SqlQuotes.identifier(column.name());

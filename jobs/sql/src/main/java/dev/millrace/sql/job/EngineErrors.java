@@ -1,9 +1,11 @@
 package dev.millrace.sql.job;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.sql.QueryPosition;
+import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.engine.Engine;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +14,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Turns DuckDB's messages into failures of a task, with a remedy that works here.
+///
+/// A message has the form `CLASS Error: REASON`, and quotes the query and the data. Every pattern
+/// must therefore match from the start of the message, or a user's text could select it.
 final class EngineErrors {
   private static final int MAX_CHARS = 800;
 
   /// What the driver puts before the message.
-  private static final Pattern WRAPPER = Pattern.compile("(?s)^.*?pending query result\\s*Error: ");
+  private static final Pattern WRAPPER = Pattern.compile("^[\\w.: ]*?pending query result\\s*Error: ");
 
   /// The line that DuckDB quotes, and the marks below it.
   private static final Pattern EXCERPT = Pattern.compile("(?m)^LINE \\d+: (.*)\\n( *)(\\^+)");
@@ -40,41 +45,68 @@ final class EngineErrors {
               "Table with name (\\S+) does not exist.*",
               "there is no table $1: put the full file name in single quotes, as in 'mr://BUCKET/KEY'"));
 
+  private static final String INVALID_INPUT = "Invalid Input Error: ";
+
+  private static final Pattern MISSING_FILENAME = Pattern.compile("(?i)(?:Binder|Parser) Error: .*filename");
+
+  /// DuckDB has reached `max_temp_directory_size`, or the disk has refused a write. The bare
+  /// reason comes from Java, when the engine's process copies a file to the scratch space.
+  private static final Pattern SCRATCH_FULL =
+      Pattern.compile(
+          "Out of Memory Error: failed to offload data block|(?:(?:IO|FATAL|TransactionContext) Error: (?:Could not|Cannot|Failed to) .*: )?No space left on device");
+
+  /// The start of a Binder Error about types, up to the first of the types that it lists.
+  private static final String TYPES =
+      "Binder Error: (?:No function matches|Could not choose a best candidate|Cannot (?:compare|mix|combine|deduce|create a list)|Unsupported|Mismatched).*";
+
+  private static final List<Map.Entry<Pattern, String>> REMEDIES =
+      List.of(
+          remedy("Permission Error|IO Error: No files found", "a query can only read stored files given in full as 'mr://BUCKET/KEY', and local files whose paths appear literally in a 'millrace sql' query"),
+          remedy("[\\w ]+ Error: [\\w ]*negative intervals|" + TYPES + "\\(INTERVAL\\)", "epoch(COLUMN) gives the seconds of an interval"),
+          remedy(TYPES + "TIMESTAMPTZ_NS", "few functions accept nanoseconds with a time zone, so write COLUMN::timestamptz"),
+          remedy("(?:Missing Extension|Extension Autoloading) Error|[\\w ]+ Error: [\\w ]* extension|Catalog Error: .* is not in the catalog, but it exists in the \\w+ extension", "extensions can't be loaded here"),
+          remedy(TYPES + "VARCHAR", "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers; decimal commas need replace(COLUMN, ',', '.') first"));
+
   private EngineErrors() {}
+
+  private static Map.Entry<Pattern, String> remedy(String start, String words) {
+    return Map.entry(Pattern.compile(start), words);
+  }
 
   private static Map.Entry<Pattern, String> mistake(String pattern, String words) {
     return Map.entry(
-        Pattern.compile("^(?:Binder|Parser|Catalog) Error: .*?" + pattern + "$"), words);
+        Pattern.compile("^(?:Binder|Parser|Catalog) Error: [\\w ]*?" + pattern + "$"), words);
   }
 
   /// Whether a query has failed for want of the column `filename`.
   static boolean missesFilename(Engine.Failure failure) {
+    return MISSING_FILENAME.matcher(unwrapped(failure)).lookingAt();
+  }
+
+  private static String unwrapped(Engine.Failure failure) {
     // house: DuckDB gives only words, from a process without a locale
-    return String.valueOf(failure.getMessage())
-        .lines()
-        .anyMatch(line -> line.matches("(?i).*(?:Binder|Parser) Error: .*filename.*"));
+    String message = String.valueOf(failure.getMessage());
+    return WRAPPER.matcher(message).replaceFirst("");
   }
 
   static MillraceException explain(Engine.Failure failure, String sql) {
-    // house: DuckDB gives only words, from a process without a locale
-    String message = WRAPPER.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
-    // house: the same holds for the texts of its C library
-    if (message.contains("No space left on device")
-        || message.contains("max_temp_directory_size")) {
-      return new MillraceException(
-          ErrorCode.LIMIT_HIT, "sql: its scratch space is full: allow more with --scratch");
+    return explain(unwrapped(failure), sql);
+  }
+
+  /// @param message DuckDB's message, from the class of the error on
+  static MillraceException explain(String message, String sql) {
+    if (SCRATCH_FULL.matcher(message).lookingAt()) {
+      return limit("scratch", "its scratch space is full");
     }
     if (message.startsWith("Out of Memory Error")) {
-      return new MillraceException(
-          ErrorCode.LIMIT_HIT, "sql: it needs more memory: allow more with --memory");
+      return limit("memory", "it needs more memory");
     }
     // After an empty line, DuckDB quotes the statement with what was put around the query.
-    String reason =
-        Text.printable(
-            message.split("\\n\\n|\\nLINE \\d", 2)[0].strip().replaceAll("\\s+", " "), MAX_CHARS);
-    if (reason.contains("--answer")) {
-      return new MillraceException(
-          ErrorCode.BAD_INPUT, reason.replaceFirst("^Invalid Input Error: ", ""));
+    String whole = message.split("\\n\\n|\\nLINE \\d", 2)[0].strip().replaceAll("\\s+", " ");
+    boolean own = whole.startsWith(INVALID_INPUT + SqlQuotes.QUESTION);
+    String reason = Text.printable(own ? whole.replaceFirst(SqlQuotes.QUESTION, "") : whole, MAX_CHARS);
+    if (own && reason.contains("--answer")) {
+      return new MillraceException(ErrorCode.BAD_INPUT, reason.substring(INVALID_INPUT.length())).with(ErrorInfo.REASON, "question");
     }
     String words =
         MISTAKES.stream()
@@ -82,9 +114,15 @@ final class EngineErrors {
             .map(mistake -> mistake.getKey().matcher(reason).replaceFirst(mistake.getValue()))
             .findFirst()
             .orElseGet(() -> reason + ": " + remedy(message));
-    return new MillraceException(
-        ErrorCode.BAD_INPUT,
-        "sql: " + place(message, sql).map(place -> place + ": ").orElse("") + words);
+    Optional<QueryPosition> place = place(message, sql);
+    return new MillraceException(ErrorCode.BAD_INPUT, "sql: " + place.map(it -> it + ": ").orElse("") + words)
+        .withDetails(place.map(QueryPosition::details).orElse(Map.of()))
+        .with(ErrorInfo.REASON, "sql-error");
+  }
+
+  private static MillraceException limit(String resource, String why) {
+    return new MillraceException(ErrorCode.LIMIT_HIT, "sql: " + why + ": allow more with --" + resource)
+        .with(ErrorInfo.REASON, resource + "-limit");
   }
 
   private static Optional<QueryPosition> place(String message, String sql) {
@@ -97,20 +135,10 @@ final class EngineErrors {
   }
 
   private static String remedy(String message) {
-    if (message.startsWith("Permission Error") || message.contains("No files found")) {
-      return "a query can only read stored files given in full as 'mr://BUCKET/KEY', and local files whose paths appear literally in a 'millrace sql' query";
-    }
-    if (message.contains("negative intervals") || message.contains("(INTERVAL)")) {
-      return "epoch(COLUMN) gives the seconds of an interval";
-    }
-    if (message.startsWith("Binder Error") && message.contains("TIMESTAMPTZ_NS")) {
-      return "few functions accept nanoseconds with a time zone, so write COLUMN::timestamptz";
-    }
-    if (message.contains(" extension")) {
-      return "extensions can't be loaded here";
-    }
-    return message.startsWith("Binder Error") && message.contains("VARCHAR")
-        ? "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers; decimal commas need replace(COLUMN, ',', '.') first"
-        : "correct the query or its files";
+    return REMEDIES.stream()
+        .filter(remedy -> remedy.getKey().matcher(message).lookingAt())
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse("correct the query or its files");
   }
 }
