@@ -32,12 +32,16 @@ _NUMBERS = {
 
 
 class MillraceError(Exception):
-    """A failure of Millrace. `code` is a name from docs/reference/errors.md, such as "NO_SUCH_KEY"."""
+    """A failure of Millrace. `code` is a name from docs/reference/errors.md, such as "NO_SUCH_KEY".
 
-    def __init__(self, code: str, message: str) -> None:
+    `details` has the named facts of docs/reference/failures.md, such as {"reason": "command-not-found"}.
+    """
+
+    def __init__(self, code: str, message: str, details: "dict[str, str] | None" = None) -> None:
         super().__init__(code, message)
         self.code = code
         self.message = message
+        self.details = dict(details or {})
 
     def __str__(self) -> str:
         return f"{self.message} [{self.code}]"

@@ -68,7 +68,8 @@ class Job:
         if job["state"] != "SUCCEEDED":
             code = "CANCELLED" if job["state"] == "CANCELLED" else "JOB_FAILED"
             log = _logs.excerpt(job["failures"][0]["log"]) if code == "JOB_FAILED" and job["failures"] else ""
-            raise MillraceError(code, in_python_terms(job.get("failure", f"job {self.id}: it was cancelled")) + log)
+            message = in_python_terms(job.get("failure", f"job {self.id}: it was cancelled"))
+            raise MillraceError(code, message + log, job.get("errorInfo", {}).get("details"))
         for note in self._notes(status):
             if note not in self._warned:
                 self._warned.add(note)

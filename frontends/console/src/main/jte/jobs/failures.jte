@@ -1,16 +1,27 @@
+@import dev.millrace.console.frame.FailureText
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.jobs.JobPages.State view
+!{var job = view.summary().job();}
+!{var formats = request.formats();}
 <section class="stack" id="failures" aria-labelledby="failures-title">
   <h2 class="sr-only" id="failures-title">Failed tasks</h2>
-  @for(var failure : view.summary().job().failures())
+  @for(var failure : job.failures())
+    !{var text = FailureText.of(job, failure);}
     <div class="notice notice--error">
       <span class="notice__mark">@template.frame.icon("error")</span>
       <div class="notice__text job-text">
-        <h3>Task ${failure.task().toString()} failed · ${view.names().apply(failure.node())}</h3>
-        <p>${request.formats().name(view.summary().plain(failure.message()))}</p>
+        @if(text.advice().isEmpty())
+          <h3>${text.location().isEmpty() ? "A task failed" : formats.name(text.location())}</h3>
+          <p>${formats.name(text.title())}</p>
+        @else
+          <h3>${formats.name(text.title())}</h3>
+          @if(!text.location().isEmpty())<p>${formats.name(text.location())}</p>@endif
+          <p>${formats.name(text.advice())}</p>
+        @endif
         @if(!failure.log().isBlank())
           <details open><summary>Last lines of standard error</summary><pre class="job-log">${String.join("\n", failure.lastLines())}</pre></details>
         @endif
+        <details><summary>Technical details</summary>Task ${failure.task().toString()}, attempt ${failure.attempt()} · ${view.names().apply(failure.node())}<br>${formats.name(failure.message())}</details>
       </div>
     </div>
   @endfor

@@ -27,11 +27,10 @@
       @elseif(summary.ended())
         <p class="status-line">Failed <span>· Your input files are unchanged</span></p>
         @if(job.failures().isEmpty())
-          !{var failure = job.failure().orElse("");}
-          !{var plain = summary.plain(failure);}
-          <p class="status__detail job-text">${formats.name(plain)}</p>
-          @if(!plain.equals(failure))
-            <details class="status__detail job-text"><summary>Full message</summary>${formats.name(failure)}</details>
+          !{var failure = dev.millrace.console.frame.FailureText.of(job);}
+          <p class="status__detail job-text">${formats.name(failure.advice().isEmpty() ? failure.title() : failure.sentences())}</p>
+          @if(!failure.technical().isEmpty())
+            <details class="status__detail job-text"><summary>Full message</summary>${formats.name(failure.technical())}</details>
           @endif
         @else
           <details class="status__detail job-text"><summary>Technical details</summary>${formats.name(job.failure().orElse(""))}</details>

@@ -7,7 +7,8 @@
   <span class="badge ${view.problem().isPresent() || view.failed() > 0 ? "badge--bad" : state.equals("Paused") ? "badge--warn" : "badge--live"}">${state}</span>
   <span>${formats.number(view.waiting())} waiting, ${formats.number(view.running())} running, ${formats.number(view.done())} done, ${formats.number(view.failed())} failed</span>
   @if(view.problem().isPresent())
-    <p>Problem: ${request.caller().administrator() ? view.problem().get() : dev.millrace.console.frame.Prose.withoutTerminal(view.problem().get())}.</p>
+    !{var problem = dev.millrace.console.frame.FailureText.of(view.problem().get(), view.errorInfo());}
+    <p>Problem: ${request.caller().administrator() && problem.advice().isEmpty() ? view.problem().get() + "." : problem.sentences()}</p>
   @endif
   @if(view.note().isPresent())
     <p class="muted">Note: ${view.note().get()}.</p>

@@ -7,8 +7,9 @@
   <section class="card card--padded stack job-text" aria-label="${title}">
     <h2>${title}</h2>
     @for(var file : files)
+      !{var failure = dev.millrace.console.frame.FailureText.of(file.reason(), file.errorInfo());}
       <p>
-        <a href="${Folder.urlOf(ObjectRef.current(bucket, file.key()))}">${file.key().value()}</a><br>${dev.millrace.console.frame.Prose.withoutCommands(file.reason())}
+        <a href="${Folder.urlOf(ObjectRef.current(bucket, file.key()))}">${file.key().value()}</a><br>${failure.advice().isEmpty() ? dev.millrace.console.frame.Prose.withoutCommands(file.reason()) : failure.sentences()}
         @if(file.job().isPresent())
           (<a href="/jobs/${file.job().get().toString()}">view job</a>)
         @endif

@@ -17,9 +17,6 @@ public record ErrorInfo(String code, Map<String, String> details) {
   /// The detail that narrows the code down, such as `command-not-found`.
   public static final String REASON = "reason";
 
-  /// The name of the form field that has the invalid value.
-  public static final String FIELD = "field";
-
   /// The input on which a task failed, or the first of several.
   public static final String INPUT = "input";
 

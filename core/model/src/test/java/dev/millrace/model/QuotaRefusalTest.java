@@ -3,6 +3,9 @@ package dev.millrace.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
@@ -19,6 +22,18 @@ final class QuotaRefusalTest {
       Throwable refusal = catchThrowable(() -> quota.require(scope, StorageUse.NONE, change));
       assertThat(Quota.refused(String.valueOf(refusal.getMessage()))).contains(change);
     }
+  }
+
+  @Test
+  void theDetailsGiveTheExactSizeWhateverTheMessageSays() {
+    var quota = new Quota(Optional.of(10L), Optional.empty(), "", "anna");
+    StorageUse change = StorageUse.ofVersions(123_456_789, 0);
+    var refusal = (MillraceException) catchThrowable(() -> quota.require(QuotaScope.ofAccount("1"), StorageUse.NONE, change));
+    ErrorMessage error = ErrorMessage.of(refusal);
+
+    assertThat(Quota.refused(error.reworded("other words"))).contains(change);
+    assertThat(Quota.refused(ErrorMessage.of(ErrorCode.PROGRAM_FAILED, error.text()))).isEmpty();
+    assertThat(Quota.refused(new ErrorMessage(error.text(), Optional.empty()))).isPresent();
   }
 
   @Test

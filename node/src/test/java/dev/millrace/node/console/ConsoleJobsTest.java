@@ -462,9 +462,11 @@ class ConsoleJobsTest {
     assertThat(admin.get(noted).one("#job-status").text())
         .contains("unless you choose “Collect files");
     String failed = run(admin, "program", "--exec", "command", "grep y", "path", "admin/words.txt");
-    assertThat(admin.get(failed).one("#failures").text())
-        .contains("enter 0,1 under “Success exit codes")
+    assertThat(admin.get(failed).html().select("#failures h3, #failures p").text())
+        .contains("Failed on words.txt", "enter 0,1 under “Success exit codes")
         .doesNotContain("--");
+    String typo = run(admin, "program", "--exec", "command", "awkk", "path", "admin/words.txt");
+    assertThat(admin.get(typo).one("#failures h3").text()).isEqualTo("Command not found: awkk");
     console.put("ada", "in.txt", "x\n");
     assertThat(refusal("program", "decompress", "unpack", "on", "path", "ada/in.txt"))
         .contains("“Decompress gzip")

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.FailureText;
 import dev.millrace.console.jobs.JobSummary;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.model.ByteRange;
@@ -70,10 +71,8 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
 
   /// Why it has no result, in the words of the page.
   public String failure() {
-    return summary
-        .plain(summary.job().failure().orElse(""))
-        .replaceFirst("^job \\S+: ", "")
-        .replaceFirst("^sql: ", "");
+    FailureText text = FailureText.of(summary.job());
+    return text.advice().isEmpty() ? text.title().replaceFirst("^job \\S+: ", "").replaceFirst("^sql: ", "") : text.sentences();
   }
 
   /// The line of the query that has the mistake, divided around the word at its place.

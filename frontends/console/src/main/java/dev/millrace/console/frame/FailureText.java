@@ -1,0 +1,132 @@
+package dev.millrace.console.frame;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.TaskFailure;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// A stored failure in the console's own words, which it builds from the failure's [ErrorInfo]. If
+/// it has no wording for the reason, or the record is from an earlier release, it shows the message
+/// without the advice that needs a terminal. All parts are plain text.
+///
+/// @param title such as `Command not found: awkk`, without a full stop
+/// @param advice whole sentences, or empty
+/// @param location such as `Failed on mouse-1/weights.csv`, or empty
+/// @param technical the message of the command line; empty if `title` is that message
+public record FailureText(String title, String advice, String location, String technical) {
+  /// The failure of a job as a whole.
+  public static FailureText of(JobInfo job) {
+    return of(new ErrorMessage(job.failure().orElse(""), job.errorInfo()), job.spec().program().isQuery());
+  }
+
+  public static FailureText of(JobInfo job, TaskFailure task) {
+    return of(task.error(), job.spec().program().isQuery());
+  }
+
+  /// The problem of a rule, or of one of its files.
+  public static FailureText of(String message, Optional<ErrorInfo> info) {
+    return of(new ErrorMessage(message, info), false);
+  }
+
+  private static FailureText of(ErrorMessage error, boolean query) {
+    String location = error.info().map(FailureText::location).orElse("");
+    Optional<Wording> own = error.info().flatMap(info -> wording(info, query));
+    if (own.isPresent()) {
+      String advice = error.info().flatMap(info -> info.detail(ErrorInfo.HINT)).map(FailureText::hint).filter(hint -> !hint.isEmpty()).orElse(own.get().advice());
+      return new FailureText(own.get().title(), advice, location, error.text());
+    }
+    String plain = Prose.withoutTerminal(query ? OptionLabels.ofQuery(error.text()) : OptionLabels.ofJob(error.text()));
+    return new FailureText(plain, "", location, plain.equals(error.text()) ? "" : error.text());
+  }
+
+  /// The title and the advice, for places that have only one paragraph.
+  public String sentences() {
+    return (title + (title.matches("(?s).*[.?]") ? " " : ". ") + advice).strip();
+  }
+
+  private record Wording(String title, String advice) {}
+
+  private static Optional<Wording> wording(ErrorInfo info, boolean query) {
+    if (info.is(ErrorCode.QUOTA_EXCEEDED)) {
+      return quota(info);
+    }
+    String said = info.detail("lastLine").map(line -> ": “" + line + "”").orElse("");
+ String check = "Check the command and its input.";
+    return switch (info.reason()) {
+      case "command-not-found" ->
+          info.detail("command").map(command -> new Wording("Command not found: " + command, "Check its spelling, or run the job in an environment that has it."));
+      case "exit-code" ->
+          info.number("exitCode").map(code -> new Wording("The command exited with code " + code + said, exitAdvice(code, info).orElse(check)));
+      case "signal" ->
+          info.number("signal").map(signal -> new Wording("The command was stopped by signal " + signal + said, check));
+      case "memory-limit" -> limit("Out of memory", size(info), "Memory", query);
+      case "scratch-limit" -> limit("Out of temporary space", size(info), "Temporary space", query);
+      case "output-limit" -> limit("Too much output", size(info), "Output limit", query);
+      case "process-limit" -> limit("Too many processes and threads", info.detail("limit"), "Process limit", query);
+      case "time-limit" -> limit("Out of time", info.number("limit").map(FailureText::duration), "Time limit", query);
+      case "node-lost" -> Optional.of(new Wording("A machine stopped responding", "Run the job again."));
+      case "store-paused" ->
+          Optional.of(new Wording("Rules are paused because the store was restored from a backup", "An administrator can resume them."));
+      case "outage" -> Optional.of(new Wording("A machine isn’t responding", "The rule will try again automatically."));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> exitAdvice(long code, ErrorInfo info) {
+    if (code == 126) {
+      return Optional.of("The program can’t be executed on this machine.");
+    }
+    return code == 1 && info.detail("lastLine").isEmpty()
+        ? Optional.of("If that only means that nothing was found, enter 0,1 under “Success exit codes”.")
+        : Optional.empty();
+  }
+
+  private static Optional<Wording> quota(ErrorInfo info) {
+    String summary = info.detail("summary").map(name -> name + " is out of date. ").orElse("");
+    return info.detail("bucket").map(name -> "bucket “" + name + "”")
+        .or(() -> info.detail("account").map(name -> "account “" + name + "”"))
+        .map(subject -> new Wording("The result doesn’t fit in the quota of " + subject, summary + "Permanently delete some files, or ask an administrator for a larger quota."));
+  }
+
+  /// @param field the label of the limit in the form of a job. The page of a query has none
+  private static Optional<Wording> limit(String title, Optional<String> value, String field, boolean query) {
+    return Optional.of(
+        new Wording(
+            title + value.map(it -> " (limit: " + it + ")").orElse(""),
+            query ? "Ask an administrator to run it with a higher limit." : "Raise “" + field + "” in the options, and run it again."));
+  }
+
+  private static Optional<String> size(ErrorInfo info) {
+    return info.number("limit").map(ByteUnits::format);
+  }
+
+  private static String duration(long millis) {
+    long minute = TimeUnit.MINUTES.toMillis(1);
+    long second = TimeUnit.SECONDS.toMillis(1);
+    return millis % minute == 0 ? millis / minute + " min" : millis % second == 0 ? millis / second + " s" : millis + " ms";
+  }
+
+  private static String hint(String hint) {
+    String text = Prose.withoutTerminal(OptionLabels.ofJob(hint));
+    return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
+  }
+
+  private static String location(ErrorInfo info) {
+    return info.detail(ErrorInfo.INPUT)
+        .map(FailureText::path)
+        .map(first ->
+            info.detail("lastInput")
+                .map(last -> "Failed on one of %s files, from %s to %s".formatted(info.number("inputs").orElse(2L), first, path(last)))
+                .orElse("Failed on " + first))
+        .orElse("");
+  }
+
+  /// An input without `mr://BUCKET/`.
+  private static String path(String input) {
+    return input.replaceFirst("^mr://[^/]+/", "");
+  }
+}
