@@ -16,7 +16,8 @@ import java.util.Optional;
 /// @param provenance absent for a job from an older version of Millrace, which did not record it
 /// @param files the published files, when SUCCEEDED with an answer that consists of files. They are
 ///   under the output key of the spec
-/// @param errorInfo the code and details of `failure`; absent if the job ended before feature format 13
+/// @param errorInfo the code and details of `failure`; absent if the job ended before feature
+///   format 13
 public record Job(
     JobId id,
     JobSpec spec,
@@ -41,8 +42,31 @@ public record Job(
   }
 
   /// Creates a job without an [ErrorInfo].
-  public Job(JobId id, JobSpec spec, JobState state, long createdMillis, long endedMillis, WrappedKey sessionKey, Optional<VersionId> output, Optional<String> failure, List<TaskFailure> failures, Optional<Provenance> provenance, Optional<JobFiles> files) {
-    this(id, spec, state, createdMillis, endedMillis, sessionKey, output, failure, failures, provenance, files, Optional.empty());
+  public Job(
+      JobId id,
+      JobSpec spec,
+      JobState state,
+      long createdMillis,
+      long endedMillis,
+      WrappedKey sessionKey,
+      Optional<VersionId> output,
+      Optional<String> failure,
+      List<TaskFailure> failures,
+      Optional<Provenance> provenance,
+      Optional<JobFiles> files) {
+    this(
+        id,
+        spec,
+        state,
+        createdMillis,
+        endedMillis,
+        sessionKey,
+        output,
+        failure,
+        failures,
+        provenance,
+        files,
+        Optional.empty());
   }
 
   /// Whether it has ended so recently that its commands may still be handling SIGTERM, and have yet
@@ -125,7 +149,8 @@ public record Job(
 
   /// The job, without an answer, after these tasks were set aside.
   public Job withFailures(List<TaskFailure> setAside) {
-    return with(state, endedMillis, failure.map(text -> new ErrorMessage(text, errorInfo)), setAside);
+    return with(
+        state, endedMillis, failure.map(text -> new ErrorMessage(text, errorInfo)), setAside);
   }
 
   /// The job with the share that volunteers have in its answer.
@@ -149,7 +174,9 @@ public record Job(
         output,
         failure,
         failures,
-        otherProvenance, files, errorInfo);
+        otherProvenance,
+        files,
+        errorInfo);
   }
 
   /// The job without an answer.
@@ -166,8 +193,21 @@ public record Job(
   /// The job as it is stored before feature format 13, which has no [ErrorInfo].
   public Job withoutErrorInfo() {
     List<TaskFailure> plain =
-        failures.stream().map(it -> it.with(new ErrorMessage(it.message(), Optional.empty()))).toList();
-    return new Job(id, spec, state, createdMillis, endedMillis, sessionKey, output, failure, plain, provenance, files);
+        failures.stream()
+            .map(it -> it.with(new ErrorMessage(it.message(), Optional.empty())))
+            .toList();
+    return new Job(
+        id,
+        spec,
+        state,
+        createdMillis,
+        endedMillis,
+        sessionKey,
+        output,
+        failure,
+        plain,
+        provenance,
+        files);
   }
 
   /// The job after one of its inputs was erased: ended, and without its notes and the messages of
@@ -211,7 +251,8 @@ public record Job(
         many);
   }
 
-  private Job with(JobState now, long atMillis, Optional<ErrorMessage> why, List<TaskFailure> setAside) {
+  private Job with(
+      JobState now, long atMillis, Optional<ErrorMessage> why, List<TaskFailure> setAside) {
     return new Job(
         id,
         spec,
@@ -220,7 +261,11 @@ public record Job(
         atMillis,
         sessionKey,
         Optional.empty(),
-        why.map(ErrorMessage::text), setAside, provenance, Optional.empty(), why.flatMap(ErrorMessage::info));
+        why.map(ErrorMessage::text),
+        setAside,
+        provenance,
+        Optional.empty(),
+        why.flatMap(ErrorMessage::info));
   }
 
   /// The job that computed the answer, when this job reused a recorded answer instead of running.

@@ -17,7 +17,8 @@ import java.util.function.UnaryOperator;
 /// @param failures the first tasks that were set aside
 /// @param provenance absent for a job that a version of Millrace without it accepted
 /// @param files what was published, when SUCCEEDED with an answer that is files
-/// @param errorInfo the code and details of `failure`; absent if the job ended before feature format 13
+/// @param errorInfo the code and details of `failure`; absent if the job ended before feature
+///   format 13
 public record JobInfo(
     JobId id,
     JobSpec spec,
@@ -36,8 +37,29 @@ public record JobInfo(
   }
 
   /// Creates a job without an [ErrorInfo].
-  public JobInfo(JobId id, JobSpec spec, JobState state, long createdMillis, long endedMillis, Optional<VersionId> output, Optional<String> failure, List<TaskFailure> failures, Optional<Provenance> provenance, Optional<JobFiles> files) {
-    this(id, spec, state, createdMillis, endedMillis, output, failure, failures, provenance, files, Optional.empty());
+  public JobInfo(
+      JobId id,
+      JobSpec spec,
+      JobState state,
+      long createdMillis,
+      long endedMillis,
+      Optional<VersionId> output,
+      Optional<String> failure,
+      List<TaskFailure> failures,
+      Optional<Provenance> provenance,
+      Optional<JobFiles> files) {
+    this(
+        id,
+        spec,
+        state,
+        createdMillis,
+        endedMillis,
+        output,
+        failure,
+        failures,
+        provenance,
+        files,
+        Optional.empty());
   }
 
   public static JobInfo of(Job job) {
@@ -51,7 +73,8 @@ public record JobInfo(
         job.failure(),
         job.failures(),
         job.provenance(),
-        job.files(), job.errorInfo());
+        job.files(),
+        job.errorInfo());
   }
 
   /// Returns a copy with the message of the job's failure, and those of its tasks, rewritten.
@@ -64,7 +87,10 @@ public record JobInfo(
         endedMillis,
         output,
         failure.map(rewrite),
-        failures.stream().map(task -> task.withMessage(rewrite.apply(task.message()))).toList(), provenance, files, errorInfo);
+        failures.stream().map(task -> task.withMessage(rewrite.apply(task.message()))).toList(),
+        provenance,
+        files,
+        errorInfo);
   }
 
   /// Why the job failed or was cancelled.

@@ -128,7 +128,8 @@ public record JobProgress(
         job.failure(),
         job.failures(),
         job.provenance(),
-        job.files(), job.errorInfo());
+        job.files(),
+        job.errorInfo());
   }
 
   public JobProgress with(JobSpread over) {

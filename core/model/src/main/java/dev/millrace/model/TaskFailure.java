@@ -28,7 +28,15 @@ public record TaskFailure(
   private static final int LINE_CHARS = 1000;
 
   /// Creates a failure without an [ErrorInfo].
-  public TaskFailure(TaskId task, int attempt, NodeId node, long inputOffset, long inputBytes, FailureKind kind, String message, String log) {
+  public TaskFailure(
+      TaskId task,
+      int attempt,
+      NodeId node,
+      long inputOffset,
+      long inputBytes,
+      FailureKind kind,
+      String message,
+      String log) {
     this(task, attempt, node, inputOffset, inputBytes, kind, message, log, Optional.empty());
   }
 
@@ -38,7 +46,8 @@ public record TaskFailure(
 
   /// Returns a copy with another message and [ErrorInfo].
   public TaskFailure with(ErrorMessage error) {
-    return new TaskFailure(task, attempt, node, inputOffset, inputBytes, kind, error.text(), log, error.info());
+    return new TaskFailure(
+        task, attempt, node, inputOffset, inputBytes, kind, error.text(), log, error.info());
   }
 
   /// The last few lines of the log. Very long ones are shortened.

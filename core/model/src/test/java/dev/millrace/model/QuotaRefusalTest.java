@@ -28,7 +28,9 @@ final class QuotaRefusalTest {
   void theDetailsGiveTheExactSizeWhateverTheMessageSays() {
     var quota = new Quota(Optional.of(10L), Optional.empty(), "", "anna");
     StorageUse change = StorageUse.ofVersions(123_456_789, 0);
-    var refusal = (MillraceException) catchThrowable(() -> quota.require(QuotaScope.ofAccount("1"), StorageUse.NONE, change));
+    var refusal =
+        (MillraceException)
+            catchThrowable(() -> quota.require(QuotaScope.ofAccount("1"), StorageUse.NONE, change));
     ErrorMessage error = ErrorMessage.of(refusal);
 
     assertThat(Quota.refused(error.reworded("other words"))).contains(change);

@@ -5,7 +5,6 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.PrimaryJobs;
-import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
 import dev.millrace.http.Route;
@@ -86,8 +85,7 @@ public final class PeerApi implements HttpHandler {
         throw e;
       }
       // The port would write the failure in the form of its own calls.
-      exchange.respond(
-          Json.error(e));
+      exchange.respond(Json.error(e));
     }
   }
 

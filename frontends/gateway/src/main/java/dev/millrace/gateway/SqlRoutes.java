@@ -184,17 +184,19 @@ final class SqlRoutes {
         switch (job.failures().getLast().kind()) {
           case LIMIT -> ErrorCode.LIMIT_HIT;
           case LOST -> ErrorCode.UNAVAILABLE;
-          case PROGRAM, FINAL ->
-              asks(job) ? ErrorCode.ANSWER_NEEDED : ErrorCode.JOB_FAILED;
+          case PROGRAM, FINAL -> asks(job) ? ErrorCode.ANSWER_NEEDED : ErrorCode.JOB_FAILED;
         };
-    return new MillraceException(code, message).withDetails(job.errorInfo().map(ErrorInfo::details).orElse(Map.of()));
+    return new MillraceException(code, message)
+        .withDetails(job.errorInfo().map(ErrorInfo::details).orElse(Map.of()));
   }
 
   /// Whether a query has stopped to ask how to read a file. A failure without a reason comes from
   /// an earlier release, or from reading a file's header, and only its advice shows that.
   private static boolean asks(JobInfo job) {
     String reason = job.errorInfo().map(ErrorInfo::reason).orElse("");
-    return reason.isEmpty() ? job.failure().orElse("").contains("--answer ") : reason.equals("question");
+    return reason.isEmpty()
+        ? job.failure().orElse("").contains("--answer ")
+        : reason.equals("question");
   }
 
   /// The notes as a JSON array in ASCII, without those that do not fit.

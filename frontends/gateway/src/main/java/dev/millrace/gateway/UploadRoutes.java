@@ -10,7 +10,6 @@ import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.client.serve.HttpDate;
 import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
-import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import java.util.HashMap;

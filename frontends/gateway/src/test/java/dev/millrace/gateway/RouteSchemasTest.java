@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Uploads;
@@ -174,7 +176,8 @@ final class RouteSchemasTest {
             new TransferLine.Read(1),
             new TransferLine.Unwritable("no space"),
             new TransferLine.Done(FakePlans.VERSION),
-            new TransferLine.Failed(new MillraceException(ErrorCode.IO_ERROR, "a: b: c")))) {
+            new TransferLine.Failed(
+                new MillraceException(ErrorCode.IO_ERROR, "a: b: c").with("d", "e")))) {
       api.checkLine("PUT", "/objects/data", line.line());
       api.checkLine("GET", "/objects/data", line.line());
     }
@@ -273,6 +276,7 @@ final class RouteSchemasTest {
             List.of(),
             new VolunteerWork(2, 1),
             List.of());
+    ErrorInfo info = ErrorInfo.of(ErrorCode.PROGRAM_FAILED).with(ErrorInfo.INPUT, "a");
     var job =
         new JobInfo(
             values.jobId(),
@@ -282,9 +286,10 @@ final class RouteSchemasTest {
             2,
             Optional.of(values.versionId()),
             Optional.of("failed"),
-            List.of(jobs.failure()),
+            List.of(jobs.failure().with(ErrorMessage.of(info, "failed"))),
             Optional.of(provenance),
-            Optional.of(new JobFiles(1, 2, Optional.of(new StepResult(3, 4, 5, List.of("a/"))))));
+            Optional.of(new JobFiles(1, 2, Optional.of(new StepResult(3, 4, 5, List.of("a/"))))),
+            Optional.of(info));
     var spread = new JobSpread(List.of(jobs.work()), 1, Optional.of("waits"), Optional.of("m1"));
     return new JobProgress(
         job,

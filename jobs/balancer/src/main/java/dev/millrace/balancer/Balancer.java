@@ -256,18 +256,24 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private boolean resume(Job job, ResumeRule rule) {
     List<TaskResult> done = tasks(job.id());
     Optional<Refusal> refusal = rule.refusal(job, done.size());
-    Optional<ErrorMessage> failure = refusal.map(it -> ErrorMessage.of(ErrorCode.JOB_FAILED, it.why())).or(() -> resume(job, done));
+    Optional<ErrorMessage> failure =
+        refusal
+            .map(it -> ErrorMessage.of(ErrorCode.JOB_FAILED, it.why()))
+            .or(() -> resume(job, done));
     if (failure.isEmpty()) {
       LOG.info("event=job-resumed job={} tasks={}", job.id(), done.size());
       return true;
     }
     Optional<NodeId> suspect = refusal.flatMap(Refusal::suspectAt);
     boolean keep = suspect.isPresent() && !done.isEmpty();
-ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, keep);
-List<TaskFailure> tasks = suspect.stream().map(node -> JobViews.suspect(done, admission.inputBytes(job.spec()), node, why)).toList();
-catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), JobHistory.NONE));
+    ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, keep);
+    List<TaskFailure> tasks =
+        suspect.stream()
+            .map(node -> JobViews.suspect(done, admission.inputBytes(job.spec()), node, why))
+            .toList();
+    catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), JobHistory.NONE));
     LOG.info("event=job-not-resumed job={} reason=\"{}\"", job.id(), why.text());
- return false;
+    return false;
   }
 
   /// Returns why the job can't go on.
@@ -281,7 +287,7 @@ catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), Job
         throw e;
       }
       return Optional.of(ErrorMessage.of(e));
- } catch (IllegalStateException e) {
+    } catch (IllegalStateException e) {
       LOG.error("event=job-does-not-fit job={}", job.id(), e);
       return Optional.of(JobViews.programChanged(job.id()));
     }
@@ -394,8 +400,8 @@ catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), Job
     try {
       String why = "job " + id + ": accepting it took too long: submit it again";
       var error = ErrorMessage.of(ErrorCode.TIMEOUT, why);
- catalog.execute(End.of(JobState.CANCELLED, error).command(id, JobHistory.NONE));
- } catch (MillraceException e) {
+      catalog.execute(End.of(JobState.CANCELLED, error).command(id, JobHistory.NONE));
+    } catch (MillraceException e) {
       LOG.warn("event=job-disown-failed job={} reason=\"{}\"", id, e.getMessage());
     }
   }
@@ -538,7 +544,7 @@ catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), Job
     JobProgress progress = fromCatalog(id);
     if (!progress.job().state().ended()) {
       End end = End.of(JobState.CANCELLED, JobViews.cancelled(id));
- return JobViews.recorded(catalog.execute(end.command(id, JobHistory.NONE)), 0);
+      return JobViews.recorded(catalog.execute(end.command(id, JobHistory.NONE)), 0);
     }
     return progress;
   }

@@ -58,7 +58,8 @@ public record QueryPosition(int line, int column) {
       return namedIn(failure.text());
     }
     ErrorInfo info = failure.info().orElseThrow();
-    return coordinate(info, "line").flatMap(line -> coordinate(info, "column").map(column -> new QueryPosition(line, column)));
+    return coordinate(info, "line")
+        .flatMap(line -> coordinate(info, "column").map(column -> new QueryPosition(line, column)));
   }
 
   private static Optional<Integer> coordinate(ErrorInfo info, String name) {

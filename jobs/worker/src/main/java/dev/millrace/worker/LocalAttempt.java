@@ -282,7 +282,9 @@ final class LocalAttempt implements Runnable {
     job.forgetStage();
     keepLog();
     String message = String.valueOf(why.getMessage());
-    report(new TaskReport.Failed(order.attempt(), why.code(), message, log.text(), meter.usage(), why.info().details()));
+    report(
+        new TaskReport.Failed(
+            order.attempt(), why.code(), message, log.text(), meter.usage(), why.info().details()));
   }
 
   /// A log that can't be stored is lost, and the job goes on.

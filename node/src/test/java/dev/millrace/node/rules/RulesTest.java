@@ -233,7 +233,8 @@ public final class RulesTest extends AbstractRulesTest {
     enableAnna(true);
     limitFiles(1);
     assertBlocked("quota");
-    assertThat(call(RuleOperations.GET_RULE, "pack").rule().errorInfo().orElseThrow().details()).containsEntry("neededFiles", "1");
+    assertThat(call(RuleOperations.GET_RULE, "pack").rule().errorInfo().orElseThrow().details())
+        .containsEntry("neededFiles", "1");
     limitFiles(2);
 
     assertThat(settle("pack").rule().done()).isOne();

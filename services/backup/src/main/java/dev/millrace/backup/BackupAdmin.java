@@ -145,7 +145,8 @@ public final class BackupAdmin {
         all.stream().flatMap(it -> it.readBackMillis().stream()).max(Long::compare),
         all.size() > 1 ? all : List.of(),
         disks.unerased(target.address()),
-        disks.onStoreDisk(target.address()), target.errorInfo());
+        disks.onStoreDisk(target.address()),
+        target.errorInfo());
   }
 
   private AddedTarget add(Caller caller, AddTarget request) {

@@ -6,7 +6,6 @@ import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
-import dev.millrace.client.operation.BackupOperations.BackupReport;
 import dev.millrace.client.operation.BackupOperations.BackupTask;
 import dev.millrace.client.operation.BackupOperations.StartBackupTask;
 import dev.millrace.net.Catalog;
@@ -97,8 +96,9 @@ public final class BackupScheduler {
             new BackupMaster.Assignment(row.value().task(), Optional.of(row.value().attempt())));
       } catch (MillraceException e) {
         if (silentSteps >= LAST_STEP) {
-          String why = "backup: its node has stopped, and no other can take over: " + e.getMessage();
- tasks.fail(row.value(), ErrorMessage.of(e.reworded(why)), true);
+          String why =
+              "backup: its node has stopped, and no other can take over: " + e.getMessage();
+          tasks.fail(row.value(), ErrorMessage.of(e.reworded(why)), true);
         }
       }
     }

@@ -58,12 +58,19 @@ final class TaskAttempt implements TaskProgress {
               claim.task().request().action());
           try (var _ = duties.start(Duty.BACKUP_RENEWAL, this::renew)) {
             Outcome outcome = outcome(work);
-if (!stopped) {
-StartBackupTask request = claim.task().request();
-boolean blameTarget = !request.dryRun().orElse(false) && request.forget().isEmpty();
-outcome.error().ifPresentOrElse(why -> tasks.fail(claim, why, blameTarget), () -> tasks.end(claim, outcome.report(), blameTarget));
-LOG.info("event=backup-task-ended task={} failures={}", claim.task().id(), outcome.report().failures().size());
-}
+            if (!stopped) {
+              StartBackupTask request = claim.task().request();
+              boolean blameTarget = !request.dryRun().orElse(false) && request.forget().isEmpty();
+              outcome
+                  .error()
+                  .ifPresentOrElse(
+                      why -> tasks.fail(claim, why, blameTarget),
+                      () -> tasks.end(claim, outcome.report(), blameTarget));
+              LOG.info(
+                  "event=backup-task-ended task={} failures={}",
+                  claim.task().id(),
+                  outcome.report().failures().size());
+            }
           } catch (MillraceException e) {
             // The record falls silent, so the task is done again.
             LOG.warn(
@@ -90,14 +97,21 @@ LOG.info("event=backup-task-ended task={} failures={}", claim.task().id(), outco
       return Outcome.of(ErrorMessage.of(e));
     } catch (RuntimeException e) {
       LOG.error("event=backup-task-failed", e);
-      return Outcome.of(ErrorMessage.of(ErrorCode.BUG, "backup: %s: this is a bug, please report it with the node's log"
-              .formatted(Text.printable(e.toString()))));
+      return Outcome.of(
+          ErrorMessage.of(
+              ErrorCode.BUG,
+              "backup: %s: this is a bug, please report it with the node's log"
+                  .formatted(Text.printable(e.toString()))));
     }
   }
 
   private void renew() {
     if (idleRenewals.incrementAndGet() > STALLED_RENEWALS) {
-      tasks.fail(claim, ErrorMessage.of(ErrorCode.TIMEOUT, "backup: no progress for 15 minutes: check the target's disk or server"),
+      tasks.fail(
+          claim,
+          ErrorMessage.of(
+              ErrorCode.TIMEOUT,
+              "backup: no progress for 15 minutes: check the target's disk or server"),
           true);
     }
     if (!stopped && !tasks.renew(claim, done.get(), total.get())) {

@@ -28,7 +28,8 @@ final class TaskRecords {
   private static final int KEPT_ENDED = 10;
 
   /// Describes a task that ran to its end, but found missing, damaged or unreadable data.
-  private static final Optional<ErrorInfo> FINDINGS = Optional.of(ErrorInfo.of(ErrorCode.CORRUPT_DATA).with(ErrorInfo.REASON, "findings"));
+  private static final Optional<ErrorInfo> FINDINGS =
+      Optional.of(ErrorInfo.of(ErrorCode.CORRUPT_DATA).with(ErrorInfo.REASON, "findings"));
 
   private final Records records;
 
@@ -87,7 +88,10 @@ final class TaskRecords {
     }
     return ofOtherTask && !runFailed
         ? target.withFailure(Optional.empty())
-        : target.failed(ErrorMessage.of(ErrorCode.IO_ERROR, "a backup failed, but a later verification found no damage").with(ErrorInfo.REASON, "verified-after-failure"));
+        : target.failed(
+            ErrorMessage.of(
+                    ErrorCode.IO_ERROR, "a backup failed, but a later verification found no damage")
+                .with(ErrorInfo.REASON, "verified-after-failure"));
   }
 
   /// Makes a task the running one.
@@ -144,8 +148,10 @@ final class TaskRecords {
     end(attempt, BackupReport.failed(why.text()), blameTarget, why.info());
   }
 
-  private void end(RunningTask attempt, BackupReport report, boolean blameTarget, Optional<ErrorInfo> info) {
-    Records.retry(() -> of(attempt).ifPresent(row -> records.change(ending(row, report, blameTarget, info))));
+  private void end(
+      RunningTask attempt, BackupReport report, boolean blameTarget, Optional<ErrorInfo> info) {
+    Records.retry(
+        () -> of(attempt).ifPresent(row -> records.change(ending(row, report, blameTarget, info))));
   }
 
   private List<RecordChange> ending(
@@ -170,13 +176,11 @@ final class TaskRecords {
     if (blameTarget
         && task.request().action() != BackupAction.GET
         && !report.failures().isEmpty()) {
- ErrorMessage why = records.storable(new ErrorMessage(report.failures().getFirst(), info));
+      ErrorMessage why = records.storable(new ErrorMessage(report.failures().getFirst(), info));
       records
           .get(BackupRecords.TARGETS, task.request().target())
           .ifPresent(target ->
-              changes.add(
-                  BackupRecords.TARGETS.replace(
-                      target, target.value().failed(why))));
+              changes.add(BackupRecords.TARGETS.replace(target, target.value().failed(why))));
     }
     return changes;
   }

@@ -168,6 +168,7 @@ public final class AdminJson {
   }
 
   public static MillraceException error(JsonObject json) {
-    return new MillraceException(ErrorCode.ofNumber(json.integer("code")), json.text("message")).withDetails(json.has("details") ? json.textMap("details") : Map.of());
+    return new MillraceException(ErrorCode.ofNumber(json.integer("code")), json.text("message"))
+        .withDetails(json.has("details") ? json.textMap("details") : Map.of());
   }
 }

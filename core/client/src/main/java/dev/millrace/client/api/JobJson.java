@@ -328,7 +328,7 @@ public final class JobJson {
             .withOptional("failure", job.failure())
             .withObjects("failures", job.failures(), ProgramJson::of);
     ProgramJson.with(json, job.errorInfo());
- job.provenance().ifPresent(from -> json.with("provenance", ProvenanceJson.of(from)));
+    job.provenance().ifPresent(from -> json.with("provenance", ProvenanceJson.of(from)));
     job.files()
         .ifPresent(files ->
             json.with(
@@ -362,7 +362,8 @@ public final class JobJson {
         json.has("provenance")
             ? Optional.of(ProvenanceJson.provenance(json.object("provenance")))
             : Optional.empty(),
-        json.has("files") ? Optional.of(files(json)) : Optional.empty(), ProgramJson.errorInfo(json));
+        json.has("files") ? Optional.of(files(json)) : Optional.empty(),
+        ProgramJson.errorInfo(json));
   }
 
   private static JobFiles files(JsonObject job) {

@@ -274,21 +274,26 @@ final class ProgramJson {
   }
 
   static JsonObject of(TaskFailure failure) {
- return with(new JsonObject()
-        .with("stage", failure.task().stage())
-        .with("task", failure.task().task())
-        .with("attempt", failure.attempt())
-        .with("node", failure.node().toString())
-        .with("inputOffset", failure.inputOffset())
-        .with("inputBytes", failure.inputBytes())
-        .with("kind", failure.kind().name().toLowerCase(Locale.ROOT))
-        .with("message", failure.message())
-        .with("log", failure.log()), failure.errorInfo());
+    return with(
+        new JsonObject()
+            .with("stage", failure.task().stage())
+            .with("task", failure.task().task())
+            .with("attempt", failure.attempt())
+            .with("node", failure.node().toString())
+            .with("inputOffset", failure.inputOffset())
+            .with("inputBytes", failure.inputBytes())
+            .with("kind", failure.kind().name().toLowerCase(Locale.ROOT))
+            .with("message", failure.message())
+            .with("log", failure.log()),
+        failure.errorInfo());
   }
 
   /// Adds the field `errorInfo` to an object, and returns that object.
   static JsonObject with(JsonObject json, Optional<ErrorInfo> info) {
-    info.ifPresent(it -> json.with("errorInfo", new JsonObject().with("code", it.code()).withTextMap("details", it.details())));
+    info.ifPresent(it ->
+        json.with(
+            "errorInfo",
+            new JsonObject().with("code", it.code()).withTextMap("details", it.details())));
     return json;
   }
 
@@ -309,7 +314,8 @@ final class ProgramJson {
         json.number("inputBytes"),
         json.parsed("kind", text -> parse(FailureKind.values(), "kind of failure", text)),
         json.text("message"),
-        json.text("log"), errorInfo(json));
+        json.text("log"),
+        errorInfo(json));
   }
 
   static <E extends Enum<E>> E parse(E[] values, String what, String text) {

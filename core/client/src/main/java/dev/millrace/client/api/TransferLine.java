@@ -52,12 +52,7 @@ public sealed interface TransferLine {
           case Read read -> new JsonObject().with("read", read.bytes());
           case Unwritable unwritable -> new JsonObject().with("unwritable", unwritable.why());
           case Done done -> new JsonObject().with("done", VersionJson.of(done.version()));
-          case Failed failed ->
-              new JsonObject()
-                  .with(
-                      "failed",
-                      AdminJson.error(
-                          failed.why().code(), String.valueOf(failed.why().getMessage())));
+          case Failed failed -> new JsonObject().with("failed", AdminJson.error(failed.why()));
         };
     byte[] bytes = json.bytes();
     byte[] line = Arrays.copyOf(bytes, bytes.length + 1);

@@ -65,9 +65,26 @@ public final class BackupOperations {
       Optional<String> failure,
       Optional<Long> readBackMillis,
       List<DiskStatus> disks,
-      List<String> unerasedDisks, boolean onStoreDisk, Optional<ErrorInfo> errorInfo) {
-    public TargetStatus(String target, Optional<Long> lastGoodMillis, Optional<String> failure, Optional<Long> readBackMillis, List<DiskStatus> disks, List<String> unerasedDisks, boolean onStoreDisk) {
-      this(target, lastGoodMillis, failure, readBackMillis, disks, unerasedDisks, onStoreDisk, Optional.empty());
+      List<String> unerasedDisks,
+      boolean onStoreDisk,
+      Optional<ErrorInfo> errorInfo) {
+    public TargetStatus(
+        String target,
+        Optional<Long> lastGoodMillis,
+        Optional<String> failure,
+        Optional<Long> readBackMillis,
+        List<DiskStatus> disks,
+        List<String> unerasedDisks,
+        boolean onStoreDisk) {
+      this(
+          target,
+          lastGoodMillis,
+          failure,
+          readBackMillis,
+          disks,
+          unerasedDisks,
+          onStoreDisk,
+          Optional.empty());
     }
 
     public TargetStatus(

@@ -122,10 +122,38 @@ public final class RuleOperations {
       long failed,
       Optional<String> problem,
       Optional<String> note,
-      Optional<Long> quietUntilMillis, Optional<ErrorInfo> errorInfo) {
+      Optional<Long> quietUntilMillis,
+      Optional<ErrorInfo> errorInfo) {
     /// Makes a status that has no [ErrorInfo].
-    public RuleStatus(String name, String owner, String input, String output, String program, RuleState state, long waiting, long running, long done, long failed, Optional<String> problem, Optional<String> note, Optional<Long> quietUntilMillis) {
-      this(name, owner, input, output, program, state, waiting, running, done, failed, problem, note, quietUntilMillis, Optional.empty());
+    public RuleStatus(
+        String name,
+        String owner,
+        String input,
+        String output,
+        String program,
+        RuleState state,
+        long waiting,
+        long running,
+        long done,
+        long failed,
+        Optional<String> problem,
+        Optional<String> note,
+        Optional<Long> quietUntilMillis) {
+      this(
+          name,
+          owner,
+          input,
+          output,
+          program,
+          state,
+          waiting,
+          running,
+          done,
+          failed,
+          problem,
+          note,
+          quietUntilMillis,
+          Optional.empty());
     }
 
     /// Makes a status that has no note.
@@ -173,7 +201,8 @@ public final class RuleOperations {
   /// A file that has failed or waits.
   ///
   /// @param errorInfo the code and details of `reason`, if an error has caused it
-  public record RuleInput(ObjectKey key, String reason, Optional<JobId> job, Optional<ErrorInfo> errorInfo) {
+  public record RuleInput(
+      ObjectKey key, String reason, Optional<JobId> job, Optional<ErrorInfo> errorInfo) {
     public RuleInput(ObjectKey key, String reason, Optional<JobId> job) {
       this(key, reason, job, Optional.empty());
     }

@@ -519,13 +519,22 @@ public sealed interface CatalogCommand<R>
       JobState state,
       String failure,
       List<TaskFailure> failures,
-      boolean keepTasks, JobHistory history, Optional<ErrorInfo> errorInfo) implements CatalogCommand<Job> {
+      boolean keepTasks,
+      JobHistory history,
+      Optional<ErrorInfo> errorInfo)
+      implements CatalogCommand<Job> {
     public EndJob {
       failures = List.copyOf(failures);
       Check.that(failures.size() <= Job.FAILURES, "%d failures", failures.size());
     }
 
-    public EndJob(JobId id, JobState state, String failure, List<TaskFailure> failures, boolean keepTasks, JobHistory history) {
+    public EndJob(
+        JobId id,
+        JobState state,
+        String failure,
+        List<TaskFailure> failures,
+        boolean keepTasks,
+        JobHistory history) {
       this(id, state, failure, failures, keepTasks, history, Optional.empty());
     }
 

@@ -9,16 +9,16 @@ import java.util.List;
 final class PublishedFiles {
   private PublishedFiles() {}
 
-    static List<PublishedFile> ofCommand(List<PublishedFile> files) {
-      Check.that(files.size() <= PublishFiles.FILES, "%d files", files.size());
-      long versions = files.stream().map(PublishedFile::versionId).distinct().count();
-      long keys = files.stream().map(PublishedFile::key).distinct().count();
-      Check.that(
-          versions == files.size() && keys == files.size(),
-          "%d files with %d keys and %d versions",
-          files.size(),
-          keys,
-          versions);
-      return List.copyOf(files);
-    }
+  static List<PublishedFile> ofCommand(List<PublishedFile> files) {
+    Check.that(files.size() <= PublishFiles.FILES, "%d files", files.size());
+    long versions = files.stream().map(PublishedFile::versionId).distinct().count();
+    long keys = files.stream().map(PublishedFile::key).distinct().count();
+    Check.that(
+        versions == files.size() && keys == files.size(),
+        "%d files with %d keys and %d versions",
+        files.size(),
+        keys,
+        versions);
+    return List.copyOf(files);
+  }
 }

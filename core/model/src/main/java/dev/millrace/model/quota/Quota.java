@@ -35,7 +35,11 @@ public record Quota(
     }
     return failure
         .info()
-        .flatMap(info -> info.number(NEEDED_BYTES).flatMap(sizeBytes -> info.number(NEEDED_FILES).map(count -> StorageUse.ofVersions(sizeBytes, count))))
+        .flatMap(info ->
+            info.number(NEEDED_BYTES)
+                .flatMap(sizeBytes ->
+                    info.number(NEEDED_FILES)
+                        .map(count -> StorageUse.ofVersions(sizeBytes, count))))
         .or(() -> refused(failure.text()));
   }
 
@@ -84,20 +88,24 @@ public record Quota(
   public void require(QuotaScope scope, StorageUse use, StorageUse change) {
     if (exceeds(bytes, use.bytes(), change.bytes())) {
       throw refusal(
-          scope,
-          use,
-          "%s of %s are used, so there is no space for another %s"
-              .formatted(
-                  ByteUnits.format(use.bytes()),
-                  ByteUnits.format(bytes.orElseThrow()),
-                  ByteUnits.format(change.bytes()))).with(NEEDED_BYTES, change.bytes()).with(NEEDED_FILES, 0);
+              scope,
+              use,
+              "%s of %s are used, so there is no space for another %s"
+                  .formatted(
+                      ByteUnits.format(use.bytes()),
+                      ByteUnits.format(bytes.orElseThrow()),
+                      ByteUnits.format(change.bytes())))
+          .with(NEEDED_BYTES, change.bytes())
+          .with(NEEDED_FILES, 0);
     }
     if (exceeds(files, use.files(), change.files())) {
       throw refusal(
-          scope,
-          use,
-          "%s of %s files are stored, so %s more can't be added"
-              .formatted(use.files(), files.orElseThrow(), change.files())).with(NEEDED_BYTES, 0).with(NEEDED_FILES, change.files());
+              scope,
+              use,
+              "%s of %s files are stored, so %s more can't be added"
+                  .formatted(use.files(), files.orElseThrow(), change.files()))
+          .with(NEEDED_BYTES, 0)
+          .with(NEEDED_FILES, change.files());
     }
   }
 
@@ -107,17 +115,20 @@ public record Quota(
 
   private MillraceException refusal(QuotaScope scope, StorageUse use, String why) {
     return new MillraceException(
-        ErrorCode.QUOTA_EXCEEDED,
-        "quota of %s: %s: delete %s that are not needed%s, or ask an administrator to raise it ('millrace %s'). Old versions count too, and may be the only good copies of damaged files ('millrace rm -r --old-versions --dry-run %s/' lists them)"
-            .formatted(
-                subject(scope),
-                why,
-                scope.bucket().isPresent() ? "files" : "results and files",
-                use.uploadBytes() > 0 ? ", abort unfinished uploads" : "",
-                scope
-                    .bucket()
-                    .map(name -> "quota " + name)
-                    .orElse("users set " + accountName + " --quota"),
-                scope.bucket().map(BucketName::value).orElse("BUCKET"))).with(scope.bucket().isPresent() ? "bucket" : "account", scope.bucket().map(BucketName::value).orElse(accountName));
+            ErrorCode.QUOTA_EXCEEDED,
+            "quota of %s: %s: delete %s that are not needed%s, or ask an administrator to raise it ('millrace %s'). Old versions count too, and may be the only good copies of damaged files ('millrace rm -r --old-versions --dry-run %s/' lists them)"
+                .formatted(
+                    subject(scope),
+                    why,
+                    scope.bucket().isPresent() ? "files" : "results and files",
+                    use.uploadBytes() > 0 ? ", abort unfinished uploads" : "",
+                    scope
+                        .bucket()
+                        .map(name -> "quota " + name)
+                        .orElse("users set " + accountName + " --quota"),
+                    scope.bucket().map(BucketName::value).orElse("BUCKET")))
+        .with(
+            scope.bucket().isPresent() ? "bucket" : "account",
+            scope.bucket().map(BucketName::value).orElse(accountName));
   }
 }

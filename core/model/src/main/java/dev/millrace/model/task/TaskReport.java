@@ -34,8 +34,16 @@ public sealed interface TaskReport {
   /// @param message `what: why: what to do`
   /// @param log the end of what the program wrote to standard error
   /// @param details those of an [ErrorInfo]
-  record Failed(AttemptId attempt, ErrorCode code, String message, String log, ResourceUsage usage, Map<String, String> details) implements TaskReport {
-    public Failed(AttemptId attempt, ErrorCode code, String message, String log, ResourceUsage usage) {
+  record Failed(
+      AttemptId attempt,
+      ErrorCode code,
+      String message,
+      String log,
+      ResourceUsage usage,
+      Map<String, String> details)
+      implements TaskReport {
+    public Failed(
+        AttemptId attempt, ErrorCode code, String message, String log, ResourceUsage usage) {
       this(attempt, code, message, log, usage, Map.of());
     }
 

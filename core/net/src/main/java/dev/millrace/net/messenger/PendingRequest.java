@@ -77,7 +77,8 @@ final class PendingRequest {
       throw Waits.interrupted("node " + peer + ": interrupted", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MillraceException failure) {
-        throw new MillraceException(failure.code(), String.valueOf(failure.getMessage()), e).withDetails(failure.info().details());
+        throw new MillraceException(failure.code(), String.valueOf(failure.getMessage()), e)
+            .withDetails(failure.info().details());
       }
       throw new IllegalStateException("bug: an answer that failed otherwise", e);
     }

@@ -28,7 +28,8 @@ public final class AnswerCodec {
         .setFailure(
             Answer.Failure.newBuilder()
                 .setCode(failure.code().number())
-                .setMessage(String.valueOf(failure.getMessage())).putAllDetails(failure.info().details()))
+                .setMessage(String.valueOf(failure.getMessage()))
+                .putAllDetails(failure.info().details()))
         .build();
   }
 
@@ -47,7 +48,8 @@ public final class AnswerCodec {
 
   /// The failure in the answer.
   public static MillraceException failure(Answer.Failure failure) {
-    return new MillraceException(ErrorCode.ofNumber(failure.getCode()), failure.getMessage()).withDetails(failure.getDetailsMap());
+    return new MillraceException(ErrorCode.ofNumber(failure.getCode()), failure.getMessage())
+        .withDetails(failure.getDetailsMap());
   }
 
   @SuppressWarnings("unchecked") // each case returns the form for the result type of its command

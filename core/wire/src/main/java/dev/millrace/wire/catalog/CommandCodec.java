@@ -500,24 +500,25 @@ public final class CommandCodec {
   }
 
   private static Command.EndJob.Builder message(CatalogCommand.EndJob end) {
-        Command.EndJob.Builder ended =
-            Command.EndJob.newBuilder()
-                .setId(ValueCodec.write(end.id().value()))
-                .setState(RowCodec.message(end.state()))
-                .setFailure(end.failure())
-                .setKeepTasks(end.keepTasks());
-        end.failures().forEach(failure -> ended.addFailures(ProgramCodec.write(failure)));
-end.errorInfo().ifPresent(info -> ended.setErrorInfo(ProgramCodec.write(info)));
-return ended.setHistory(HistoryCodec.field(end.history()));
-}
+    Command.EndJob.Builder ended =
+        Command.EndJob.newBuilder()
+            .setId(ValueCodec.write(end.id().value()))
+            .setState(RowCodec.message(end.state()))
+            .setFailure(end.failure())
+            .setKeepTasks(end.keepTasks());
+    end.failures().forEach(failure -> ended.addFailures(ProgramCodec.write(failure)));
+    end.errorInfo().ifPresent(info -> ended.setErrorInfo(ProgramCodec.write(info)));
+    return ended.setHistory(HistoryCodec.field(end.history()));
+  }
 
   private static CatalogCommand.EndJob endJob(Command.EndJob end) {
- return           new CatalogCommand.EndJob(
-              ValueCodec.jobId(end.getId()),
-              RowCodec.fromProto(end.getState()),
-              end.getFailure(),
-              end.getFailuresList().stream().map(ProgramCodec::read).toList(),
-              end.getKeepTasks(),
-              HistoryCodec.read(end.getHistory()), ProgramCodec.errorInfo(end.getErrorInfo()));
-}
+    return new CatalogCommand.EndJob(
+        ValueCodec.jobId(end.getId()),
+        RowCodec.fromProto(end.getState()),
+        end.getFailure(),
+        end.getFailuresList().stream().map(ProgramCodec::read).toList(),
+        end.getKeepTasks(),
+        HistoryCodec.read(end.getHistory()),
+        ProgramCodec.errorInfo(end.getErrorInfo()));
+  }
 }

@@ -293,22 +293,23 @@ public final class ProgramCodec {
   }
 
   static FailureRow write(TaskFailure failure) {
-    FailureRow.Builder row = FailureRow.newBuilder()
-        .setStage(failure.task().stage())
-        .setTask(failure.task().task())
-        .setAttempt(failure.attempt())
-        .setNode(ValueCodec.write(failure.node().value()))
-        .setInputOffset(failure.inputOffset())
-        .setInputBytes(failure.inputBytes())
-        .setKind(
-            switch (failure.kind()) {
-              case LOST -> FailureKindRow.FAILURE_KIND_LOST;
-              case PROGRAM -> FailureKindRow.FAILURE_KIND_PROGRAM;
-              case LIMIT -> FailureKindRow.FAILURE_KIND_LIMIT;
-              case FINAL -> FailureKindRow.FAILURE_KIND_FINAL;
-            })
-        .setMessage(failure.message())
-        .setLog(failure.log());
+    FailureRow.Builder row =
+        FailureRow.newBuilder()
+            .setStage(failure.task().stage())
+            .setTask(failure.task().task())
+            .setAttempt(failure.attempt())
+            .setNode(ValueCodec.write(failure.node().value()))
+            .setInputOffset(failure.inputOffset())
+            .setInputBytes(failure.inputBytes())
+            .setKind(
+                switch (failure.kind()) {
+                  case LOST -> FailureKindRow.FAILURE_KIND_LOST;
+                  case PROGRAM -> FailureKindRow.FAILURE_KIND_PROGRAM;
+                  case LIMIT -> FailureKindRow.FAILURE_KIND_LIMIT;
+                  case FINAL -> FailureKindRow.FAILURE_KIND_FINAL;
+                })
+            .setMessage(failure.message())
+            .setLog(failure.log());
     failure.errorInfo().ifPresent(info -> row.setErrorInfo(write(info)));
     return row.build();
   }
@@ -319,7 +320,9 @@ public final class ProgramCodec {
 
   /// A field that isn't set has an empty code.
   static Optional<ErrorInfo> errorInfo(ErrorInfoRow row) {
-    return row.getCode().isEmpty() ? Optional.empty() : Optional.of(new ErrorInfo(row.getCode(), row.getDetailsMap()));
+    return row.getCode().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ErrorInfo(row.getCode(), row.getDetailsMap()));
   }
 
   static TaskFailure read(FailureRow row) {
@@ -340,6 +343,7 @@ public final class ProgramCodec {
         row.getInputBytes(),
         kind,
         row.getMessage(),
-        row.getLog(), errorInfo(row.getErrorInfo()));
+        row.getLog(),
+        errorInfo(row.getErrorInfo()));
   }
 }

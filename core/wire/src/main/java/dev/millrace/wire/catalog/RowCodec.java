@@ -267,7 +267,8 @@ public final class RowCodec {
         row.hasProvenance()
             ? Optional.of(ProvenanceCodec.fromProto(row.getProvenance()))
             : Optional.empty(),
-        row.hasFiles() ? Optional.of(fromProto(row.getFiles())) : Optional.empty(), ProgramCodec.errorInfo(row.getErrorInfo()));
+        row.hasFiles() ? Optional.of(fromProto(row.getFiles())) : Optional.empty(),
+        ProgramCodec.errorInfo(row.getErrorInfo()));
   }
 
   private static JobFilesRow message(JobFiles files) {

@@ -69,7 +69,8 @@ final class StatusCodec {
               TaskProto.Failure.newBuilder()
                   .setCode(failed.code().number())
                   .setMessage(failed.message())
-                  .setLog(failed.log()).putAllDetails(failed.details()));
+                  .setLog(failed.log())
+                  .putAllDetails(failed.details()));
     };
   }
 
@@ -154,7 +155,9 @@ final class StatusCodec {
         attempt,
         ErrorCode.ofNumber(message.getCode()),
         message.getMessage(),
-        message.getLog(), usage, message.getDetailsMap());
+        message.getLog(),
+        usage,
+        message.getDetailsMap());
   }
 
   private static HeldAttempt read(AttemptId attempt, TaskProto.Held message) {

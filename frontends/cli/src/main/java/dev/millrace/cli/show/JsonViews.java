@@ -112,7 +112,7 @@ public final class JsonViews {
     fields.put("outputVersion", job.output().map(Object::toString).orElse(null));
     fields.put("outputFiles", job.files().map(JobFiles::count).orElse(null));
     fields.put("failure", job.failure().orElse(null));
- fields.put("errorInfo", errorInfo(job.errorInfo()));
+    fields.put("errorInfo", errorInfo(job.errorInfo()));
     fields.put("failures", job.failures().stream().map(JsonViews::failure).toList());
     fields.put("stage", progress.stage());
     fields.put("reusedFrom", job.reusedFrom().map(Object::toString).orElse(null));
@@ -165,7 +165,9 @@ public final class JsonViews {
   }
 
   private static @Nullable Map<String, Object> errorInfo(Optional<ErrorInfo> info) {
-    return info.<Map<String, Object>>map(it -> new TreeMap<>(Map.of("code", it.code(), "details", it.details()))).orElse(null);
+    return info.<Map<String, Object>>map(
+            it -> new TreeMap<>(Map.of("code", it.code(), "details", it.details())))
+        .orElse(null);
   }
 
   public static Map<String, @Nullable Object> node(NodeInfo node) {

@@ -20,7 +20,9 @@ import java.util.concurrent.TimeUnit;
 public record FailureText(String title, String advice, String location, String technical) {
   /// The failure of a job as a whole.
   public static FailureText of(JobInfo job) {
-    return of(new ErrorMessage(job.failure().orElse(""), job.errorInfo()), job.spec().program().isQuery());
+    return of(
+        new ErrorMessage(job.failure().orElse(""), job.errorInfo()),
+        job.spec().program().isQuery());
   }
 
   public static FailureText of(JobInfo job, TaskFailure task) {
@@ -36,10 +38,18 @@ public record FailureText(String title, String advice, String location, String t
     String location = error.info().map(FailureText::location).orElse("");
     Optional<Wording> own = error.info().flatMap(info -> wording(info, query));
     if (own.isPresent()) {
-      String advice = error.info().flatMap(info -> info.detail(ErrorInfo.HINT)).map(FailureText::hint).filter(hint -> !hint.isEmpty()).orElse(own.get().advice());
+      String advice =
+          error
+              .info()
+              .flatMap(info -> info.detail(ErrorInfo.HINT))
+              .map(FailureText::hint)
+              .filter(hint -> !hint.isEmpty())
+              .orElse(own.get().advice());
       return new FailureText(own.get().title(), advice, location, error.text());
     }
-    String plain = Prose.withoutTerminal(query ? OptionLabels.ofQuery(error.text()) : OptionLabels.ofJob(error.text()));
+    String plain =
+        Prose.withoutTerminal(
+            query ? OptionLabels.ofQuery(error.text()) : OptionLabels.ofJob(error.text()));
     return new FailureText(plain, "", location, plain.equals(error.text()) ? "" : error.text());
   }
 
@@ -55,23 +65,42 @@ public record FailureText(String title, String advice, String location, String t
       return quota(info);
     }
     String said = info.detail("lastLine").map(line -> ": “" + line + "”").orElse("");
- String check = "Check the command and its input.";
+    String check = "Check the command and its input.";
     return switch (info.reason()) {
       case "command-not-found" ->
-          info.detail("command").map(command -> new Wording("Command not found: " + command, "Check its spelling, or run the job in an environment that has it."));
+          info.detail("command")
+              .map(command ->
+                  new Wording(
+                      "Command not found: " + command,
+                      "Check its spelling, or run the job in an environment that has it."));
       case "exit-code" ->
-          info.number("exitCode").map(code -> new Wording("The command exited with code " + code + said, exitAdvice(code, info).orElse(check)));
+          info.number("exitCode")
+              .map(code ->
+                  new Wording(
+                      "The command exited with code " + code + said,
+                      exitAdvice(code, info).orElse(check)));
       case "signal" ->
-          info.number("signal").map(signal -> new Wording("The command was stopped by signal " + signal + said, check));
+          info.number("signal")
+              .map(signal ->
+                  new Wording("The command was stopped by signal " + signal + said, check));
       case "memory-limit" -> limit("Out of memory", size(info), "Memory", query);
       case "scratch-limit" -> limit("Out of temporary space", size(info), "Temporary space", query);
       case "output-limit" -> limit("Too much output", size(info), "Output limit", query);
-      case "process-limit" -> limit("Too many processes and threads", info.detail("limit"), "Process limit", query);
-      case "time-limit" -> limit("Out of time", info.number("limit").map(FailureText::duration), "Time limit", query);
-      case "node-lost" -> Optional.of(new Wording("A machine stopped responding", "Run the job again."));
+      case "process-limit" ->
+          limit("Too many processes and threads", info.detail("limit"), "Process limit", query);
+      case "time-limit" ->
+          limit(
+              "Out of time", info.number("limit").map(FailureText::duration), "Time limit", query);
+      case "node-lost" ->
+          Optional.of(new Wording("A machine stopped responding", "Run the job again."));
       case "store-paused" ->
-          Optional.of(new Wording("Rules are paused because the store was restored from a backup", "An administrator can resume them."));
-      case "outage" -> Optional.of(new Wording("A machine isn’t responding", "The rule will try again automatically."));
+          Optional.of(
+              new Wording(
+                  "Rules are paused because the store was restored from a backup",
+                  "An administrator can resume them."));
+      case "outage" ->
+          Optional.of(
+              new Wording("A machine isn’t responding", "The rule will try again automatically."));
       default -> Optional.empty();
     };
   }
@@ -81,23 +110,32 @@ public record FailureText(String title, String advice, String location, String t
       return Optional.of("The program can’t be executed on this machine.");
     }
     return code == 1 && info.detail("lastLine").isEmpty()
-        ? Optional.of("If that only means that nothing was found, enter 0,1 under “Success exit codes”.")
+        ? Optional.of(
+            "If that only means that nothing was found, enter 0,1 under “Success exit codes”.")
         : Optional.empty();
   }
 
   private static Optional<Wording> quota(ErrorInfo info) {
     String summary = info.detail("summary").map(name -> name + " is out of date. ").orElse("");
-    return info.detail("bucket").map(name -> "bucket “" + name + "”")
+    return info.detail("bucket")
+        .map(name -> "bucket “" + name + "”")
         .or(() -> info.detail("account").map(name -> "account “" + name + "”"))
-        .map(subject -> new Wording("The result doesn’t fit in the quota of " + subject, summary + "Permanently delete some files, or ask an administrator for a larger quota."));
+        .map(subject ->
+            new Wording(
+                "The result doesn’t fit in the quota of " + subject,
+                summary
+                    + "Permanently delete some files, or ask an administrator for a larger quota."));
   }
 
   /// @param field the label of the limit in the form of a job. The page of a query has none
-  private static Optional<Wording> limit(String title, Optional<String> value, String field, boolean query) {
+  private static Optional<Wording> limit(
+      String title, Optional<String> value, String field, boolean query) {
     return Optional.of(
         new Wording(
             title + value.map(it -> " (limit: " + it + ")").orElse(""),
-            query ? "Ask an administrator to run it with a higher limit." : "Raise “" + field + "” in the options, and run it again."));
+            query
+                ? "Ask an administrator to run it with a higher limit."
+                : "Raise “" + field + "” in the options, and run it again."));
   }
 
   private static Optional<String> size(ErrorInfo info) {
@@ -107,7 +145,9 @@ public record FailureText(String title, String advice, String location, String t
   private static String duration(long millis) {
     long minute = TimeUnit.MINUTES.toMillis(1);
     long second = TimeUnit.SECONDS.toMillis(1);
-    return millis % minute == 0 ? millis / minute + " min" : millis % second == 0 ? millis / second + " s" : millis + " ms";
+    return millis % minute == 0
+        ? millis / minute + " min"
+        : millis % second == 0 ? millis / second + " s" : millis + " ms";
   }
 
   private static String hint(String hint) {
@@ -120,7 +160,9 @@ public record FailureText(String title, String advice, String location, String t
         .map(FailureText::path)
         .map(first ->
             info.detail("lastInput")
-                .map(last -> "Failed on one of %s files, from %s to %s".formatted(info.number("inputs").orElse(2L), first, path(last)))
+                .map(last ->
+                    "Failed on one of %s files, from %s to %s"
+                        .formatted(info.number("inputs").orElse(2L), first, path(last)))
                 .orElse("Failed on " + first))
         .orElse("");
   }

@@ -3,8 +3,8 @@ package dev.millrace.console.frame;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Makes sentences for a page from messages that were written for the command line.
-/// [FailureText] uses it only for failures that it can't word from their details.
+/// Makes sentences for a page from messages that were written for the command line. [FailureText]
+/// uses it only for failures that it can't word from their details.
 public final class Prose {
   /// An option, or a command in quotes.
   private static final Pattern SYNTAX = Pattern.compile("(?<![^ '(])--[a-z]|'millrace [a-z]");

@@ -72,7 +72,9 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
   /// Why it has no result, in the words of the page.
   public String failure() {
     FailureText text = FailureText.of(summary.job());
-    return text.advice().isEmpty() ? text.title().replaceFirst("^job \\S+: ", "").replaceFirst("^sql: ", "") : text.sentences();
+    return text.advice().isEmpty()
+        ? text.title().replaceFirst("^job \\S+: ", "").replaceFirst("^sql: ", "")
+        : text.sentences();
   }
 
   /// The line of the query that has the mistake, divided around the word at its place.

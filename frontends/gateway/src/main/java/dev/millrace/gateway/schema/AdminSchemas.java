@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /// Describes the JSON of nodes, disks, checks and failures.
 public final class AdminSchemas {
-  public record Failure(int code, String name, String message, Optional<Map<String, String>> details) {}
+  public record Failure(
+      int code, String name, String message, Optional<Map<String, String>> details) {}
 
   public record Nodes(List<Node> nodes) {}
 

@@ -183,7 +183,9 @@ public final class JobSchemas {
       long inputOffset,
       long inputBytes,
       FailureKind kind,
-      String message, String log, Optional<ErrorInfo> errorInfo) {}
+      String message,
+      String log,
+      Optional<ErrorInfo> errorInfo) {}
 
   record Provenance(
       String programDigest,

@@ -270,7 +270,8 @@ final class Attention {
     for (String warning : report.warnings()) {
       boolean judged =
           switch (code(report, warning)) {
-            case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES -> true;
+            case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
+                true;
             // Most devices write some column without rules, which matters only if no sign has any.
             case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
             case Warning.NO_NEWS2_ROUND -> scored;
@@ -295,7 +296,10 @@ final class Attention {
         .filter(info -> info.text().equals(warning))
         .map(Warning::code)
         .findFirst()
-        .orElseGet(() -> report.ecg().filter(ecg -> EcgWarnings.describes(ecg, warning)).isPresent() ? Warning.ECG_FIGURES : Warning.codeOf(warning));
+        .orElseGet(() ->
+            report.ecg().filter(ecg -> EcgWarnings.describes(ecg, warning)).isPresent()
+                ? Warning.ECG_FIGURES
+                : Warning.codeOf(warning));
   }
 
   /// Rows that name no known person may be anyone's.

@@ -94,7 +94,8 @@ final class RhythmResults {
     findings.chart(rate.describe(EcgAnalysis.RATE, "bpm"));
     EcgSummary summary = summary(seconds);
     findings.ecg(summary);
-    EcgWarnings.of(summary, rhythm.isMostlyRegular()).forEach(text -> findings.warn(new Warning(Warning.ECG_FIGURES, text)));
+    EcgWarnings.of(summary, rhythm.isMostlyRegular())
+        .forEach(text -> findings.warn(new Warning(Warning.ECG_FIGURES, text)));
     EcgWarnings.ofDoubtfulWaves(coverage.doubtfulWaves(), summary).ifPresent(findings::warn);
   }
 

@@ -51,9 +51,10 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
           .filter(name -> LeadNames.isLead(name) && timing.sampling().perSecond() > 2)
           .findFirst()
           .ifPresent(name ->
-              warnings.accept(Warning.other(
-                  "no beats are searched in %s, which has fewer than 50 samples per second"
-                      .formatted(name))));
+              warnings.accept(
+                  Warning.other(
+                      "no beats are searched in %s, which has fewer than 50 samples per second"
+                          .formatted(name))));
     }
     if (uses.isEmpty()) {
       evidence.intervals().stream()
@@ -96,7 +97,9 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
         steps.length > 0.8 * times.size()
             && Arrays.stream(steps).anyMatch(step -> step % 500_000 != 0);
     if (beats) {
-      warnings.accept(new Warning(Warning.INFERRED, "the table is read as the times of heartbeats" + Report.BY_VALUES));
+      warnings.accept(
+          new Warning(
+              Warning.INFERRED, "the table is read as the times of heartbeats" + Report.BY_VALUES));
     }
     return beats;
   }
@@ -134,15 +137,19 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
               unknown.stream().filter(i -> evidence.sample().heading(i).saysNothing()).toList(),
               check);
       leads.forEach(i ->
-          warnings.accept(Warning.inferred(name(i), 
-              "%s is read as a lead of an ECG%s: --answer algorithm.name=vitals says otherwise"
-                  .formatted(name(i), Report.BY_VALUES))));
+          warnings.accept(
+              Warning.inferred(
+                  name(i),
+                  "%s is read as a lead of an ECG%s: --answer algorithm.name=vitals says otherwise"
+                      .formatted(name(i), Report.BY_VALUES))));
     }
     if (leads.isEmpty() && !numeric.isEmpty()) {
-      warnings.accept(Warning.other(
-          "no column is known as a lead of an ECG: to find beats, name one, as in --answer "
-              + Doubt.quoted(
-                  "algorithm.lead=" + name((unknown.isEmpty() ? numeric : unknown).getFirst()))));
+      warnings.accept(
+          Warning.other(
+              "no column is known as a lead of an ECG: to find beats, name one, as in --answer "
+                  + Doubt.quoted(
+                      "algorithm.lead="
+                          + name((unknown.isEmpty() ? numeric : unknown).getFirst()))));
     }
     return leads;
   }
@@ -210,9 +217,10 @@ record HeartColumns(Evidence evidence, Timing timing, Consumer<Warning> warnings
       return true;
     }
     if (named) {
-      warnings.accept(Warning.other(
-          name(column)
-              + " gives no variability, because its intervals do not add up to the times: if it has each beat, add --answer clock.rate=beats"));
+      warnings.accept(
+          Warning.other(
+              name(column)
+                  + " gives no variability, because its intervals do not add up to the times: if it has each beat, add --answer clock.rate=beats"));
     }
     return false;
   }

@@ -198,16 +198,20 @@ public final class Layout {
 
   private void warnOfUnused() {
     if (table().ragged()) {
-      warnings.add(Warning.other("most rows have fewer cells than the header: their last columns count as empty"));
+      warnings.add(
+          Warning.other(
+              "most rows have fewer cells than the header: their last columns count as empty"));
     }
     if (table().hasUnnamedCells()) {
-      warnings.add(Warning.other(
-          "most rows have more cells than the header has names: the names count from the left, and the other cells are columns without names"));
+      warnings.add(
+          Warning.other(
+              "most rows have more cells than the header has names: the names count from the left, and the other cells are columns without names"));
     }
     if (fast() && !timing.orElseThrow().sampling().steady()) {
-      warnings.add(Warning.other(
-          "the times are uneven, so the samples count as evenly spaced at %s per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER"
-              .formatted(Math.round(rate()))));
+      warnings.add(
+          Warning.other(
+              "the times are uneven, so the samples count as evenly spaced at %s per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER"
+                  .formatted(Math.round(rate()))));
     }
     Set<String> unchecked = new LinkedHashSet<>();
     BiConsumer<List<Integer>, Profile> look =
@@ -222,8 +226,10 @@ public final class Layout {
                     || profile.hasLists()
                     || words.sign().isPresent()
                     || words.namesIntervals())) {
-              warnings.add(Warning.other(
-                  field.source() + " has no figures, because most of its cells are not one number"));
+              warnings.add(
+                  Warning.other(
+                      field.source()
+                          + " has no figures, because most of its cells are not one number"));
             }
           }
         };
@@ -238,16 +244,19 @@ public final class Layout {
         .forEach((item, own) ->
             look.accept(own, Objects.requireNonNull(evidence.survey().items().get(item))));
     if (!unchecked.isEmpty()) {
-      warnings.add(new Warning(Warning.NO_RULES, 
-          "the template has no rules for %s%s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is%s"
-              .formatted(
-                  unchecked.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
-                  unchecked.size() > MAX_NAMED
-                      ? " and " + (unchecked.size() - MAX_NAMED) + " more"
-                      : "",
-                  evidence.numeric().stream().anyMatch(this::mayHaveIntervals)
-                      ? ", and columns.NAME=beats that it has the intervals between heartbeats"
-                      : ""), Map.of("columns", Integer.toString(unchecked.size()))));
+      warnings.add(
+          new Warning(
+              Warning.NO_RULES,
+              "the template has no rules for %s%s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is%s"
+                  .formatted(
+                      unchecked.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
+                      unchecked.size() > MAX_NAMED
+                          ? " and " + (unchecked.size() - MAX_NAMED) + " more"
+                          : "",
+                      evidence.numeric().stream().anyMatch(this::mayHaveIntervals)
+                          ? ", and columns.NAME=beats that it has the intervals between heartbeats"
+                          : ""),
+              Map.of("columns", Integer.toString(unchecked.size()))));
     }
   }
 

@@ -103,15 +103,25 @@ record Signs(Template template, Consumer<Warning> warnings) {
   private Field accept(Heading heading, Column sign, Field field, Profile profile, boolean sure) {
     boolean unusual = isStandard(sign) && isFarTooLow(field, profile);
     if (!sure || unusual) {
-      String text = "%s is read as %s%s: if that is wrong, add --answer %s".formatted(heading.written(), sign.name(), unusual ? ", although most of its values are very low for a person" : Report.BY_VALUES, Doubt.quoted("columns." + heading.name() + "=" + Template.NONE));
+      String text =
+          "%s is read as %s%s: if that is wrong, add --answer %s"
+              .formatted(
+                  heading.written(),
+                  sign.name(),
+                  unusual
+                      ? ", although most of its values are very low for a person"
+                      : Report.BY_VALUES,
+                  Doubt.quoted("columns." + heading.name() + "=" + Template.NONE));
       warnings.accept(unusual ? Warning.other(text) : Warning.inferred(heading.name(), text));
     }
     if (profile.hasValueAndQuality()) {
-      warnings.accept(Warning.inferred(heading.name(), 
-          heading.written()
-              + " is read as a value and its quality"
-              + Report.BY_VALUES
-              + ": only the first number of a cell counts"));
+      warnings.accept(
+          Warning.inferred(
+              heading.name(),
+              heading.written()
+                  + " is read as a value and its quality"
+                  + Report.BY_VALUES
+                  + ": only the first number of a cell counts"));
       return field.usedAs(Field.Use.FIRST_NUMBER);
     }
     return field;
@@ -149,9 +159,10 @@ record Signs(Template template, Consumer<Warning> warnings) {
         profile.hasYes()
             || (profile.onlyN() && ASKS_FOR_OXYGEN.matcher(heading.written()).matches());
     if (profile.onlyN()) {
-      warnings.accept(Warning.other(
-          "%s has only the code N, which is read as %s: write air or oxygen to be sure"
-              .formatted(heading.name(), yesOrNo ? "no oxygen" : "a nasal cannula")));
+      warnings.accept(
+          Warning.other(
+              "%s has only the code N, which is read as %s: write air or oxygen to be sure"
+                  .formatted(heading.name(), yesOrNo ? "no oxygen" : "a nasal cannula")));
     }
     OxygenUnit unit = OxygenUnit.of(heading.name(), heading.unit());
     Column rules =
@@ -189,9 +200,10 @@ record Signs(Template template, Consumer<Warning> warnings) {
         OptionalSigns.inOtherUnit(sign, written.flatMap(Units::known), profile::mostlyBetween);
     if (converted.isPresent()) {
       if (written.flatMap(Units::known).isEmpty()) {
-        warnings.accept(Warning.other(
-            "%s has no unit, and is assumed to be in %s: add the unit to the column name"
-                .formatted(heading.name(), converted.get().unit().orElseThrow())));
+        warnings.accept(
+            Warning.other(
+                "%s has no unit, and is assumed to be in %s: add the unit to the column name"
+                    .formatted(heading.name(), converted.get().unit().orElseThrow())));
       }
       return Optional.of(
           new Field(
@@ -203,13 +215,16 @@ record Signs(Template template, Consumer<Warning> warnings) {
         && !unit.equals(expected)
         && unit.matches("°f|k")
         && profile.mostlyBetween(25, 45)) {
-      warnings.accept(Warning.inferred(heading.name(), 
-          "%s is read in °C%s, although the file says %s"
-              .formatted(heading.name(), Report.BY_VALUES, written.orElseThrow())));
+      warnings.accept(
+          Warning.inferred(
+              heading.name(),
+              "%s is read in °C%s, although the file says %s"
+                  .formatted(heading.name(), Report.BY_VALUES, written.orElseThrow())));
     } else if (celsius
         && (unit.equals("°f") || (isStandard(sign) && profile.mostlyBetween(75, 115)))) {
       if (!unit.equals("°f")) {
-        warnings.accept(Warning.inferred(heading.name(), heading.name() + " is read in °F" + Report.BY_VALUES));
+        warnings.accept(
+            Warning.inferred(heading.name(), heading.name() + " is read in °F" + Report.BY_VALUES));
       }
       column =
           column.as(
@@ -218,26 +233,31 @@ record Signs(Template template, Consumer<Warning> warnings) {
       scale = FROM_KELVIN;
     } else if (!expected.isEmpty() && !unit.equals(expected)) {
       if (listed) {
-        warnings.accept(Warning.other(
-            "%s is in %s and not in %s, so its range and its limits are not checked"
-                .formatted(heading.name(), written.orElseThrow(), column.unit().orElseThrow())));
+        warnings.accept(
+            Warning.other(
+                "%s is in %s and not in %s, so its range and its limits are not checked"
+                    .formatted(
+                        heading.name(), written.orElseThrow(), column.unit().orElseThrow())));
       }
       return Optional.empty();
     } else if (isStandard(sign) && profile.mostly(value -> !sign.inRange(value) || value == 1)) {
       Optional<Field.Scale> fitting = scale(expected, profile);
       if (fitting.isPresent()) {
         scale = fitting.get();
-        warnings.accept(Warning.inferred(heading.name(), 
-            "%s is converted to %s%s: %s"
-                .formatted(
-                    heading.name(),
-                    column.unit().orElseThrow(),
-                    Report.BY_VALUES,
-                    example(profile, scale))));
+        warnings.accept(
+            Warning.inferred(
+                heading.name(),
+                "%s is converted to %s%s: %s"
+                    .formatted(
+                        heading.name(),
+                        column.unit().orElseThrow(),
+                        Report.BY_VALUES,
+                        example(profile, scale))));
       } else if (profile.values().filter(value -> !sign.inRange(value)).distinct().count() > 3) {
-        warnings.accept(Warning.other(
-            "most values of %s are not possible for %s: it has another unit or meaning, and is not checked"
-                .formatted(heading.name(), sign.name())));
+        warnings.accept(
+            Warning.other(
+                "most values of %s are not possible for %s: it has another unit or meaning, and is not checked"
+                    .formatted(heading.name(), sign.name())));
         return Optional.empty();
       }
     }

@@ -1,7 +1,6 @@
 package dev.millrace.analysis.report;
 
 import dev.millrace.analysis.template.Template;
-import dev.millrace.base.Text;
 import dev.millrace.tables.Doubt;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,7 +65,6 @@ public final class Findings {
     warn(Warning.other(text));
   }
 
-  
   public void warn(Warning warning) {
     Warning shown =
         warnings.size() < MAX_WARNINGS
@@ -174,6 +172,8 @@ public final class Findings {
         done && proposesTemplate
             ? LikelySetting.of(all, ecg, start)
                 .filter(likely -> likely != setting)
-                .map(Template.Setting::template) : Optional.empty(), List.copyOf(warningInfo));
+                .map(Template.Setting::template)
+            : Optional.empty(),
+        List.copyOf(warningInfo));
   }
 }

@@ -103,6 +103,11 @@ final class Trace {
     findings.rejected(rejected);
     findings.conflicts(conflicts);
     tallies.forEach((what, tally) ->
-        findings.warn(new Warning(Warning.COUNTED, "%s (%s in all, first in line %s: '%s')".formatted(what, tally.count(), tally.firstLine(), tally.firstText()), Map.of("count", "" + tally.count(), "line", "" + tally.firstLine()))));
+        findings.warn(
+            new Warning(
+                Warning.COUNTED,
+                "%s (%s in all, first in line %s: '%s')"
+                    .formatted(what, tally.count(), tally.firstLine(), tally.firstText()),
+                Map.of("count", "" + tally.count(), "line", "" + tally.firstLine()))));
   }
 }

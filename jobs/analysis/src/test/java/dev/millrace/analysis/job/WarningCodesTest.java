@@ -29,7 +29,12 @@ final class WarningCodesTest {
   private static Result recording(String column, String cell, boolean oneBadCell) {
     return Result.of(
         "Time,HR,\"%s\"\n".formatted(column)
-            + Result.lines(120, i -> "%s,%s,%s".formatted(Result.at(60L * i), 70 + i % 5, oneBadCell && i == 50 ? "off" : cell)));
+            + Result.lines(
+                120,
+                i ->
+                    "%s,%s,%s"
+                        .formatted(
+                            Result.at(60L * i), 70 + i % 5, oneBadCell && i == 50 ? "off" : cell)));
   }
 
   /// The report as release 0.6.0 wrote it.
@@ -61,7 +66,9 @@ final class WarningCodesTest {
   @Test
   void rewordingAWarningDoesNotChangeTheOutcome() {
     Report report = recording("SpO2", "97", true).report();
-    String json = new String(RecordJson.bytes(report), UTF_8).replace(" in all, first in line ", " times from row ");
+    String json =
+        new String(RecordJson.bytes(report), UTF_8)
+            .replace(" in all, first in line ", " times from row ");
     Report reworded = RecordJson.read(json.getBytes(UTF_8), Report.class);
 
     assertThat(outcome(reworded)).isEqualTo(Outcome.NOTHING_STANDS_OUT);

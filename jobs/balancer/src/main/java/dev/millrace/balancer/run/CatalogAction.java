@@ -34,7 +34,8 @@ public sealed interface CatalogAction {
   /// End the job without an answer, FAILED or CANCELLED.
   ///
   /// @param keepTasks whether what is finished is kept for another try
-  record End(JobState state, ErrorMessage error, List<TaskFailure> failures, boolean keepTasks) implements CatalogAction {
+  record End(JobState state, ErrorMessage error, List<TaskFailure> failures, boolean keepTasks)
+      implements CatalogAction {
     public static End of(JobState state, ErrorMessage error) {
       return new End(state, error, List.of(), false);
     }
@@ -44,7 +45,8 @@ public sealed interface CatalogAction {
     }
 
     public CatalogCommand.EndJob command(JobId id, JobHistory history) {
-      return new CatalogCommand.EndJob(id, state, error.text(), failures, keepTasks, history, error.info());
+      return new CatalogCommand.EndJob(
+          id, state, error.text(), failures, keepTasks, history, error.info());
     }
   }
 

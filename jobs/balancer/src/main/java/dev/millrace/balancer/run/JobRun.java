@@ -389,7 +389,7 @@ public final class JobRun {
   /// Fails the job, unless all its tasks have finished or it is already stopping.
   public void abandon(String why, long now) {
     if (phase instanceof Phase.Running) {
-      stop(Optional.of(why), now);
+      stop(Optional.of(ErrorMessage.of(ErrorCode.TIMEOUT, why)), now);
       revision++;
     }
   }
@@ -451,7 +451,8 @@ public final class JobRun {
           JobState.FAILED, message, List.copyOf(failures), stage.finishedTasks() > 0);
     }
     boolean keep = stage.stage() + stage.finishedTasks() > 0;
-    ErrorMessage message = keep ? JobViews.setAside(job.id(), stage, why) : JobViews.failed(job.id(), why);
+    ErrorMessage message =
+        keep ? JobViews.setAside(job.id(), stage, why) : JobViews.failed(job.id(), why);
     return new CatalogAction.End(JobState.FAILED, message, List.copyOf(failures), keep);
   }
 
@@ -532,7 +533,8 @@ public final class JobRun {
       revision++;
       return;
     }
-    Optional<ErrorMessage> failure = phase instanceof Phase.Stopping stopping ? stopping.why() : Optional.empty();
+    Optional<ErrorMessage> failure =
+        phase instanceof Phase.Stopping stopping ? stopping.why() : Optional.empty();
     ended(
         job.stopped(
             failure.isEmpty() ? JobState.CANCELLED : JobState.FAILED,

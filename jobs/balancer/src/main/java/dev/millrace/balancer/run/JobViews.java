@@ -90,8 +90,9 @@ public final class JobViews {
   ///
   /// @param first what the first task failed with
   static ErrorMessage setAside(JobId id, StageRun stage, ErrorMessage first) {
- String text = "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
-        .formatted(id, stage.setAsideTasks(), stage.tasks(), first.text(), id);
+    String text =
+        "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
+            .formatted(id, stage.setAsideTasks(), stage.tasks(), first.text(), id);
     return counted(first.reworded(text), stage).with(ErrorInfo.RETRY_FAILED, true);
   }
 
@@ -103,15 +104,17 @@ public final class JobViews {
   static ErrorMessage inputsFailed(Job job, StageRun stage, ErrorMessage first) {
     int inputs =
         job.spec().inputs().size() / job.spec().program().settings().companions().groupSize();
-    String text = "job %s: %s of %s %s failed, see 'millrace job %s': %s, then run it again%s"
-        .formatted(
-            job.id(),
-            stage.setAsideTasks(),
-            stage.tasks(),
-            stage.tasks() == inputs ? "inputs" : "tasks",
-            job.id(),
-            first.text(), stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
- return counted(first.reworded(text), stage);
+    String text =
+        "job %s: %s of %s %s failed, see 'millrace job %s': %s, then run it again%s"
+            .formatted(
+                job.id(),
+                stage.setAsideTasks(),
+                stage.tasks(),
+                stage.tasks() == inputs ? "inputs" : "tasks",
+                job.id(),
+                first.text(),
+                stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
+    return counted(first.reworded(text), stage);
   }
 
   /// Why a job failed, when nothing of it is kept.
@@ -154,26 +157,36 @@ public final class JobViews {
         node,
         offset,
         Math.max(0, end - offset),
-        FailureKind.FINAL, why.text(), "", why.info());
+        FailureKind.FINAL,
+        why.text(),
+        "",
+        why.info());
   }
 
   public static ErrorMessage deadly(TaskId task, int deaths) {
- String text = "task %s: %s workers stopped while running it: check their logs to see whether the program crashed them"
-        .formatted(task, deaths);
- return ErrorMessage.of(ErrorCode.PROGRAM_FAILED, text).with(ErrorInfo.REASON, "workers-stopped");
+    String text =
+        "task %s: %s workers stopped while running it: check their logs to see whether the program crashed them"
+            .formatted(task, deaths);
+    return ErrorMessage.of(ErrorCode.PROGRAM_FAILED, text)
+        .with(ErrorInfo.REASON, "workers-stopped");
   }
 
   static ErrorMessage notRepeatable(TaskId task) {
- String text = "task %s: its output was lost, and running it again gave a different result: run the job again"
-        .formatted(task);
- return ErrorMessage.of(ErrorCode.JOB_FAILED, text).with(ErrorInfo.REASON, "not-repeatable");
+    String text =
+        "task %s: its output was lost, and running it again gave a different result: run the job again"
+            .formatted(task);
+    return ErrorMessage.of(ErrorCode.JOB_FAILED, text).with(ErrorInfo.REASON, "not-repeatable");
   }
 
   public static ErrorMessage programChanged(JobId id) {
-    return ErrorMessage.of(ErrorCode.JOB_FAILED, "job %s: its program has changed, and its finished pieces don't match it: submit it again".formatted(id));
+    return ErrorMessage.of(
+        ErrorCode.JOB_FAILED,
+        "job %s: its program has changed, and its finished pieces don't match it: submit it again"
+            .formatted(id));
   }
 
   public static ErrorMessage cancelled(JobId id) {
- return ErrorMessage.of(ErrorCode.CANCELLED, "job " + id + ": it was cancelled: submit it again");
+    return ErrorMessage.of(
+        ErrorCode.CANCELLED, "job " + id + ": it was cancelled: submit it again");
   }
 }

@@ -114,7 +114,9 @@ public final class MissingAttempts {
                 piece.offset(),
                 piece.lengthBytes(),
                 FailureKind.PROGRAM,
-                error.text(), "", error.info()),
+                error.text(),
+                "",
+                error.info()),
             now);
       }
     }

@@ -179,12 +179,11 @@ final class AttemptTable {
               attempt.worker.volunteer()
                   ? FailureKind.LOST
                   : attempt.live.run.rule().kind(failed.code());
- ErrorMessage error = attempt.worker.volunteer() ? ErrorMessage.of(ErrorCode.UNAVAILABLE, failed.message()) : failed.error();
-          fail(
-              attempt,
-              attempt.failure(kind, error, failed.log()),
-              Outcome.of(kind),
-              now);
+          ErrorMessage error =
+              attempt.worker.volunteer()
+                  ? ErrorMessage.of(ErrorCode.UNAVAILABLE, failed.message())
+                  : failed.error();
+          fail(attempt, attempt.failure(kind, error, failed.log()), Outcome.of(kind), now);
         }
       }
     }
@@ -201,7 +200,7 @@ final class AttemptTable {
           "task %s: the result of node %s %s: look at that node's log"
               .formatted(attempt.task, attempt.worker.node().brief(), flaw.get());
       var error = ErrorMessage.of(ErrorCode.UNAVAILABLE, message);
- fail(attempt, attempt.failure(FailureKind.LOST, error, ""), Outcome.REFUSED, now);
+      fail(attempt, attempt.failure(FailureKind.LOST, error, ""), Outcome.REFUSED, now);
       refusedReports++;
       return Optional.empty();
     }
@@ -291,7 +290,11 @@ final class AttemptTable {
         ? attempt.failure(FailureKind.PROGRAM, JobViews.deadly(attempt.task, deaths), "")
         : attempt.failure(
             FailureKind.LOST,
-            ErrorMessage.of(ErrorCode.UNAVAILABLE, "task %s: node %s was lost: see 'millrace nodes'".formatted(attempt.task, attempt.worker.node().brief())).with(ErrorInfo.REASON, "node-lost"),
+            ErrorMessage.of(
+                    ErrorCode.UNAVAILABLE,
+                    "task %s: node %s was lost: see 'millrace nodes'"
+                        .formatted(attempt.task, attempt.worker.node().brief()))
+                .with(ErrorInfo.REASON, "node-lost"),
             "");
   }
 

@@ -85,7 +85,8 @@ final class JobDriver implements Runnable {
       drive();
     } catch (RuntimeException | Error e) {
       LOG.error("event=job-driver-failed job={}", id, e);
-      abort(ErrorMessage.of(ErrorCode.BUG, "job " + id + ": internal error: " + e + ": report this"));
+      abort(
+          ErrorMessage.of(ErrorCode.BUG, "job " + id + ": internal error: " + e + ": report this"));
     }
   }
 
@@ -364,11 +365,15 @@ final class JobDriver implements Runnable {
       outputConflict = true;
       // The job of a Python call can't be retried, because its executor deletes the job's inputs.
       boolean canRetry = live.job.spec().program().settings().callGroup().isEmpty();
- String remedy = canRetry ? "run 'millrace retry %s --failed' to store the result without computing it again"
+      String remedy =
+          canRetry
+              ? "run 'millrace retry %s --failed' to store the result without computing it again"
                   .formatted(id)
               : "submit the call again";
       notPublished(
-          why.reworded("job %s: %s, then %s".formatted(id, why.getMessage(), remedy)).with(ErrorInfo.REASON, "output-conflict").with(ErrorInfo.RETRY_FAILED, canRetry));
+          why.reworded("job %s: %s, then %s".formatted(id, why.getMessage(), remedy))
+              .with(ErrorInfo.REASON, "output-conflict")
+              .with(ErrorInfo.RETRY_FAILED, canRetry));
     } else {
       notPublished(why);
     }
@@ -478,7 +483,13 @@ final class JobDriver implements Runnable {
       Job ended =
           catalog.execute(
               new CatalogCommand.EndJob(
-                  id, duty.state(), failure, duty.failures(), keepTasks, jobs.unsaved(live), duty.error().info()));
+                  id,
+                  duty.state(),
+                  failure,
+                  duty.failures(),
+                  keepTasks,
+                  jobs.unsaved(live),
+                  duty.error().info()));
       LOG.info(
           "event=job-ended job={} state={} reason=\"{}\"",
           ended.id(),

@@ -86,7 +86,15 @@ final class LiveAttempt {
 
   TaskFailure failure(FailureKind kind, ErrorMessage error, String log) {
     return new TaskFailure(
-        task, tried, worker.node(), piece.offset(), piece.lengthBytes(), kind, error.text(), log, error.info());
+        task,
+        tried,
+        worker.node(),
+        piece.offset(),
+        piece.lengthBytes(),
+        kind,
+        error.text(),
+        log,
+        error.info());
   }
 
   /// Why a result can't be that of this attempt.

@@ -182,7 +182,9 @@ final class JobRunTest {
         piece.offset(),
         piece.lengthBytes(),
         FailureKind.of(code),
-        why, "log", Optional.of(ErrorInfo.of(code)));
+        why,
+        "log",
+        Optional.of(ErrorInfo.of(code)));
   }
 
   private static void fail(JobRun run, Piece piece, ErrorCode code, String why, long now) {
@@ -483,7 +485,8 @@ final class JobRunTest {
     assertThat(run.action(now))
         .isEqualTo(
             new CatalogAction.End(
-                JobState.FAILED, ErrorMessage.of(ErrorCode.TIMEOUT, "slow"),
+                JobState.FAILED,
+                ErrorMessage.of(ErrorCode.TIMEOUT, "slow"),
                 List.of(how(0, pieces.getFirst(), ErrorCode.TIMEOUT, "slow")),
                 false));
   }

@@ -21,7 +21,8 @@ final class EngineErrors {
   private static final int MAX_CHARS = 800;
 
   /// What the driver puts before the message.
-  private static final Pattern WRAPPER = Pattern.compile("^[\\w.: ]*?pending query result\\s*Error: ");
+  private static final Pattern WRAPPER =
+      Pattern.compile("^[\\w.: ]*?pending query result\\s*Error: ");
 
   /// The line that DuckDB quotes, and the marks below it.
   private static final Pattern EXCERPT = Pattern.compile("(?m)^LINE \\d+: (.*)\\n( *)(\\^+)");
@@ -47,10 +48,11 @@ final class EngineErrors {
 
   private static final String INVALID_INPUT = "Invalid Input Error: ";
 
-  private static final Pattern MISSING_FILENAME = Pattern.compile("(?i)(?:Binder|Parser) Error: .*filename");
+  private static final Pattern MISSING_FILENAME =
+      Pattern.compile("(?i)(?:Binder|Parser) Error: .*filename");
 
-  /// DuckDB has reached `max_temp_directory_size`, or the disk has refused a write. The bare
-  /// reason comes from Java, when the engine's process copies a file to the scratch space.
+  /// DuckDB has reached `max_temp_directory_size`, or the disk has refused a write. The bare reason
+  /// comes from Java, when the engine's process copies a file to the scratch space.
   private static final Pattern SCRATCH_FULL =
       Pattern.compile(
           "Out of Memory Error: failed to offload data block|(?:(?:IO|FATAL|TransactionContext) Error: (?:Could not|Cannot|Failed to) .*: )?No space left on device");
@@ -61,11 +63,21 @@ final class EngineErrors {
 
   private static final List<Map.Entry<Pattern, String>> REMEDIES =
       List.of(
-          remedy("Permission Error|IO Error: No files found", "a query can only read stored files given in full as 'mr://BUCKET/KEY', and local files whose paths appear literally in a 'millrace sql' query"),
-          remedy("[\\w ]+ Error: [\\w ]*negative intervals|" + TYPES + "\\(INTERVAL\\)", "epoch(COLUMN) gives the seconds of an interval"),
-          remedy(TYPES + "TIMESTAMPTZ_NS", "few functions accept nanoseconds with a time zone, so write COLUMN::timestamptz"),
-          remedy("(?:Missing Extension|Extension Autoloading) Error|[\\w ]+ Error: [\\w ]* extension|Catalog Error: .* is not in the catalog, but it exists in the \\w+ extension", "extensions can't be loaded here"),
-          remedy(TYPES + "VARCHAR", "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers; decimal commas need replace(COLUMN, ',', '.') first"));
+          remedy(
+              "Permission Error|IO Error: No files found",
+              "a query can only read stored files given in full as 'mr://BUCKET/KEY', and local files whose paths appear literally in a 'millrace sql' query"),
+          remedy(
+              "[\\w ]+ Error: [\\w ]*negative intervals|" + TYPES + "\\(INTERVAL\\)",
+              "epoch(COLUMN) gives the seconds of an interval"),
+          remedy(
+              TYPES + "TIMESTAMPTZ_NS",
+              "few functions accept nanoseconds with a time zone, so write COLUMN::timestamptz"),
+          remedy(
+              "(?:Missing Extension|Extension Autoloading) Error|[\\w ]+ Error: [\\w ]* extension|Catalog Error: .* is not in the catalog, but it exists in the \\w+ extension",
+              "extensions can't be loaded here"),
+          remedy(
+              TYPES + "VARCHAR",
+              "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers; decimal commas need replace(COLUMN, ',', '.') first"));
 
   private EngineErrors() {}
 
@@ -104,9 +116,11 @@ final class EngineErrors {
     // After an empty line, DuckDB quotes the statement with what was put around the query.
     String whole = message.split("\\n\\n|\\nLINE \\d", 2)[0].strip().replaceAll("\\s+", " ");
     boolean own = whole.startsWith(INVALID_INPUT + SqlQuotes.QUESTION);
-    String reason = Text.printable(own ? whole.replaceFirst(SqlQuotes.QUESTION, "") : whole, MAX_CHARS);
+    String reason =
+        Text.printable(own ? whole.replaceFirst(SqlQuotes.QUESTION, "") : whole, MAX_CHARS);
     if (own && reason.contains("--answer")) {
-      return new MillraceException(ErrorCode.BAD_INPUT, reason.substring(INVALID_INPUT.length())).with(ErrorInfo.REASON, "question");
+      return new MillraceException(ErrorCode.BAD_INPUT, reason.substring(INVALID_INPUT.length()))
+          .with(ErrorInfo.REASON, "question");
     }
     String words =
         MISTAKES.stream()
@@ -115,13 +129,15 @@ final class EngineErrors {
             .findFirst()
             .orElseGet(() -> reason + ": " + remedy(message));
     Optional<QueryPosition> place = place(message, sql);
-    return new MillraceException(ErrorCode.BAD_INPUT, "sql: " + place.map(it -> it + ": ").orElse("") + words)
+    return new MillraceException(
+            ErrorCode.BAD_INPUT, "sql: " + place.map(it -> it + ": ").orElse("") + words)
         .withDetails(place.map(QueryPosition::details).orElse(Map.of()))
         .with(ErrorInfo.REASON, "sql-error");
   }
 
   private static MillraceException limit(String resource, String why) {
-    return new MillraceException(ErrorCode.LIMIT_HIT, "sql: " + why + ": allow more with --" + resource)
+    return new MillraceException(
+            ErrorCode.LIMIT_HIT, "sql: " + why + ": allow more with --" + resource)
         .with(ErrorInfo.REASON, resource + "-limit");
   }
 

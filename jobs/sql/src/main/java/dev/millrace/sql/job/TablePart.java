@@ -42,7 +42,6 @@ record TablePart(String file, String select, Set<String> doubted) {
   /// A value that stops the query with a question when a condition holds. So a doubt stops only
   /// queries that use its column.
   static String asking(String condition, String question, String value) {
-    return "CASE WHEN %s THEN %s ELSE %s END"
-        .formatted(condition, SqlQuotes.ask(question), value);
+    return "CASE WHEN %s THEN %s ELSE %s END".formatted(condition, SqlQuotes.ask(question), value);
   }
 }

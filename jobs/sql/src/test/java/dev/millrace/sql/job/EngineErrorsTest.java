@@ -45,14 +45,20 @@ final class EngineErrorsTest {
   void textInAQueryOrItsDataDoesNotChangeTheDiagnosis() throws IOException {
     try (var engine = new PlainEngine(folder)) {
       for (String query :
-          List.of("select nmae, '%s' from (select 1 as name)", "selec 1, '%s'", "select '%s'::integer", "select [1]['%s', 2]", "select sum(sum(1)), '%s'")) {
+          List.of(
+              "select nmae, '%s' from (select 1 as name)",
+              "select 1,, '%s'",
+              "select '%s'::integer",
+              "select [1]['%s', 2]",
+              "select sum(sum(1)), '%s'")) {
         String usual = failure(engine, query.formatted("harmless")).getMessage();
         for (String phrase : PHRASES) {
           MillraceException failure = failure(engine, query.formatted(phrase));
 
           assertThat(failure.code()).isEqualTo(ErrorCode.BAD_INPUT);
           assertThat(failure.info().reason()).isEqualTo("sql-error");
-          assertThat(words(failure.getMessage()).replace(phrase, "harmless")).isEqualTo(words(usual));
+          assertThat(words(failure.getMessage()).replace(phrase, "harmless"))
+              .isEqualTo(words(usual));
         }
       }
     }
@@ -65,21 +71,28 @@ final class EngineErrorsTest {
   @Test
   void realErrorsGetTheirRemedies() throws IOException {
     try (var engine = new PlainEngine(folder)) {
-      assertThat(failure(engine, "select sum(x) from (select 'a' as x)")).hasMessageContaining("if a column is text");
-      assertThat(failure(engine, "select x > 1 from (select 'a' as x)")).hasMessageContaining("if a column is text");
-      assertThat(failure(engine, "select sum(interval 1 day)")).hasMessageContaining("epoch(COLUMN)");
-      assertThat(failure(engine, "select st_point(1, 2)")).hasMessageContaining("extensions can't be loaded");
-      assertThat(failure(engine, "select avgg(1)")).hasMessageContaining("there is no function avgg");
+      assertThat(failure(engine, "select sum(x) from (select 'a' as x)"))
+          .hasMessageContaining("if a column is text");
+      assertThat(failure(engine, "select x > 1 from (select 'a' as x)"))
+          .hasMessageContaining("if a column is text");
+      assertThat(failure(engine, "select sum(interval 1 day)"))
+          .hasMessageContaining("epoch(COLUMN)");
+      assertThat(failure(engine, "select st_point(1, 2)"))
+          .hasMessageContaining("extensions can't be loaded");
+      assertThat(failure(engine, "select avgg(1)"))
+          .hasMessageContaining("there is no function avgg");
     }
   }
 
   @Test
   void thePositionOfAMistakeIsADetail() throws IOException {
     try (var engine = new PlainEngine(folder)) {
-      ErrorMessage error = ErrorMessage.of(failure(engine, "select 1,\n  nmae from (select 1 as name)"));
+      ErrorMessage error =
+          ErrorMessage.of(failure(engine, "select 1,\n  nmae from (select 1 as name)"));
 
       assertThat(QueryPosition.of(error.reworded("other words"))).contains(new QueryPosition(2, 3));
-      assertThat(QueryPosition.of(new ErrorMessage(error.text(), Optional.empty()))).contains(new QueryPosition(2, 3));
+      assertThat(QueryPosition.of(new ErrorMessage(error.text(), Optional.empty())))
+          .contains(new QueryPosition(2, 3));
     }
   }
 

@@ -98,8 +98,11 @@ public final class EachCall implements Call {
     String why = String.valueOf(failure.getMessage());
     String name = Text.printable(label);
     return new MillraceException(
-        badInput ? ErrorCode.PROGRAM_FAILED : failure.code(),
-        why.contains(badInput ? name : "'" + name + "'") ? why : "'" + name + "': " + why, failure).withDetails(failure.info().details()).with(ErrorInfo.INPUT, label);
+            badInput ? ErrorCode.PROGRAM_FAILED : failure.code(),
+            why.contains(badInput ? name : "'" + name + "'") ? why : "'" + name + "': " + why,
+            failure)
+        .withDetails(failure.info().details())
+        .with(ErrorInfo.INPUT, label);
   }
 
   private void run(

@@ -263,6 +263,8 @@ final class ExecutableCall implements Call {
   private static MillraceException explained(MillraceException why, String hint) {
     boolean ofProgram = why.code() == ErrorCode.PROGRAM_FAILED || why.code() == ErrorCode.LIMIT_HIT;
     String hints = why.info().detail(ErrorInfo.HINT).map(it -> it + "; ").orElse("") + hint;
-    return ofProgram ? why.reworded(why.getMessage() + " (" + hint + ")").with(ErrorInfo.HINT, hints) : why;
+    return ofProgram
+        ? why.reworded(why.getMessage() + " (" + hint + ")").with(ErrorInfo.HINT, hints)
+        : why;
   }
 }

@@ -81,11 +81,13 @@ record SandboxRunner(
       case SandboxEnd.Signalled(int signal) -> failed("signal " + signal, ended);
       case SandboxEnd.OutOfMemory _ ->
           Shell.limit(
-              name,
-              "it used more than its memory of " + ByteUnits.format(limits.memoryBytes()),
-              "--memory").withDetails(Shell.exceeded("memory", limits.memoryBytes()));
+                  name,
+                  "it used more than its memory of " + ByteUnits.format(limits.memoryBytes()),
+                  "--memory")
+              .withDetails(Shell.exceeded("memory", limits.memoryBytes()));
       case SandboxEnd.OutOfTime _ ->
-          Shell.limit(name, "it took longer than " + limits.timeMillis() + " ms", "--time").withDetails(Shell.exceeded("time", limits.timeMillis()));
+          Shell.limit(name, "it took longer than " + limits.timeMillis() + " ms", "--time")
+              .withDetails(Shell.exceeded("time", limits.timeMillis()));
       case SandboxEnd.OutOfProcesses _ -> failed("too many threads", ended);
       case SandboxEnd.OutOfScratch _ -> Shell.outOfScratch(name, limits);
       case SandboxEnd.Refused refused -> Shell.refusal(name, refused);

@@ -272,8 +272,10 @@ final class Shell {
     }
     if (ended.wroteTooMuch()) {
       throw limit(
-          what,
-          "it wrote more than " + ByteUnits.format(limits.outputBytes()) + " to its output", "--max-output").withDetails(exceeded("output", limits.outputBytes()));
+              what,
+              "it wrote more than " + ByteUnits.format(limits.outputBytes()) + " to its output",
+              "--max-output")
+          .withDetails(exceeded("output", limits.outputBytes()));
     }
     // The script that sends files accepts the command's status itself. Its own must be 0.
     check(what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
@@ -381,9 +383,12 @@ final class Shell {
       case SandboxEnd.Signalled(int signal) -> throw signalled(what, signal, ended);
       case SandboxEnd.OutOfMemory _ ->
           throw limit(
-              what,
-              "it used more than its memory of %s%s"
-                  .formatted(ByteUnits.format(limits.memoryBytes()), scratchHint(ended, limits)), "--memory").withDetails(exceeded("memory", limits.memoryBytes()));
+                  what,
+                  "it used more than its memory of %s%s"
+                      .formatted(
+                          ByteUnits.format(limits.memoryBytes()), scratchHint(ended, limits)),
+                  "--memory")
+              .withDetails(exceeded("memory", limits.memoryBytes()));
       case SandboxEnd.OutOfTime _ -> {
         String why =
             "it took longer than "
@@ -398,8 +403,10 @@ final class Shell {
       }
       case SandboxEnd.OutOfProcesses _ ->
           throw limit(
-              what,
-              "it had more than " + limits.processes() + " processes and threads", "--processes").withDetails(exceeded("process", limits.processes()));
+                  what,
+                  "it had more than " + limits.processes() + " processes and threads",
+                  "--processes")
+              .withDetails(exceeded("process", limits.processes()));
       case SandboxEnd.OutOfScratch _ -> throw outOfScratch(what, limits);
       case SandboxEnd.Refused refused -> throw refusal(what, refused);
     }
@@ -426,9 +433,13 @@ final class Shell {
   private MillraceException exited(String what, int code, ProgramRun.Ended ended) {
     Matcher notFound = NOT_FOUND.matcher(ended.lastLine());
     Optional<String> missing =
-        code == NOT_FOUND_STATUS && notFound.matches() ? Optional.of(notFound.group(1)) : Optional.empty();
+        code == NOT_FOUND_STATUS && notFound.matches()
+            ? Optional.of(notFound.group(1))
+            : Optional.empty();
     Optional<String> hint =
-        ended.reached().map(ReachedLimit::remedy)
+        ended
+            .reached()
+            .map(ReachedLimit::remedy)
             .or(() -> hasNamespaces() ? Optional.empty() : hintWithoutNamespaces(ended))
             .or(() -> hintInImage(code, ended))
             .or(() -> missing.flatMap(this::hidden));
@@ -436,15 +447,20 @@ final class Shell {
     details.put("exitCode", Integer.toString(code));
     details.put(ErrorInfo.REASON, missing.isPresent() ? "command-not-found" : "exit-code");
     missing.ifPresent(command -> details.put("command", command));
-    return failed(what, said("exit code " + code, ended), hint.orElseGet(() -> remedy(code, ended))).withDetails(details);
+    return failed(what, said("exit code " + code, ended), hint.orElseGet(() -> remedy(code, ended)))
+        .withDetails(details);
   }
 
   private static MillraceException signalled(String what, int signal, ProgramRun.Ended ended) {
     Optional<String> hint =
         signal == Signals.PIPE
-            ? Optional.of("let the command after the pipe read to the end, as sed -n 1,10p does and head does not")
+            ? Optional.of(
+                "let the command after the pipe read to the end, as sed -n 1,10p does and head does not")
             : ended.reached().map(ReachedLimit::remedy);
-    return failed(what, said("ended by signal " + signal + Signals.name(signal), ended), hint.orElse("correct the program"))
+    return failed(
+            what,
+            said("ended by signal " + signal + Signals.name(signal), ended),
+            hint.orElse("correct the program"))
         .withDetails(details(ended, hint))
         .with(ErrorInfo.REASON, "signal")
         .with("signal", signal);
@@ -461,10 +477,12 @@ final class Shell {
 
   private Optional<String> hintInImage(int code, ProgramRun.Ended ended) {
     if (inImage && code == NOT_FOUND_STATUS) {
-      return Optional.of("check the command's name: only the image's programs and shipped files are available");
+      return Optional.of(
+          "check the command's name: only the image's programs and shipped files are available");
     }
     if (inImage && ended.lastLine().contains("Read-only file system")) {
-      return Optional.of("the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp");
+      return Optional.of(
+          "the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp");
     }
     return Optional.empty();
   }
@@ -490,7 +508,7 @@ final class Shell {
   }
 
   private Optional<String> hidden(String command) {
- if (options.unsandboxed()) {
+    if (options.unsandboxed()) {
       return Optional.empty();
     }
     return sandbox
@@ -502,8 +520,10 @@ final class Shell {
 
   static MillraceException outOfScratch(String what, TaskLimits limits) {
     return limit(
-        what,
-        "its temporary files exceeded " + ByteUnits.format(limits.scratchBytes()), "--scratch").withDetails(exceeded("scratch", limits.scratchBytes()));
+            what,
+            "its temporary files exceeded " + ByteUnits.format(limits.scratchBytes()),
+            "--scratch")
+        .withDetails(exceeded("scratch", limits.scratchBytes()));
   }
 
   /// The details of a run that was stopped at a limit.

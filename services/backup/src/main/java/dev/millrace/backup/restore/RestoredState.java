@@ -99,7 +99,10 @@ final class RestoredState {
               JobState.FAILED,
               "job: it was still running when the restored backup was taken: run it again with 'millrace retry %s'"
                   .formatted(job),
-              List.of(), false, JobHistory.NONE, Optional.of(ErrorInfo.of(ErrorCode.INTERRUPTED))));
+              List.of(),
+              false,
+              JobHistory.NONE,
+              Optional.of(ErrorInfo.of(ErrorCode.INTERRUPTED))));
     }
     return unfinished.size();
   }

@@ -36,14 +36,31 @@ public final class BackupRecords {
       long addedMillis,
       long attemptMillis,
       Optional<Long> lastGoodMillis,
-      Optional<String> failure, long cleanMillis, Optional<ErrorInfo> errorInfo) {
+      Optional<String> failure,
+      long cleanMillis,
+      Optional<ErrorInfo> errorInfo) {
 
     private static final String BY_READER = "found while reading: ";
     private static final String READER_REASON = "found-while-reading";
 
     /// Creates a target that has no [ErrorInfo].
-    public StoredTarget(SealedTarget sealed, String owner, long addedMillis, long attemptMillis, Optional<Long> lastGoodMillis, Optional<String> failure, long cleanMillis) {
-      this(sealed, owner, addedMillis, attemptMillis, lastGoodMillis, failure, cleanMillis, Optional.empty());
+    public StoredTarget(
+        SealedTarget sealed,
+        String owner,
+        long addedMillis,
+        long attemptMillis,
+        Optional<Long> lastGoodMillis,
+        Optional<String> failure,
+        long cleanMillis) {
+      this(
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          lastGoodMillis,
+          failure,
+          cleanMillis,
+          Optional.empty());
     }
 
     public String address() {
@@ -72,12 +89,18 @@ public final class BackupRecords {
 
     /// Notes what a reader has found, unless a failure is known.
     public StoredTarget damaged(String why) {
-      return failure.isPresent() ? this : failed(ErrorMessage.of(ErrorCode.CORRUPT_DATA, BY_READER + why).with(ErrorInfo.REASON, READER_REASON));
+      return failure.isPresent()
+          ? this
+          : failed(
+              ErrorMessage.of(ErrorCode.CORRUPT_DATA, BY_READER + why)
+                  .with(ErrorInfo.REASON, READER_REASON));
     }
 
     /// Whether its failure is one of [#damaged]. Earlier releases recorded that only in the text.
     public boolean failedInReader() {
-      return errorInfo.map(info -> info.reason().equals(READER_REASON)).orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
+      return errorInfo
+          .map(info -> info.reason().equals(READER_REASON))
+          .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
     }
 
     /// Returns this target as the feature format in force allows it to be stored.
@@ -87,7 +110,14 @@ public final class BackupRecords {
 
     public StoredTarget withFailure(Optional<ErrorMessage> why) {
       return new StoredTarget(
-          sealed, owner, addedMillis, attemptMillis, lastGoodMillis, why.map(ErrorMessage::text), cleanMillis, why.flatMap(ErrorMessage::info));
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          lastGoodMillis,
+          why.map(ErrorMessage::text),
+          cleanMillis,
+          why.flatMap(ErrorMessage::info));
     }
 
     public StoredTarget disowned() {
@@ -104,7 +134,14 @@ public final class BackupRecords {
 
     StoredTarget withDisks(Optional<Long> goodMillis, long allCleanMillis) {
       return new StoredTarget(
-          sealed, owner, addedMillis, attemptMillis, goodMillis, failure, allCleanMillis, errorInfo);
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          goodMillis,
+          failure,
+          allCleanMillis,
+          errorInfo);
     }
 
     public StoredTarget with(SealedTarget next) {
@@ -186,7 +223,9 @@ public final class BackupRecords {
     Records.retry(() ->
         records
             .get(TARGETS, address)
-            .ifPresent(row -> records.change(TARGETS.replace(row, change.apply(row.value()).storableIn(records)))));
+            .ifPresent(row ->
+                records.change(
+                    TARGETS.replace(row, change.apply(row.value()).storableIn(records)))));
   }
 
   public BackupSchedule schedule() {

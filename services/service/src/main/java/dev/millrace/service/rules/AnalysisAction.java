@@ -245,7 +245,9 @@ record AnalysisAction(
     TrackedFile file = files.getFirst();
     Optional<String> failure =
         job.state() == JobState.SUCCEEDED ? reportedFailure(file) : Optional.empty();
-    return failure.map(why -> Map.of(file.key(), ErrorMessage.of(ErrorCode.BAD_INPUT, why))).orElse(Map.of());
+    return failure
+        .map(why -> Map.of(file.key(), ErrorMessage.of(ErrorCode.BAD_INPUT, why)))
+        .orElse(Map.of());
   }
 
   private Optional<String> reportedFailure(TrackedFile file) {

@@ -64,11 +64,12 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
   }
 
   /// The failure of the quota that has refused the present files, without the name of the summary.
- Optional<ErrorMessage> refusal(RuleProgress progress) {
+  Optional<ErrorMessage> refusal(RuleProgress progress) {
     return !rule.summarizes() || isDue(progress)
         ? Optional.empty()
         : written()
-            .error().map(why -> why.reworded(why.text().substring(why.text().indexOf(": ") + 2)))
+            .error()
+            .map(why -> why.reworded(why.text().substring(why.text().indexOf(": ") + 2)))
             .filter(why -> Quota.refused(why).isPresent());
   }
 
@@ -98,11 +99,15 @@ record CohortWriter(RuleParts parts, StoredRule rule) {
         throw e;
       }
       String name = rule.summaryName().orElse(CohortTable.FILE);
- ErrorMessage why = ErrorMessage.of(e.reworded(name + " is out of date: " + e.getMessage()));
- failure = Optional.of(parts.records().storable(why.with("summary", name)));
+      ErrorMessage why = ErrorMessage.of(e.reworded(name + " is out of date: " + e.getMessage()));
+      failure = Optional.of(parts.records().storable(why.with("summary", name)));
     }
-    var written = new Written(progress.outcomes(), failure.map(ErrorMessage::text), failure.flatMap(ErrorMessage::info));
- parts.records().change(KIND.put(rule.id(), written));
+    var written =
+        new Written(
+            progress.outcomes(),
+            failure.map(ErrorMessage::text),
+            failure.flatMap(ErrorMessage::info));
+    parts.records().change(KIND.put(rule.id(), written));
   }
 
   private void write(RuleLedger ledger, AnalysisAction action) {

@@ -67,7 +67,8 @@ record Dispatcher(
 
   private void collect(JobInfo job) {
     List<TrackedFile> files = ledger.files(job.id());
-    Map<ObjectKey, ErrorMessage> failures = files.isEmpty() ? Map.of() : action.failures(job, files);
+    Map<ObjectKey, ErrorMessage> failures =
+        files.isEmpty() ? Map.of() : action.failures(job, files);
     settle(
         job.id(),
         files,
@@ -81,7 +82,8 @@ record Dispatcher(
           }
           // The next job finds out which of the other files have got their outputs.
           return failures.isEmpty()
-              ? setBack(file, files.size(), new ErrorMessage(job.failure().orElse(""), job.errorInfo()))
+              ? setBack(
+                  file, files.size(), new ErrorMessage(job.failure().orElse(""), job.errorInfo()))
               : file.queued(file.setbacks());
         });
   }

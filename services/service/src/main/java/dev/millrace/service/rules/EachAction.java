@@ -230,8 +230,12 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     Map<Integer, ErrorMessage> reasons = new HashMap<>();
     for (var attempt : JobHistory.whole(from -> jobs.pieces(job.id(), from)).attempts()) {
       switch (attempt.outcome()) {
-        case FAILED -> reasons.put(attempt.task().task(), ErrorMessage.of(ErrorCode.PROGRAM_FAILED, attempt.detail()));
- case LIMIT -> reasons.put(attempt.task().task(), ErrorMessage.of(ErrorCode.LIMIT_HIT, attempt.detail()));
+        case FAILED ->
+            reasons.put(
+                attempt.task().task(), ErrorMessage.of(ErrorCode.PROGRAM_FAILED, attempt.detail()));
+        case LIMIT ->
+            reasons.put(
+                attempt.task().task(), ErrorMessage.of(ErrorCode.LIMIT_HIT, attempt.detail()));
         default -> reasons.remove(attempt.task().task());
       }
     }

@@ -121,9 +121,9 @@ record Planner(
     } catch (MillraceException e) {
       if (Dispatcher.mayPass(e)) {
         throw e;
- }
- ErrorMessage why = parts.records().storable(ErrorMessage.of(e));
- return new Plan(file, Optional.of(file.failed(why)), finding);
+      }
+      ErrorMessage why = parts.records().storable(ErrorMessage.of(e));
+      return new Plan(file, Optional.of(file.failed(why)), finding);
     } catch (UncheckedIOException e) {
       return new Plan(file, Optional.of(file.failed(String.valueOf(e.getMessage()))), finding);
     }

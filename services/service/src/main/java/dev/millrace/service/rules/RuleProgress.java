@@ -38,7 +38,8 @@ record RuleProgress(
     boolean leavesResults,
     Optional<String> software,
     Optional<String> programDigest,
-    Optional<Recomputation.Cursor> recomputing, Optional<ErrorInfo> errorInfo) {
+    Optional<Recomputation.Cursor> recomputing,
+    Optional<ErrorInfo> errorInfo) {
   static final Kind<RuleProgress> KIND =
       new Kind<>("rule-progress", RuleProgress.class, Kind.Access.NONE);
 
@@ -51,12 +52,18 @@ record RuleProgress(
           Optional.of(""),
           Optional.empty(),
           Optional.empty(),
-          false, Optional.empty(), Optional.empty(),
+          false,
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
 
   /// The problem of a rule that waits for a node.
-  static final ErrorMessage OUTAGE = ErrorMessage.of(ErrorCode.UNAVAILABLE, "a node is not responding, so the rule will retry: see 'millrace health'").with(ErrorInfo.REASON, "outage");
+  static final ErrorMessage OUTAGE =
+      ErrorMessage.of(
+              ErrorCode.UNAVAILABLE,
+              "a node is not responding, so the rule will retry: see 'millrace health'")
+          .with(ErrorInfo.REASON, "outage");
 
   /// Counts those of the incomplete files that wait for room, from format 11 on.
   private static final String NO_ROOM = "NO_ROOM";
@@ -65,7 +72,9 @@ record RuleProgress(
 
   /// Whether a problem is [#OUTAGE]. The records of earlier releases have only its text.
   static boolean isOutage(ErrorMessage problem) {
-    return problem.info().isPresent() ? problem.info().equals(OUTAGE.info()) : problem.text().equals(OUTAGE.text());
+    return problem.info().isPresent()
+        ? problem.info().equals(OUTAGE.info())
+        : problem.text().equals(OUTAGE.text());
   }
 
   Optional<ErrorMessage> error() {
@@ -121,10 +130,10 @@ record RuleProgress(
   }
 
   RuleProgress withProblem(Optional<ErrorMessage> other) {
- return edit(it -> {
- it.problem = other.map(ErrorMessage::text);
- it.errorInfo = other.flatMap(ErrorMessage::info);
- });
+    return edit(it -> {
+      it.problem = other.map(ErrorMessage::text);
+      it.errorInfo = other.flatMap(ErrorMessage::info);
+    });
   }
 
   RuleProgress withQuiet(Optional<Long> millis) {
@@ -165,8 +174,9 @@ record RuleProgress(
         it.leavesResults,
         it.software,
         it.programDigest,
-        it.recomputing, it.errorInfo);
- }
+        it.recomputing,
+        it.errorInfo);
+  }
 
   private final class Builder {
     String writer = writer();
@@ -180,6 +190,6 @@ record RuleProgress(
     Optional<String> software = software();
     Optional<String> programDigest = programDigest();
     Optional<Recomputation.Cursor> recomputing = recomputing();
- Optional<ErrorInfo> errorInfo = errorInfo();
+    Optional<ErrorInfo> errorInfo = errorInfo();
   }
 }

@@ -51,8 +51,8 @@ public record RuleRecords(Records records) {
   public List<BlockedRule> blocked() {
     Map<String, RuleProgress> byRule =
         records.stream(RuleProgress.KIND, "")
-            .filter(row ->
-                row.value().error().filter(why -> !RuleProgress.isOutage(why)).isPresent())
+            .filter(
+                row -> row.value().error().filter(why -> !RuleProgress.isOutage(why)).isPresent())
             .collect(Collectors.toMap(Row::key, Row::value));
     return byRule.isEmpty()
         ? List.of()

@@ -102,13 +102,15 @@ public final class RuleRunner {
     } catch (RuntimeException e) {
       problem =
           Optional.of(
-              ErrorMessage.of(ErrorCode.BUG, "rule: an internal error: this is a bug, please report it with the node's log"));
- if (!hasProblem(ledger, problem)) {
+              ErrorMessage.of(
+                  ErrorCode.BUG,
+                  "rule: an internal error: this is a bug, please report it with the node's log"));
+      if (!hasProblem(ledger, problem)) {
         LOG.error("event=rule-failed rule={}", rule.name(), e);
       }
     }
     if (!hasProblem(ledger, problem)) {
- ledger.commit(ledger.progress().withProblem(problem.map(parts.records()::storable)));
+      ledger.commit(ledger.progress().withProblem(problem.map(parts.records()::storable)));
       LOG.info("event=rule-changed rule={} blocked={}", rule.name(), problem.isPresent());
     }
   }

@@ -52,7 +52,10 @@ record RuleViews(RuleParts parts) {
     if (StorePause.isOn(parts.catalog())) {
       problem =
           Optional.of(
-              ErrorMessage.of(ErrorCode.PRECONDITION_FAILED, "store: it was restored from a backup, and is paused: run 'millrace backup resume'").with(ErrorInfo.REASON, "store-paused"));
+              ErrorMessage.of(
+                      ErrorCode.PRECONDITION_FAILED,
+                      "store: it was restored from a backup, and is paused: run 'millrace backup resume'")
+                  .with(ErrorInfo.REASON, "store-paused"));
     }
     Optional<Long> quiet =
         progress.count(State.INCOMPLETE) > 0 ? progress.quietMillis() : Optional.empty();
@@ -66,7 +69,7 @@ record RuleViews(RuleParts parts) {
             || behind
             || arrived > 0;
     Optional<ErrorMessage> shown = problem.or(() -> cohort.written().error());
- return new RuleStatus(
+    return new RuleStatus(
         rule.name(),
         rule.owner().name(),
         "mr://" + scope.bucket() + "/" + scope.selection(),
@@ -77,7 +80,10 @@ record RuleViews(RuleParts parts) {
         progress.count(State.RUNNING) + progress.count(State.OUTDATED),
         progress.count(State.DONE),
         progress.count(State.FAILED),
-        shown.map(ErrorMessage::text), note(progress, moving), quiet, shown.flatMap(ErrorMessage::info));
+        shown.map(ErrorMessage::text),
+        note(progress, moving),
+        quiet,
+        shown.flatMap(ErrorMessage::info));
   }
 
   private static Optional<String> note(RuleProgress progress, boolean moving) {

@@ -20,9 +20,9 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.quota.Quota;
 import dev.millrace.records.DeltaTables;
 import dev.millrace.records.Row;
-import dev.millrace.model.quota.Quota;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -215,7 +215,10 @@ record SummaryAction(EachAction each) implements RuleAction {
       // Whatever has ended the job, the rule must not retry it by itself. It does wait for a quota.
       ErrorInfo info = job.errorInfo().orElse(ErrorInfo.of(ErrorCode.JOB_FAILED));
       boolean overQuota = job.error().flatMap(Quota::refused).isPresent();
-      throw new MillraceException(overQuota ? ErrorCode.QUOTA_EXCEEDED : ErrorCode.JOB_FAILED, job.failure().orElse("its job was cancelled: retry the rule")).withDetails(info.details());
+      throw new MillraceException(
+              overQuota ? ErrorCode.QUOTA_EXCEEDED : ErrorCode.JOB_FAILED,
+              job.failure().orElse("its job was cancelled: retry the rule"))
+          .withDetails(info.details());
     }
   }
 }

@@ -50,7 +50,8 @@ record TrackedFile(
     Optional<ObjectKey> versionOf,
     Optional<JobId> producer,
     Optional<Long> quietMillis,
-    Optional<Long> seenMillis, Optional<ErrorInfo> errorInfo) {
+    Optional<Long> seenMillis,
+    Optional<ErrorInfo> errorInfo) {
   private static final int REASON_CHARACTERS = 1000;
 
   enum State {
@@ -89,7 +90,11 @@ record TrackedFile(
         "",
         0,
         version,
-        versionOf, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        versionOf,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// Returns this input as if the rule had never seen it.
@@ -108,10 +113,10 @@ record TrackedFile(
   }
 
   ErrorMessage error() {
- return new ErrorMessage(reason, errorInfo);
- }
+    return new ErrorMessage(reason, errorInfo);
+  }
 
- boolean lacksRoom() {
+  boolean lacksRoom() {
     return state == State.INCOMPLETE && Quota.refused(error()).isPresent();
   }
 
@@ -160,14 +165,15 @@ record TrackedFile(
   }
 
   TrackedFile waitingForRoom(ErrorMessage refusal) {
- return to(State.INCOMPLETE, job, refusal.text(), setbacks).edit(it -> it.errorInfo = refusal.info());
+    return to(State.INCOMPLETE, job, refusal.text(), setbacks)
+        .edit(it -> it.errorInfo = refusal.info());
   }
 
   TrackedFile waitingUntil(long millis) {
     return edit(it -> {
       it.state = State.INCOMPLETE;
       it.reason = "it may still be growing";
- it.errorInfo = Optional.empty();
+      it.errorInfo = Optional.empty();
       it.quietMillis = Optional.of(millis);
     });
   }
@@ -185,15 +191,15 @@ record TrackedFile(
   }
 
   TrackedFile failed(ErrorMessage why) {
- return failed(why.text()).edit(it -> it.errorInfo = why.info());
- }
+    return failed(why.text()).edit(it -> it.errorInfo = why.info());
+  }
 
- private TrackedFile to(State next, Optional<JobId> nextJob, String why, int nextSetbacks) {
+  private TrackedFile to(State next, Optional<JobId> nextJob, String why, int nextSetbacks) {
     return edit(it -> {
       it.state = next;
       it.job = nextJob;
       it.reason = why;
- it.errorInfo = Optional.empty();
+      it.errorInfo = Optional.empty();
       it.setbacks = nextSetbacks;
       it.quietMillis = Optional.empty();
     });
@@ -214,8 +220,9 @@ record TrackedFile(
         versionOf,
         it.producer,
         it.quietMillis,
-        it.seenMillis, it.errorInfo);
- }
+        it.seenMillis,
+        it.errorInfo);
+  }
 
   private final class Builder {
     State state = state();
@@ -228,6 +235,6 @@ record TrackedFile(
     Optional<JobId> producer = producer();
     Optional<Long> quietMillis = quietMillis();
     Optional<Long> seenMillis = seenMillis();
- Optional<ErrorInfo> errorInfo = errorInfo();
+    Optional<ErrorInfo> errorInfo = errorInfo();
   }
 }

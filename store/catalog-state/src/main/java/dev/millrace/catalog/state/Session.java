@@ -29,7 +29,10 @@ final class Session {
       for (SessionRow.Refused refusal : message.getRefusedList()) {
         session.refused.put(
             refusal.getNumber(),
-            new Outcome.Refused(ErrorCode.ofNumber(refusal.getCode()), refusal.getMessage(), refusal.getDetailsMap()));
+            new Outcome.Refused(
+                ErrorCode.ofNumber(refusal.getCode()),
+                refusal.getMessage(),
+                refusal.getDetailsMap()));
       }
       return session;
     } catch (InvalidProtocolBufferException e) {
@@ -52,7 +55,8 @@ final class Session {
           SessionRow.Refused.newBuilder()
               .setNumber(refusal.getKey())
               .setCode(refusal.getValue().code().number())
-              .setMessage(refusal.getValue().message()).putAllDetails(new TreeMap<>(refusal.getValue().details())));
+              .setMessage(refusal.getValue().message())
+              .putAllDetails(new TreeMap<>(refusal.getValue().details())));
     }
     return message.build().toByteArray();
   }

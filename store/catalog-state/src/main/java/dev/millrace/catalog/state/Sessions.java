@@ -54,7 +54,11 @@ final class Sessions {
       return refused.get();
     }
     Outcome outcome = execution.get();
-    session.note(id.number(), !keepDetails && outcome instanceof Outcome.Refused it ? new Outcome.Refused(it.code(), it.message()) : outcome);
+    session.note(
+        id.number(),
+        !keepDetails && outcome instanceof Outcome.Refused it
+            ? new Outcome.Refused(it.code(), it.message())
+            : outcome);
     return outcome;
   }
 

@@ -23,16 +23,23 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 final class ErrorInfoRowsTest extends AbstractResultsTest {
-  private static final ErrorInfo INFO = ErrorInfo.of(ErrorCode.PROGRAM_FAILED).with(ErrorInfo.INPUT, "patient-7.csv");
+  private static final ErrorInfo INFO =
+      ErrorInfo.of(ErrorCode.PROGRAM_FAILED).with(ErrorInfo.INPUT, "patient-7.csv");
 
   /// Fails a job with a message that advises a retry, whereas its details don't.
   private Job failedInFormat(int format) {
     makeBuckets();
     JobId id = accept(Optional.empty());
-    TaskFailure task = new RandomJobs(new RandomValues(new SplittableRandom(1), 1)).failure().with(ErrorMessage.of(INFO, "why"));
+    TaskFailure task =
+        new RandomJobs(new RandomValues(new SplittableRandom(1), 1))
+            .failure()
+            .with(ErrorMessage.of(INFO, "why"));
     String message = "run 'millrace retry " + id + " --failed'";
-    CatalogCommand<?> end = new CatalogCommand.EndJob(id, JobState.FAILED, message, List.of(task), false, JobHistory.NONE, Optional.of(INFO));
-    core.apply(new Applied(1, index++), new EntryCodec.Entry(index, List.of(end), List.of(), format));
+    CatalogCommand<?> end =
+        new CatalogCommand.EndJob(
+            id, JobState.FAILED, message, List.of(task), false, JobHistory.NONE, Optional.of(INFO));
+    core.apply(
+        new Applied(1, index++), new EntryCodec.Entry(index, List.of(end), List.of(), format));
     return ask(new CatalogQuery.GetJob(id));
   }
 

@@ -1,7 +1,6 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.Id128;
-import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.catalog.state.CatalogCore;
@@ -41,8 +40,7 @@ public final class CatalogImport implements Catalog {
             config.clock().currentMillis(), List.of(command), List.of(), EntryCodec.FORMAT);
     return switch (catalog.apply(catalog.appliedIndex() + 1, entry).getFirst()) {
       case CatalogCore.Outcome.Executed executed -> (R) executed.result();
-      case CatalogCore.Outcome.Refused refused ->
-          throw refused.failure();
+      case CatalogCore.Outcome.Refused refused -> throw refused.failure();
     };
   }
 

@@ -106,8 +106,7 @@ final class PendingEntry {
       }
       return switch (Objects.requireNonNull(answer.get())) {
         case Answer.Decided(Outcome.Executed executed) -> executed.result();
-        case Answer.Decided(Outcome.Refused refused) ->
-            throw refused.failure();
+        case Answer.Decided(Outcome.Refused refused) -> throw refused.failure();
         case Answer.Failed failed -> throw new MillraceException(failed.code(), failed.message());
       };
     }
