@@ -2,6 +2,7 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
+import dev.millrace.model.KeyScope;
 import dev.millrace.client.operation.HistoryOperations.Forecast;
 import dev.millrace.client.operation.Operation.None;
 import dev.millrace.model.BucketName;
@@ -37,6 +38,13 @@ public final class PreviewOperations {
   /// @param undoneMillis when undoing a deletion, its time. Access that existed then isn't reported
   public record Arrivals(BucketName bucket, List<Arrival> files, Optional<Long> undoneMillis) {}
 
+  /// The results that a job or a rule would store.
+  ///
+  /// @param target a file, or a folder if the names of the results aren't known yet
+  /// @param sources the files and folders that they are computed from. A person who can read all of
+  ///   them isn't reported as gaining access
+  public record Results(KeyScope target, List<KeyScope> sources) {}
+
   public static final Operation<None, Cutoff> CUTOFF =
       Operation.of(
           "preview-cutoff",
@@ -64,7 +72,16 @@ public final class PreviewOperations {
           Forecast.class,
           "Lists what copying or restoring files would destroy, lock or expose");
 
-  static final List<Operation<?, ?>> ALL = List.of(CUTOFF, CHANGED, FORECAST);
+  public static final Operation<Results, Forecast> RESULTS =
+      Operation.of(
+          "preview-results",
+          "POST /previews/results",
+          SIGNED_IN,
+          Results.class,
+          Forecast.class,
+          "Lists what storing the results of a job or a rule would destroy, lock or expose");
+
+  static final List<Operation<?, ?>> ALL = List.of(CUTOFF, CHANGED, FORECAST, RESULTS);
 
   private PreviewOperations() {}
 }

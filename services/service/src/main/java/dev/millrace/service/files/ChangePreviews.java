@@ -1,5 +1,6 @@
 package dev.millrace.service.files;
 
+import java.util.function.Consumer;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -54,6 +55,7 @@ public final class ChangePreviews {
     handlers.add(PreviewOperations.CUTOFF, (_, _) -> cutoff());
     handlers.add(PreviewOperations.CHANGED, this::changed);
     handlers.add(PreviewOperations.FORECAST, this::forecast);
+    handlers.add(PreviewOperations.RESULTS, this::results);
   }
 
   private Cutoff cutoff() {
@@ -85,20 +87,49 @@ public final class ChangePreviews {
     if (files.isEmpty()) {
       return new Forecast(List.of());
     }
+    return collect(
+        caller,
+        request.bucket(),
+        request.undoneMillis(),
+        forecast -> {
+          for (Arrival file : files) {
+            file.source()
+                .ifPresentOrElse(
+                    it -> forecast.copy(it, file.key()), () -> forecast.undelete(file.key()));
+          }
+        });
+  }
+
+  private Forecast results(Caller caller, PreviewOperations.Results request) {
+    KeyScope target = request.target();
+    if (!rights.may(caller, Right.WRITE, target.bucket(), target.path())) {
+      return new Forecast(List.of());
+    }
+    // Otherwise the response would reveal who can read a source that the caller can't.
+    boolean readable =
+        limited(request.sources())
+            .allMatch(it -> rights.may(caller, Right.READ, it.bucket(), it.path()));
+    return collect(
+        caller,
+        target.bucket(),
+        Optional.empty(),
+        forecast -> forecast.results(target, readable ? request.sources() : List.of()));
+  }
+
+  private Forecast collect(
+      Caller caller,
+      BucketName name,
+      Optional<Long> undoneMillis,
+      Consumer<WriteForecast> changes) {
     Set<Foreseen> entries = new LinkedHashSet<>();
-    Bucket bucket = catalog.query(new CatalogQuery.GetBucket(request.bucket()));
-    var forecast =
+    Bucket bucket = catalog.query(new CatalogQuery.GetBucket(name));
+    changes.accept(
         new WriteForecast(
             catalog,
             bucket,
             clock,
-            request.undoneMillis(),
-            (what, name) -> entries.add(new Foreseen(what, name)));
-    for (Arrival file : files) {
-      file.source()
-          .ifPresentOrElse(
-              it -> forecast.copy(it, file.key()), () -> forecast.undelete(file.key()));
-    }
+            undoneMillis,
+            (what, text) -> entries.add(new Foreseen(what, text))));
     // A job result has no grants, so its owner would count as a new reader.
     entries.remove(new Foreseen(ChangePlan.Consequence.GAINS, caller.name()));
     entries.removeIf(it -> caller.limit().isPresent() && it.consequence().concernsAccess());

@@ -1,5 +1,8 @@
 package dev.millrace.service.files;
 
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.base.Clock;
 import dev.millrace.client.operation.ChangePlan.Consequence;
 import dev.millrace.model.Bucket;
@@ -107,6 +110,37 @@ public final class WriteForecast {
         .filter(it -> !before.contains(it))
         .forEach(it -> plan.accept(Consequence.GAINS, it));
     addReaders(name, Optional.of(origin));
+    addPolicy();
+  }
+
+  /// Adds the consequences of storing results that don't exist yet, in a file or anywhere in a
+  /// folder. Their size is unknown, so lifecycle rules that filter by size see an empty file.
+  ///
+  /// @param sources people who can read all of these gain nothing. If empty, everyone counts
+  void results(KeyScope target, List<KeyScope> sources) {
+    var key = new ObjectKey(target.folder() ? target.path() + "*" : target.path());
+    retention.ofWrite(
+        key,
+        List.of(
+            new Version(Optional.empty(), false, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE)),
+        plan);
+    links.entrySet().stream()
+        .filter(it -> it.getKey().covers(target) || target.covers(it.getKey()))
+        .flatMap(it -> it.getValue().stream())
+        .sorted()
+        .forEach(it -> plan.accept(Consequence.GAINS, it));
+    for (Caller person : readers().people()) {
+      boolean reads =
+          person.may(Right.READ, bucket, target.path())
+              || person.grants().stream()
+                  .filter(it -> target.folder() && it.prefix().startsWith(target.path()))
+                  .anyMatch(it -> person.may(Right.READ, bucket, it.prefix()));
+      if (reads
+          && (sources.isEmpty()
+              || !sources.stream().allMatch(it -> person.may(Right.READ, it.bucket(), it.path())))) {
+        plan.accept(Consequence.GAINS, person.name());
+      }
+    }
     addPolicy();
   }
 
