@@ -4,10 +4,9 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param JobLogs.Attempts view
 !{var formats = request.formats();}
-@template.frame.layout(request = request, title = view.summary().title(), above = java.util.List.of(new Breadcrumb("Jobs", "/jobs")), content = @`
+@template.frame.layout(request = request, title = "Attempts", above = java.util.List.of(new Breadcrumb("Jobs", "/jobs"), new Breadcrumb(view.summary().title(), view.summary().url())), content = @`
 <div class="page__body">
   <div class="stack">
-    @template.jobs.tabs(request = request, summary = view.summary(), current = "attempts")
     @if(view.attempts().isEmpty())
       <div class="empty"><h2>No attempts</h2><p>Each attempt to run a task appears here.</p></div>
     @else

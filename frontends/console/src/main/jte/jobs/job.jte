@@ -6,14 +6,21 @@
 !{var job = summary.job();}
 !{var formats = request.formats();}
 !{var more = view.origin().inputCount() - view.origin().inputs().size();}
-@template.frame.layout(request = request, title = summary.title(), above = java.util.List.of(new Breadcrumb("Jobs", "/jobs")), actions = summary.ended() ? null : @`@template.live.state()`, content = @`
+@template.frame.layout(request = request, title = formats.name(view.title()), above = java.util.List.of(new Breadcrumb("Jobs", "/jobs")), actions = summary.ended() ? null : @`@template.live.state()`, content = @`
 <div class="page__body">
   <div class="stack">
     @template.jobs.state(request = request, view = view.state())
-    <section class="card card--padded stack" aria-labelledby="about-title">
+    <section class="card card--padded stack job-details" aria-labelledby="about-title">
       <h2 id="about-title">Details</h2>
+      @if(summary.source().isPresent())
+        @template.jobs.code(label = job.spec().program().isQuery() ? "Query" : "Command", id = "job-source", text = summary.source().get())
+      @endif
       <dl class="facts">
-        <dt>Program</dt><dd><code>${formats.name(job.spec().program().displayName())}</code></dd>
+        <dt>Program</dt><dd>${summary.title()}</dd>
+        @if(job.spec().program().settings().environmentArchive().isPresent())
+          !{var environment = job.spec().program().settings().environmentArchive().get();}
+          <dt>Environment</dt><dd>${formats.name(environment.bucket() + "/" + environment.key())}</dd>
+        @endif
         <dt>Input</dt>
         <dd>
           @for(var input : view.origin().inputs())
@@ -33,6 +40,13 @@
         <dt>Started</dt><dd>${formats.time(job.createdMillis())}, by ${summary.owner()}</dd>
         <dt>Job ID</dt><dd><code>${job.id().toString()}</code></dd>
       </dl>
+      @if(view.commandLine().isPresent())
+        !{var line = view.commandLine().get();}
+        @template.jobs.code(label = "Run it from a terminal", id = "job-command", text = line.text())
+        @if(!line.caveat().isEmpty())
+          <p class="field__hint">${line.caveat()}</p>
+        @endif
+      @endif
     </section>
   </div>
 </div>

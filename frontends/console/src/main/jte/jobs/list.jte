@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.live.JobList view
+@param dev.millrace.console.jobs.JobSearch view
 @template.frame.layout(request = request, title = "Jobs", actions = @`
   @template.live.state()
   <a class="button" href="/rules">Rules</a>

@@ -1,19 +1,49 @@
 @import dev.millrace.console.jobs.JobSummary
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.live.JobList view
-!{var unfinished = view.unfinished().size();}
-<div class="page__body" id="jobs" data-live="/live/jobs" data-topics="jobs">
-  <h2 class="status-line">${unfinished == 0 ? "No active jobs" : request.formats().count(unfinished, "active job")}</h2>
-  @if(view.jobs().isEmpty())
+@param dev.millrace.console.jobs.JobSearch view
+!{var list = view.list();}
+!{var formats = request.formats();}
+!{var unfinished = list.unfinished().size();}
+<div class="page__body" id="jobs" data-live="${view.live() ? "/live/jobs" : null}" data-topics="jobs">
+  @if(view.live())
+    <h2 class="status-line">${unfinished == 0 ? "No active jobs" : formats.count(unfinished, "active job")}</h2>
+  @else
+    <h2 class="status-line">${list.jobs().isEmpty() ? "No matching jobs" : formats.count(list.jobs().size(), "job")}${view.older().isPresent() ? " on this page" : ""}</h2>
+  @endif
+  @if(view.live() && list.jobs().isEmpty())
     @template.jobs.none()
   @else
+    <form class="filters" id="job-filters" method="get" action="/jobs" role="search" aria-label="Jobs" data-keep>
+      <label class="field">Program, file or account<input class="input" type="search" name="q" value="${view.text()}"></label>
+      <div class="field">
+        <label for="job-filter-state">State</label>
+        <select class="input" id="job-filter-state" name="state">
+          <option value="">All</option>
+          @for(var state : java.util.List.of("Active", "Done", "Failed", "Cancelled"))
+            <option value="${state.toLowerCase(java.util.Locale.ROOT)}" selected="${state.equalsIgnoreCase(view.state())}">${state}</option>
+          @endfor
+        </select>
+      </div>
+      @if(request.caller().administrator())
+        <label class="check"><input type="checkbox" name="mine" checked="${view.mine()}">Only mine</label>
+      @endif
+      <button class="button" type="submit">@template.frame.icon("search")Filter</button>
+      @if(!view.live())
+        <a class="button button--quiet" href="/jobs">Clear</a>
+      @endif
+    </form>
+  @endif
+  @if(!list.jobs().isEmpty())
     <ul class="card jobs">
-      @for(var job : view.jobs())
-        @template.jobs.item(request = request, summary = new JobSummary(job, view.analyses().getOrDefault(job.job().id(), java.util.Optional.empty())), list = view)
+      @for(var job : list.jobs())
+        @template.jobs.item(request = request, summary = new JobSummary(job, list.analyses().getOrDefault(job.job().id(), java.util.Optional.empty())), list = list, excerpt = true)
       @endfor
     </ul>
   @endif
-  @if(view.counts().total() > view.jobs().size())
-    <p class="small muted">Showing ${view.jobs().size()} of ${request.formats().number(view.counts().total())} jobs.@if(request.caller().administrator()) <code>millrace jobs --all</code> lists the older ones.@else An administrator can list the older ones.@endif</p>
+  @if(view.older().isPresent())
+    <div class="row">
+      <p class="small muted">There are ${formats.number(list.counts().total())} jobs in all.</p>
+      <a class="button push" href="${view.older().get()}" rel="next">Older jobs@template.frame.icon("right")</a>
+    </div>
   @endif
 </div>

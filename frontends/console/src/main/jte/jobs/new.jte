@@ -1,29 +1,35 @@
 @import dev.millrace.console.frame.Breadcrumb
-@import dev.millrace.console.jobs.JobForm
 @param dev.millrace.console.frame.ConsoleRequest request
-@param JobForm.View view
+@param dev.millrace.console.jobs.JobForm.View view
+!{var program = view.program();}
 @template.frame.layout(request = request, title = "New job", above = java.util.List.of(new Breadcrumb("Jobs", "/jobs")), content = @`
 <div class="page__body">
-  <p class="status-line">Run a program on your files. <span>The input files aren’t changed.</span></p>
-  <form class="card card--padded stack job-form" method="post" action="/jobs">
-    @template.files.picker(request = request, view = view.inputs())
-    <div class="field">
-      <label for="program">Program</label>
-      <select class="input" id="program" name="program" autocomplete="off" hx-get="/jobs/new/options" hx-target="#options" hx-swap="outerHTML" hx-sync="this:replace">
-        @for(var instruction : view.program().instructions())
-          <option value="${instruction.name()}" selected="${view.program().chosen().filter(it -> it.name().equals(instruction.name())).isPresent()}">${instruction.name()}</option>
-        @endfor
-        @if(request.caller().administrator() || request.caller().mayRunCommands())
-          <option value="${JobForm.COMMAND}" selected="${view.program().chosen().isEmpty()}">Shell command</option>
-        @endif
-      </select>
-    </div>
-    @template.jobs.options(request = request, view = view.program())
-    <label class="check"><input type="checkbox" name="save">Save the result to Files</label>
+  @if(view.earlier().isPresent())
+    <p class="status-line">Filled in from an earlier job. <span>The new job reads the current versions of all files.</span></p>
+  @else
+    <p class="status-line">Run a program on your files. <span>The input files aren’t changed.</span></p>
+  @endif
+  <form class="card card--padded stack job-form" method="post" action="${view.action()}">
+    @if(view.sameInputs().isPresent())
+      <label class="check"><input type="checkbox" name="same-inputs" checked autocomplete="off"><span>Use the same input: <b>${request.formats().name(view.sameInputs().get())}</b>@if(view.each()) <span class="muted">(without any files whose results were already up to date)</span>@endif</span></label>
+      <div class="if-unchecked">@template.files.picker(request = request, view = view.inputs())</div>
+    @else
+      @template.files.picker(request = request, view = view.inputs())
+    @endif
+    <fieldset class="field">
+      <legend>Results</legend>
+      <div class="choices">
+        <label class="choice"><input type="radio" name="each" value="" checked="${!view.each()}" autocomplete="off"><span>One result<small>All files are processed together.</small></span></label>
+        <label class="choice"><input type="radio" name="each" value="on" checked="${view.each()}" autocomplete="off"><span>One result for each file<small>Results that are up to date are skipped.</small></span></label>
+      </div>
+    </fieldset>
+    @template.jobs.programs(choices = program.choices(), selected = program.original().choice(), url = view.optionsUrl())
+    @template.jobs.options(request = request, view = program)
+    <label class="check if-combined"><input type="checkbox" name="save" checked="${view.saves()}" autocomplete="off">Save the result to Files</label>
     <div class="stack if-checked">
       @template.files.picker(request = request, view = view.output())
-      @template.frame.field(label = "Name", name = "name", required = false, hint = "By default, the result is named after the input files.")
-      <label class="check"><input type="checkbox" name="replace">Replace existing files with this name</label>
+      @template.frame.field(label = "Name", name = "name", value = view.name(), required = false, hint = "The name of the result, or of a new folder if there are several. By default, it is named after the input.")
+      <label class="check"><input type="checkbox" name="replace" checked="${!view.name().isEmpty()}" autocomplete="off">Replace existing files with this name</label>
     </div>
     <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("run")Start job</button></div>
   </form>

@@ -10,7 +10,7 @@
       <tbody>
         @for(var task : view.running())
           <tr>
-            <th scope="row"><a href="${view.summary().url()}/log?task=${task.task().toString()}" aria-label="Log of task ${task.task().toString()}">${task.task().toString()}</a></th>
+            <th scope="row"><a href="${view.summary().url()}?task=${task.task().toString()}" aria-label="Log of task ${task.task().toString()}">${task.task().toString()}</a></th>
             <td>${formats.name(task.input())}</td>
             <td class="num">${JobSummary.duration(task.elapsedMillis())}</td>
             <td class="num">${task.load().map(load -> load.cpuPercent() + "%").orElse("–")}</td>

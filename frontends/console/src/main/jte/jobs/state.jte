@@ -10,7 +10,7 @@
 !{var open = Math.max(0, progress.piecesTotal() - progress.piecesDone() - progress.piecesFailed());}
 !{var running = Math.min(open, view.running().size());}
 !{var administrator = request.caller().administrator();}
-<div class="stack" id="job" data-live="${summary.ended() ? null : "/live" + summary.url()}" data-topics="jobs" data-poll>
+<div class="stack" id="job" data-live="${summary.ended() ? null : view.logs().liveUrl()}" data-topics="jobs" data-poll>
   <p class="sr-only" id="job-state" role="status">${summary.state()}</p>
   <div class="status status--${summary.tone()}" id="job-status">
     <span class="status__mark">@template.frame.icon(summary.icon())</span>
@@ -73,22 +73,16 @@
   @if(summary.analysis().isPresent())
     <p id="job-report"><a class="button" href="/findings/${job.id().toString()}">@template.frame.icon("signal")Open report</a></p>
   @endif
+  @if(!job.failures().isEmpty())
+    @template.jobs.failures(request = request, view = view)
+  @endif
+  @template.jobs.actions(request = request, view = view)
   @if(succeeded)
     @template.jobs.result(request = request, summary = summary, result = view.result())
   @endif
-  @if(!succeeded || (view.result().isEmpty() && job.files().isEmpty()))
-    <div class="row" id="job-actions">
-      @if(summary.canRetryFailed())
-        <button class="button button--primary" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")${job.failures().isEmpty() ? "Store result" : "Retry failed tasks"}</button>
-      @endif
-      @if(summary.ended())
-        <button class="button" id="again" type="button" hx-post="${summary.url()}/again">@template.frame.icon("run")Run again</button>
-      @else
-        <button class="button" id="cancel" type="button" hx-get="${summary.url()}/cancel">Cancel job</button>
-      @endif
-    </div>
+  @if(!view.logs().logs().isEmpty() || view.logs().partial() || (job.spec().program() instanceof dev.millrace.model.Program.Executable && !succeeded))
+    @template.jobs.logged(request = request, summary = summary, view = view.logs())
   @endif
-  @template.jobs.tabs(request = request, summary = summary, current = "progress")
   @if(!view.running().isEmpty())
     @template.jobs.running(request = request, view = view)
   @endif
@@ -108,9 +102,6 @@
         @endif
       </div>
     </section>
-  @endif
-  @if(!job.failures().isEmpty())
-    @template.jobs.failures(request = request, view = view)
   @endif
   @if(administrator)
     @template.jobs.chart(request = request, view = view)

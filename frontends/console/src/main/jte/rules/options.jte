@@ -1,29 +1,30 @@
-@import dev.millrace.console.jobs.RulePages
 @param dev.millrace.console.frame.ConsoleRequest request
-@param RulePages.RuleForm view
-<div class="stack" id="options">
-  @if(view.present().isPresent() || request.query().optional("program").filter(RulePages.KEEP::equals).isPresent())
-    <p class="field__hint">To change the template or the program’s options, select the program again.</p>
-  @elseif(view.program().isEmpty())
+@param dev.millrace.console.jobs.RuleForm view
+!{var program = view.program();}
+!{var fields = view.fields();}
+@if(program.isPresent())
+  @template.jobs.options(request = request, view = program.get())
+@else
+  <div class="stack" id="options">
     <div class="field">
       <label for="template">Template</label>
-      <select class="input" id="template" name="template">
+      <select class="input" id="template" name="template" autocomplete="off">
+        @if(!fields.isSet("template"))
+          <option value="" selected>Keep the current settings</option>
+        @endif
         @for(var one : view.templates())
-          <option selected="${one.name().equals("standard")}">${one.name()}</option>
+          <option value="${one.name()}" selected="${one.name().equals(fields.value("template"))}">${one.name()}</option>
         @endfor
       </select>
     </div>
-  @elseif(view.program().get().chosen().isPresent())
-    !{var instruction = view.program().get().chosen().get();}
-    <p class="field__hint">${instruction.description()}</p>
-    @for(var option : instruction.options())
-      @template.jobs.option(option)
-    @endfor
-  @else
-    @template.frame.field(label = "Command", name = "command", hint = "The command runs in a sandbox, once for each file. It reads standard input or the path {}, and writes to standard output.")
-    <label class="check"><input type="checkbox" name="files">Collect files from the output folder</label>
-  @endif
-  @if(view.program().isPresent())
-    @template.frame.field(label = "Output extension", name = "output-extension", required = false, hint = "For example, bam turns liver.sam into liver.bam.")
-  @endif
-</div>
+    <div class="field">
+      <label for="findings">Send an alert when a recording needs review</label>
+      <select class="input" id="findings" name="findings" autocomplete="off" aria-describedby="findings-hint">
+        <option value="">No</option>
+        <option value="link" selected="${fields.value("findings").equals("link")}">Yes, with only a link</option>
+        <option value="details" selected="${fields.value("findings").equals("details")}">Yes, with name and finding</option>
+      </select>
+      <p class="field__hint" id="findings-hint"><b>This is not an alarm system:</b> alerts may arrive late or not at all. Your administrator chooses the recipients. Names and findings are patient data.</p>
+    </div>
+  </div>
+@endif

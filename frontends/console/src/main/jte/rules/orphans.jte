@@ -10,6 +10,6 @@
       @endfor
       ${view.found().more() ? "There are more." : ""}
     </p>
-    <div class="row"><button class="button" type="button" hx-get="${RulePages.url(view.rule())}/prune">Delete these results</button></div>
+    <div class="row"><button class="button" type="button" hx-post="${RulePages.url(view.rule())}/prune">Delete these results</button></div>
   </section>
 @endif

@@ -228,12 +228,12 @@ class ConsoleJobsTest {
     assertThat(refusal("program", "count", "path", "ada/in.txt", "output", "ada/in.txt"))
         .contains("also the input");
     assertThat(refusal("program", "count", "path", "ada/in.txt", "output", "ada/out/"))
-        .contains("that is a folder");
+        .contains("is a folder");
     console.put("ada", "other.txt", "keep me");
     assertThat(refusal("program", "count", "path", "ada/in.txt", "output", "ada/other.txt"))
-        .contains("exists already", "Replace existing files with this name");
+        .contains("already exists", "Replace existing files with this name");
     assertThat(refusal("program", "compress", "path", "ada/in.txt", "option-level", "99"))
-        .contains("99");
+        .contains("from 1 to 19");
     assertThat(refusal("program", "--exec", "command", "cat", "path", "ada/in.txt"))
         .contains("isn't allowed to run commands");
     assertThat(ada.get("/jobs/new").text()).doesNotContain("Shell command");
@@ -302,8 +302,8 @@ class ConsoleJobsTest {
     Answer failed = admin.get(page);
     assertThat(failed.one("#job-status").text()).contains("Failed ·", "1 of 2 tasks failed");
     assertThat(failed.one("#failures pre").text()).isEqualTo("<i>log</i>");
-    assertThat(admin.get(page + "/log").one(".job-log").text()).isEqualTo("<i>log</i>");
-    for (String url : List.of(page, page + "/log", page + "/attempts", "/jobs")) {
+    assertThat(failed.one("#logs .job-log").text()).isEqualTo("<i>log</i>");
+    for (String url : List.of(page, page + "/attempts", "/jobs")) {
       assertThat(admin.get(url).html().select("i")).as(url).isEmpty();
     }
 
@@ -324,12 +324,12 @@ class ConsoleJobsTest {
             .post("/jobs", "program", "--exec", "command", command, "path", "admin/live/")
             .header("Location");
     try {
-      String live = admin.get(page + "/log").one("#logs").attr("data-live");
+      String live = admin.get(page).one("#job").attr("data-live");
       JobId id = JobId.parse(page.substring("/jobs/".length()));
       List<LogLine> lines = new ArrayList<>();
       new JobLogReader(console.node().jobs(), console.node().files(), id, Optional.empty())
           .follow(lines::add, lines::isEmpty);
-      assertThat(admin.get(live).one(".job-log").text()).isEqualTo("<i>begun</i>");
+      assertThat(admin.get(live).one("#logs .job-log").text()).isEqualTo("<i>begun</i>");
       assertThat(admin.get(page).one("#running").text()).contains("<i>slow");
     } finally {
       admin.post(page + "/cancel");
@@ -371,7 +371,7 @@ class ConsoleJobsTest {
     Answer wrong =
         admin.post(
             "/jobs", Stream.concat(fields.stream(), Stream.of("two")).toArray(String[]::new));
-    assertThat(wrong.text()).contains("not a number of lines");
+    assertThat(wrong.text()).contains("Enter a number of lines");
   }
 
   @Test

@@ -2,7 +2,9 @@ package dev.millrace.node.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.console.backup.SnapshotPages;
@@ -20,7 +22,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,22 +46,20 @@ final class ConsolePreviewsTest {
       /files/{bucket}/copy /files/{bucket}/move /files/{bucket}/rename /files/{bucket}/restore
       /files/{bucket}/undelete /files/{bucket}/delete /analyses/{bucket}/delete-data
       /files/{bucket}/existing /jobs/{id}/save /backup/files/restore /backup/files/restore/{id}
-      /jobs
+      /jobs /jobs/{id}/again /jobs/{id}/retry /jobs/{id}/automate /files/{bucket}/new-rule
+      /rules/{name}/edit /rules/{name}/prune /rules/{name}/resume /rules/{name}/retry
+      /analyses/{bucket}/start /analyses/{bucket}/samples
       """;
 
   /// Actions whose API operation has a binding preview of its own.
   private static final String BOUND_BY_API = "/files/{bucket}/erase /files/{bucket}/purge";
 
-  /// Actions that write or delete only generated files, such as the results of jobs.
-  private static final String GENERATED_FILES =
-      """
-      /analyses/{bucket}/delete /analyses/{bucket}/delete-one /analyses/{bucket}/samples
-      /analyses/{bucket}/start /files/{bucket}/new-rule /files/{bucket}/rows
-      /jobs/{id}/again /jobs/{id}/delete /jobs/{id}/retry /rules/{name}/edit /rules/{name}/prune
-      /rules/{name}/resume /rules/{name}/retry /sql /sql/columns /sql/{id}/export
-      """;
+  /// Actions that delete exactly the result that their confirmation dialog names.
+  private static final String NAMED_IN_DIALOG =
+      "/analyses/{bucket}/delete /analyses/{bucket}/delete-one /jobs/{id}/delete";
 
-  /// Actions that don't move, copy, restore or replace files.
+  /// Actions that don't move, copy, restore or replace files. The result of a query is temporary,
+  /// and is stored outside all users' buckets.
   private static final String OTHER =
       """
       /access/add /access/remove
@@ -92,6 +94,7 @@ final class ConsolePreviewsTest {
       /settings/buckets/{bucket}/copies /settings/buckets/{bucket}/keep
       /settings/buckets/{bucket}/remove /settings/quotas/{bucket} /sign-in /sign-in/again
       /sign-out /settings/alerts /settings/alerts/reset /settings/alerts/test /watchers/{id}/remove
+      /files/{bucket}/rows /sql /sql/columns /sql/{id}/export
       """;
 
   private static final AtomicInteger BUCKETS = new AtomicInteger();
@@ -119,7 +122,7 @@ final class ConsolePreviewsTest {
                 .distinct()
                 .sorted())
         .containsExactlyInAnyOrder(
-            String.join(" ", PREVIEWED, BOUND_BY_API, GENERATED_FILES, OTHER)
+            String.join(" ", PREVIEWED, BOUND_BY_API, NAMED_IN_DIALOG, OTHER)
                 .strip()
                 .split("\\s+", -1));
   }
@@ -138,6 +141,83 @@ final class ConsolePreviewsTest {
     assertThat(keys()).containsExactly("bed/baker");
     assertThat(confirm(question).text()).contains("Restored 1 file", "Skipped 1 file", "bed/late");
     assertThat(keys()).containsExactly("bed/adams", "bed/baker");
+  }
+
+  @Test
+  void jobsAndRulesAskBeforeALinkExposesTheirResults() {
+    use(BucketSettings.VERSIONED, "in/a", "out/readme");
+    String[] job = {"program", "count", "path", bucket + "/in/a", "output", bucket + "/out/n"};
+    String[] rule = {"program", "count", "output", bucket + "/out/r/", "name", bucket};
+    post("share", "subfolder", "out/");
+    int jobs = console.node().jobs().list().size();
+
+    Answer forJob = user.post("/jobs", job);
+    Answer forRule = user.post("/files/" + bucket + "/new-rule?folder=in/", rule);
+
+    assertThat(List.of(forJob, forRule))
+        .allSatisfy(it -> assertThat(it.text()).contains("gain access", "link of adam"));
+    assertThat(console.node().jobs().list()).hasSize(jobs);
+    assertThat(user.get("/rules/" + bucket).status()).isEqualTo(404);
+    String page = user.submit(forJob.one("form")).header("Millrace-Next");
+    assertThat(user.submit(forRule.one("form")).text()).contains("Created the rule");
+    String url = "/rules/" + bucket;
+    Element edit = user.get(url + "/edit").one(".job-form");
+    assertThat(user.fillIn(edit).text()).as("unchanged").contains("Saved the rule");
+    assertThat(
+            List.of(
+                user.fillIn(edit, "program", "sort"),
+                user.post(page + "/again"),
+                user.post(page + "/retry"),
+                user.post(url + "/resume"),
+                user.post(url + "/retry"),
+                user.post("/analyses/" + bucket + "/samples?folder=out/")))
+        .allSatisfy(it -> assertThat(it.text()).contains("gain access", "link of adam"));
+    user.post(url + "/remove");
+  }
+
+  @Test
+  void aJobAsksBeforeItsResultsAreLockedAndAgainIfTheyAreSharedMeanwhile() {
+    use(locking());
+    put("in/a", "out/deep/readme");
+    String[] job = {
+      "program",
+      "count",
+      "path",
+      bucket + "/in/",
+      "each",
+      "on",
+      "output",
+      bucket + "/out/",
+      "replace",
+      "on"
+    };
+    Answer question = user.post("/jobs", job);
+    assertThat(question.text()).contains("compliance mode").doesNotContain("gain access");
+
+    post("share", "subfolder", "out/deep/");
+
+    assertThat(user.submit(question.one("form")).text())
+        .contains("Something changed", "link of adam");
+    assertThat(keys()).containsExactly("in/a", "out/deep/readme");
+  }
+
+  @Test
+  void onlyPeopleWhoCannotReadTheInputCountAsGainingAccess() {
+    use(BucketSettings.VERSIONED, "team/a", "private/a");
+    console.add("colleague", Role.USER);
+    console
+        .node()
+        .call(
+            AccountOperations.GRANT,
+            new AccountOperations.Rights(
+                "colleague", new BucketName(bucket), "team/", Set.of(Right.READ)));
+    Function<String, Answer> start =
+        input ->
+            user.post(
+                "/jobs", "program", "count", "path", bucket + input, "output", bucket + "/team/n");
+
+    assertThat(start.apply("/private/a").text()).contains("gain access", "colleague");
+    assertThat(start.apply("/team/a").status()).isEqualTo(303);
   }
 
   @Test

@@ -55,7 +55,7 @@ final class ConsoleRulesTest {
       assertThat(admin.get("/files/ada?folder=out/").html().text()).contains("a.wc");
       assertThat(
               admin
-                  .get("/files/ada/rule-options?program=count")
+                  .get("/jobs/new/rule-options?program=count")
                   .html()
                   .select("[name=output-extension]"))
           .hasSize(1);

@@ -12,7 +12,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jsoup.Jsoup;
@@ -114,6 +116,44 @@ public final class ConsoleUser {
     form.select("input:not([type=radio]), input[checked]")
         .forEach(input -> fields.addAll(List.of(input.attr("name"), input.val())));
     return post(form.attr("action"), fields.toArray(String[]::new));
+  }
+
+  /// Sends a form with all its controls as a browser does, after changing some of them.
+  ///
+  /// @param changes names and values in turn. An empty value clears a checkbox
+  public Answer fillIn(Element form, String... changes) {
+    Map<String, List<String>> fields = new LinkedHashMap<>();
+    for (Element control : form.select("input[name], select[name], textarea[name]")) {
+      if (!control.is("[type=checkbox], [type=radio]") || control.hasAttr("checked")) {
+        fields.computeIfAbsent(control.attr("name"), _ -> new ArrayList<>()).add(valueOf(control));
+      }
+    }
+    for (int i = 0; i < changes.length; i += 2) {
+      Element control = form.expectFirst("[name=" + changes[i] + "]");
+      boolean cleared = changes[i + 1].isEmpty() && control.is("[type=checkbox]");
+      fields.put(changes[i], cleared ? List.of() : List.of(changes[i + 1]));
+    }
+    return post(
+        form.attr("action"),
+        fields.entrySet().stream()
+            .flatMap(it -> it.getValue().stream().flatMap(value -> Stream.of(it.getKey(), value)))
+            .toArray(String[]::new));
+  }
+
+  private static String valueOf(Element control) {
+    return switch (control.tagName()) {
+      case "textarea" -> control.wholeText().replaceFirst("^\n", "").replaceAll("\r\n?|\n", "\r\n");
+      case "select" ->
+          Objects.requireNonNullElseGet(
+                  control.selectFirst("option[selected]"), () -> control.expectFirst("option"))
+              .val();
+      default ->
+          control.is("[type=checkbox]:not([value])")
+              ? "on"
+              : control.is("[type=hidden]")
+                  ? control.val()
+                  : control.val().replaceAll("[\r\n]", "");
+    };
   }
 
   /// Sends the forms that send themselves, and returns the last answer.

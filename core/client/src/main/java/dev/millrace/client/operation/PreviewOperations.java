@@ -2,10 +2,10 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
-import dev.millrace.model.KeyScope;
 import dev.millrace.client.operation.HistoryOperations.Forecast;
 import dev.millrace.client.operation.Operation.None;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import java.util.List;

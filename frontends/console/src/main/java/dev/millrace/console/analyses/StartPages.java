@@ -19,7 +19,9 @@ import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Selection;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.console.jobs.ResultPreview;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
@@ -29,6 +31,7 @@ import java.util.List;
 /// The page that confirms a template for a selection, and the start of its analyses.
 public final class StartPages {
   private static final int MAX_RECORDINGS = 500;
+  private static final String SAMPLES = "Synthetic samples/";
 
   /// The page.
   ///
@@ -58,6 +61,15 @@ public final class StartPages {
       confirm(request, plan);
       return;
     }
+    var preview = new ResultPreview(request);
+    plan.items().stream()
+        .map(item -> ((StoredSource) item.recording().files().getFirst()).ref())
+        .map(file -> Folder.containing(file.bucket(), file.key().value()))
+        .distinct()
+        .forEach(folder -> preview.add(destination(folder, "analyses/")));
+    if (preview.asks("Start analysis")) {
+      return;
+    }
     String name = request.form().text("save").strip();
     if (!name.isEmpty()) {
       new Templates(request.millrace()).add(plan.named(name));
@@ -75,14 +87,23 @@ public final class StartPages {
 
   private static void samples(ConsoleRequest request) {
     Folder folder = Folder.of(request);
+    if (new ResultPreview(request).add(destination(folder, SAMPLES)).asks("Add samples")) {
+      return;
+    }
     Files files = request.files();
     for (Source sample : Samples.all()) {
-      var key = new ObjectKey(folder.prefix() + "Synthetic samples/" + sample.name());
+      var key = new ObjectKey(folder.prefix() + SAMPLES + sample.name());
       ObjectRef stored =
           files.put(Files.PutRequest.of(folder.bucket(), key), sample.stream(0)).ref();
       submit(request, List.of(StoredSource.of(files, stored)), BuiltIn.STANDARD);
     }
     request.done("Added the synthetic samples", ListPages.url(folder, ""));
+  }
+
+  private static ResultPreview.Destination destination(Folder folder, String subfolder) {
+    return new ResultPreview.Destination(
+        new KeyScope(folder.bucket(), folder.prefix() + subfolder),
+        List.of(new KeyScope(folder.bucket(), folder.prefix())));
   }
 
   private static void submit(ConsoleRequest request, List<StoredSource> files, Template template) {

@@ -39,6 +39,13 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
         : new Picker(true, Optional.empty(), Listing.of(List.of()), chosen);
   }
 
+  /// Begins at `near` if the person may read it.
+  public static Picker ofInputs(
+      ConsoleRequest request, List<String> chosen, Optional<Folder> near) {
+    Optional<Folder> open = near.filter(it -> it.allows(request.caller(), Right.READ));
+    return open.isPresent() ? of(request, true, open, chosen) : ofInputs(request, chosen);
+  }
+
   /// The folder that a form has picked, or the new one whose name was typed into it.
   public static Folder target(ConsoleRequest request) {
     return request.form().decoded("target").stream()

@@ -274,13 +274,15 @@ public final class ConsoleRequest {
     return Problem.of(failure, caller, folder.filter(it -> !it.bucket().system()));
   }
 
-  void fail(Problem problem) {
+  void fail(MillraceException failure) {
+    Problem problem = problem(failure);
     headers.clear();
     headers.putAll(PAGE_HEADERS);
     if (!fromHtmx() || (navigates() && isGet() && signedIn())) {
       page(problem.status(), "frame/error", problem);
     } else {
       header("Millrace-Problem", "true");
+      Form.fieldOf(failure).ifPresent(field -> header("Millrace-Field", field));
       send(problem.status(), "frame/problem", problem);
     }
   }

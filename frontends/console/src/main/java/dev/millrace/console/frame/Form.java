@@ -1,8 +1,10 @@
 package dev.millrace.console.frame;
 
-import static dev.millrace.base.MillraceException.invalid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.net.URLDecoder;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// The fields of a form or a query (`application/x-www-form-urlencoded`). A name may occur several
 /// times. All failures are INVALID_ARGUMENT.
@@ -22,13 +25,68 @@ public final class Form {
   Form(String encoded) {
     String[] pairs = encoded.split("&", MAX_FIELDS + 1);
     if (pairs.length > MAX_FIELDS) {
-      throw invalid("form: it has more than " + MAX_FIELDS + " fields: send fewer");
+      throw MillraceException.invalid(
+          "form: it has more than " + MAX_FIELDS + " fields: send fewer");
     }
     for (String pair : pairs) {
       String[] parts = pair.split("=", 2);
       fields
           .computeIfAbsent(decode(parts[0]), _ -> new ArrayList<>())
           .add(parts.length == 2 ? decode(parts[1]) : "");
+    }
+  }
+
+  /// An error that is shown at a field.
+  ///
+  /// @param field the field's name, or the id of an element that stands for several fields
+  /// @param sentences what to do, without the final full stop
+  public static MillraceException invalid(String field, String sentences) {
+    return MillraceException.invalid(sentences, new FieldMarker(field));
+  }
+
+  /// Runs a step that parses a field, so that any user error is shown at that field.
+  public static <T> T at(String field, Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (MillraceException e) {
+      throw needsWording(e)
+          ? invalid(field, Prose.sentences(String.valueOf(e.getMessage()), true))
+          : e;
+    }
+  }
+
+  /// Runs the action of a form, and rewords the user errors that belong to no field as sentences.
+  public static void inSentences(Runnable action) {
+    try {
+      action.run();
+    } catch (MillraceException e) {
+      throw needsWording(e)
+          ? new MillraceException(
+              e.code(), Prose.sentences(String.valueOf(e.getMessage()), false), e)
+          : e;
+    }
+  }
+
+  /// [Problem] has its own words for a missing file.
+  private static boolean needsWording(MillraceException failure) {
+    return Failures.USER_ERRORS.contains(failure.code())
+        && failure.code() != ErrorCode.NO_SUCH_KEY
+        && failure.code() != ErrorCode.NO_SUCH_VERSION
+        && fieldOf(failure).isEmpty();
+  }
+
+  /// The field at which a failure is shown.
+  static Optional<String> fieldOf(MillraceException failure) {
+    return failure.getCause() instanceof FieldMarker it
+        ? Optional.ofNullable(it.getMessage())
+        : Optional.empty();
+  }
+
+  private static final class FieldMarker extends Exception {
+    private static final long serialVersionUID = 1;
+
+    FieldMarker(String field) {
+      super(field);
     }
   }
 
@@ -45,7 +103,8 @@ public final class Form {
 
   public String required(String name) {
     return optional(name)
-        .orElseThrow(() -> invalid(name + ": this field is required: enter a value"));
+        .orElseThrow(
+            () -> MillraceException.invalid(name + ": this field is required: enter a value"));
   }
 
   public List<String> all(String name) {
@@ -75,7 +134,7 @@ public final class Form {
     return optional(name)
         .map(text -> {
           if (!text.matches("[0-9]{1,18}")) {
-            throw invalid(
+            throw MillraceException.invalid(
                 name + " '" + Text.printable(text) + "': not a whole number: enter digits only");
           }
           return Long.parseLong(text);
@@ -88,7 +147,8 @@ public final class Form {
       return URLDecoder.decode(text, UTF_8);
     } catch (IllegalArgumentException e) {
       // The text is left out, because it may be a password.
-      throw invalid("form: a '%' without two hexadecimal digits: percent-encode the fields");
+      throw MillraceException.invalid(
+          "form: a '%' without two hexadecimal digits: percent-encode the fields");
     }
   }
 }

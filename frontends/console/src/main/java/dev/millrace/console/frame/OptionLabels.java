@@ -14,7 +14,9 @@ public final class OptionLabels {
   /// Each value is the beginning of a label in the form of a job.
   static final Map<String, String> LABELS =
       Map.ofEntries(
-          entry("as-file", "Run once for each file"),
+          entry("as-file", "Pass files by path"),
+          entry("companion", "Companion files"),
+          entry("header-prefix", "Header prefix"),
           entry("by-key", "Reduce by key"),
           entry("key-separator", "Key separator"),
           entry("each", "One result for each file"),

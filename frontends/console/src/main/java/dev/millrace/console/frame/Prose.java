@@ -1,7 +1,10 @@
 package dev.millrace.console.frame;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Makes sentences for a page from messages that were written for the command line. [FailureText]
 /// uses it only for failures that it can't word from their details.
@@ -37,6 +40,43 @@ public final class Prose {
                 : 0;
     Matcher clauses = CLAUSES.matcher(message.substring(0, end));
     return clauses.matches() ? withoutTerminal(clauses.group(1)) : message;
+  }
+
+  /// Rewrites a message of the form `what: why: what to do` with at most one colon, and with the
+  /// form's labels in place of options. For example, `job: inputs: none given: add one` becomes
+  /// `Inputs: none given. Add one`.
+  ///
+  /// @param atField whether it is shown at a field. The subject is then left out unless it quotes
+  ///   the user's input
+  static String sentences(String message, boolean atField) {
+    String labelled = OptionLabels.ofJob(message);
+    List<String> parts = new ArrayList<>(parts(withoutTerminal(labelled)));
+    int context = Math.clamp(parts(labelled).size() - 3L, 0, Math.max(0, parts.size() - 2));
+    parts.subList(0, context).clear();
+    if (parts.size() > 1) {
+      String subject = parts.removeFirst();
+      if (!atField || subject.contains("'")) {
+        parts.set(0, subject + ": " + parts.getFirst());
+      }
+    }
+    return parts.stream().map(Prose::capitalized).collect(Collectors.joining(". "));
+  }
+
+  private static List<String> parts(String message) {
+    List<String> parts = new ArrayList<>();
+    int start = 0;
+    for (int i = message.indexOf(": "); i >= 0; i = message.indexOf(": ", i + 1)) {
+      if (!isQuoted(message, i)) {
+        parts.add(message.substring(start, i));
+        start = i + 2;
+      }
+    }
+    parts.add(message.substring(start));
+    return parts;
+  }
+
+  private static String capitalized(String text) {
+    return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
   static boolean isQuoted(String message, int index) {

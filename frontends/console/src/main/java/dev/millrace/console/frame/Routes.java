@@ -77,7 +77,7 @@ public final class Routes {
                 if (needsSession && !request.signedIn() && e.code() == ErrorCode.UNAUTHENTICATED) {
                   request.askToSignIn();
                 } else {
-                  request.fail(request.problem(e));
+                  request.fail(e);
                 }
               }
             }));

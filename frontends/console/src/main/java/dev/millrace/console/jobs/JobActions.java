@@ -21,19 +21,38 @@ public final class JobActions {
     routes.get("/jobs/{id}/cancel", JobActions::askToCancel);
     routes.post("/jobs/{id}/cancel", JobActions::cancel);
     routes.post("/jobs/{id}/again", JobActions::again);
-    routes.post(
-        "/jobs/{id}/retry",
-        request -> {
-          var job =
-              new JobSummary(request.jobs().retryFailed(JobPages.id(request)), Optional.empty());
-          request.done("Retrying the failed tasks.", job.url());
-        });
+    routes.post("/jobs/{id}/retry", JobActions::retry);
+  }
+
+  private static void retry(ConsoleRequest request) {
+    if (!asks(
+        request, request.jobs().explain(JobPages.id(request), Integer.MAX_VALUE), "Retry job")) {
+      var job = new JobSummary(request.jobs().retryFailed(JobPages.id(request)), Optional.empty());
+      request.done("Retrying the failed tasks.", job.url());
+    }
+  }
+
+  /// The result's folder may have been shared or locked since the job first ran.
+  private static boolean asks(ConsoleRequest request, Explanation from, String button) {
+    JobSpec spec = from.job().spec();
+    if (spec.outputBucket().system()) {
+      return false;
+    }
+    var output = new Location(spec.outputBucket(), spec.outputKey().value());
+    boolean folder = JobOutput.makesFiles(request, spec.program());
+    List<Location> inputs =
+        from.inputs().stream().map(Explanation.Input::ref).map(Location::of).toList();
+    return new ResultPreview(request)
+        .add(
+            ResultPreview.Destination.of(
+                folder ? output.asFolder() : output, inputs, spec.program()))
+        .asks(button);
   }
 
   private static void askToCancel(ConsoleRequest request) {
     var job = new JobSummary(request.jobs().progress(JobPages.id(request)), Optional.empty());
     new Confirmation(
-            "Stop “" + job.title() + "”?",
+            "Stop this job?",
             "No result will be stored, and the work so far will be lost. Your input files won’t change.",
             job.url() + "/cancel",
             "Stop job")
@@ -52,6 +71,9 @@ public final class JobActions {
   private static void again(ConsoleRequest request) {
     Jobs jobs = request.jobs();
     Explanation from = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);
+    if (asks(request, from, "Run again")) {
+      return;
+    }
     JobSpec spec = from.job().spec();
     Optional<JobSpec> named =
         Optional.of(spec).filter(it -> !it.outputBucket().equals(BucketName.RESULTS));

@@ -1,69 +1,70 @@
 package dev.millrace.console.jobs;
 
-import static dev.millrace.base.MillraceException.invalid;
-
-import dev.millrace.base.Text;
-import dev.millrace.client.Jobs;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs.JobRequest;
-import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Picker;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
-import dev.millrace.model.EachNames;
-import dev.millrace.model.InstructionInfo;
-import dev.millrace.model.JobOptions;
+import dev.millrace.console.frame.Url;
+import dev.millrace.console.live.InputNames;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
-import dev.millrace.model.Program.Cut.Unit;
-import dev.millrace.model.ProgramSettings;
-import dev.millrace.model.VolunteerUse;
-import dev.millrace.model.WithFiles;
-import dev.millrace.plugin.Option;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/// The form that starts a job. Its fields are made from the options that an instruction declares.
+/// The page that starts a job, either empty or filled in from the earlier job that the query
+/// parameter `job` names.
 public final class JobForm {
-  /// The choice of a shell command. No instruction can have this name.
-  public static final String COMMAND = "--exec";
+  /// The picker starts with an earlier job's files selected if there are at most this many.
+  private static final int PICKED_INPUTS = 100;
 
-  /// The choice of a program.
+  /// The contents of the page.
   ///
-  /// @param chosen absent for a shell command
-  public record Choice(List<InstructionInfo> instructions, Optional<InstructionInfo> chosen) {}
+  /// @param earlier the job that the form is filled in from
+  /// @param sameInputs describes that job's inputs, if the form offers to use them again
+  /// @param name the name of the result, or empty for the default
+  public record View(
+      ProgramForm program,
+      Optional<JobSpec> earlier,
+      Optional<String> sameInputs,
+      Picker inputs,
+      Picker output,
+      String name,
+      String action,
+      String optionsUrl) {
+    public boolean each() {
+      return earlier.filter(it -> it.program().settings().each()).isPresent();
+    }
 
-  public record View(Choice program, Picker inputs, Picker output) {}
+    public boolean saves() {
+      return earlier.filter(it -> !it.outputBucket().system()).isPresent();
+    }
+  }
 
   private JobForm() {}
 
   public static void addTo(Routes routes) {
-    routes.get("/jobs/new", request -> request.page("jobs/new", view(request)));
+    routes.get("/jobs/new", request -> request.page("jobs/new", empty(request)));
+    routes.get("/jobs/{id}/edit", request -> request.page("jobs/new", filledIn(request, true)));
+    routes.get("/jobs/{id}/reuse", request -> request.page("jobs/new", filledIn(request, false)));
     routes.get(
         "/jobs/new/options",
         request ->
-            request.fragment("jobs/options", choice(request, request.query().required("program"))));
-    routes.post("/jobs", JobForm::submit);
+            request.fragment(
+                "jobs/options",
+                program(request, request.query().required("program"), earlier(request, 0))));
+    routes.post("/jobs", request -> Form.inSentences(() -> submit(request)));
   }
 
-  /// The name of an option's field.
-  public static String field(Option option) {
-    return "option-" + option.name();
-  }
-
-  /// Whether a field is shown without unfolding the options.
-  public static boolean isRequired(Option option) {
-    return option.use() == Option.Use.REQUIRED
-        || (option.use() == Option.Use.WORD && option.usual().isEmpty());
-  }
-
-  private static View view(ConsoleRequest request) {
+  private static View empty(ConsoleRequest request) {
     List<Location> inputs = request.query().all("input").stream().map(Location::parse).toList();
     List<String> paths = inputs.stream().map(Location::toString).toList();
     String usual = inputs.size() == 1 && !inputs.getFirst().isFolder() ? "compress" : "archive";
@@ -72,202 +73,110 @@ public final class JobForm {
             .filter(it -> !it.isEmpty())
             .map(Folder::parse);
     return new View(
-        choice(request, request.query().optional("program").orElse(usual)),
+        program(request, request.query().optional("program").orElse(usual), Optional.empty()),
+        Optional.empty(),
+        Optional.empty(),
         Picker.ofInputs(request, paths),
-        Picker.ofFolder(request, near));
+        Picker.ofFolder(request, near),
+        "",
+        "/jobs",
+        "/jobs/new/options");
   }
 
-  static Choice choice(ConsoleRequest request, String name) {
-    Jobs jobs = request.jobs();
-    return new Choice(
-        offered(jobs),
-        name.equals(COMMAND) ? Optional.empty() : Optional.of(jobs.instruction(name)));
+  /// @param same true for “Edit and run again”, and false for “Run on other files”
+  private static View filledIn(ConsoleRequest request, boolean same) {
+    Explanation earlier = request.jobs().explain(JobPages.id(request), PICKED_INPUTS);
+    JobSpec spec = earlier.job().spec();
+    Optional<Folder> inputFolder = earlier.inputFolder().map(Folder::parse);
+    List<String> picked =
+        same && earlier.inputCount() <= PICKED_INPUTS
+            ? earlier.inputs().stream()
+                .filter(it -> !it.ref().bucket().system())
+                .map(it -> Location.of(it.ref()).toString())
+                .distinct()
+                .toList()
+            : List.of();
+    Optional<Folder> outputFolder = JobOutput.folderOf(spec);
+    return new View(
+        program(request, JobSettings.of(spec).choice(), Optional.of(earlier)),
+        Optional.of(spec),
+        Optional.of(InputNames.describe(earlier)).filter(_ -> same && earlier.inputCount() > 0),
+        Picker.ofInputs(request, picked, inputFolder),
+        Picker.ofFolder(request, outputFolder.or(() -> inputFolder)),
+        same && outputFolder.isPresent() ? JobOutput.nameOf(spec) : "",
+        Url.of("/jobs", "job", earlier.job().id()),
+        Url.of("/jobs/new/options", "job", earlier.job().id()));
+  }
+
+  private static Optional<Explanation> earlier(ConsoleRequest request, int inputs) {
+    return request
+        .query()
+        .optional("job")
+        .map(it -> request.jobs().explain(JobId.parse(it), inputs));
+  }
+
+  private static ProgramForm program(
+      ConsoleRequest request, String choice, Optional<Explanation> earlier) {
+    return new ProgramForm(
+        request, choice, earlier.map(it -> JobSettings.of(it.job().spec())), false);
   }
 
   private static void submit(ConsoleRequest request) {
     Form form = request.form();
-    Jobs jobs = request.jobs();
-    Program program = program(request);
-    boolean makesFiles =
-        switch (program) {
-          case Program.Executable command -> command.files();
-          case Program.Instruction named -> jobs.instruction(named.name()).files();
-        };
-    start(request, program, makesFiles || form.checked("each"));
-  }
-
-  /// The program that a form describes.
-  static Program program(ConsoleRequest request) {
-    Form form = request.form();
-    String name = form.required("program");
-    return name.equals(COMMAND)
-        ? command(form)
-        : new Program.Instruction(
-            name, arguments(form, request.jobs().instruction(name)), settings(form));
-  }
-
-  /// The instructions to choose from. A query has a page of its own.
-  static List<InstructionInfo> offered(Jobs jobs) {
-    return jobs.instructions().stream().filter(info -> !info.name().equals(Program.SQL)).toList();
-  }
-
-  private static Program.Executable command(Form form) {
-    String record = form.text("record");
-    String split = form.optional("split").orElse("auto");
-    if (form.checked("each") && !split.equals("auto") && !split.equals("whole")) {
-      throw invalid(
-          "Files aren’t split when each has its own result. Set “Split input” to “Automatically”");
-    }
-    Program.Cut cut =
-        switch (form.checked("each") ? "whole" : split) {
-          case "record-start" ->
-              new Program.Cut(Unit.RECORDS, number(form, "header"), "", record, 0);
-          case "record-end" -> new Program.Cut(Unit.RECORDS, number(form, "header"), record);
-          case "record-lines" ->
-              new Program.Cut(Unit.RECORDS, number(form, "header"), "", "", number(form, "record"));
-          case String word -> new Program.Cut(unit(word, record), number(form, "header"), "");
-        };
-    // Browsers send line breaks as CRLF, and a shell takes the CR for a part of a word.
-    return new Program.Executable(
-        form.required("command").replace("\r\n", "\n"),
-        cut,
-        form.optional("reduce"),
-        form.checked("files"),
-        List.of(),
-        settings(form)
-            .withByKey(form.checked("by-key"))
-            .withKeySeparator(form.text("key-separator"))
-            .withKeepHeader(form.checked("keep-header"))
-            .withAsFile(form.checked("as-file"))
-            .withFiles(withFiles(form)));
-  }
-
-  private static List<WithFiles> withFiles(Form form) {
-    return form.text("with")
-        .lines()
-        .filter(line -> !line.isBlank())
-        .map(Location::parse)
-        .map(place -> new WithFiles(place.bucket(), place.path()))
-        .toList();
-  }
-
-  private static ProgramSettings settings(Form form) {
-    return ProgramSettings.NONE
-        .withEach(form.checked("each"))
-        .withUnpack(form.checked("unpack"))
-        .withOutputExtension(form.text("output-extension").strip())
-        .withVariables(form.text("environment").lines().filter(line -> !line.isBlank()).toList())
-        .withOkStatuses(form.optional("ok-status"));
-  }
-
-  private static Unit unit(String word, String record) {
-    if (!record.isEmpty()) {
-      throw invalid("Choose a “By record” option under “Split input”, or clear the record marker");
-    }
-    return Stream.of(Unit.values())
-        .filter(unit -> unit.name().equalsIgnoreCase(word))
-        .findFirst()
-        .orElseThrow(() ->
-            invalid(
-                "split mode '" + Text.printable(word) + "': unknown: choose one from the list"));
-  }
-
-  /// Reads a number of lines from a field. An empty field means 0.
-  private static int number(Form form, String field) {
-    String text = form.optional(field).orElse("0").strip();
-    if (!text.matches("\\d{1,9}")) {
-      throw invalid(
-          field
-              + " '"
-              + Text.printable(text)
-              + "': not a number of lines: enter a number, such as 4");
-    }
-    return Integer.parseInt(text);
-  }
-
-  /// The arguments as a person would type them. A value can't be taken for an option.
-  private static List<String> arguments(Form form, InstructionInfo instruction) {
-    List<String> arguments = new ArrayList<>();
-    List<String> words = new ArrayList<>();
-    for (Option option : instruction.options()) {
-      for (String value : values(form, option)) {
-        if (option.use() == Option.Use.WORD) {
-          words.add(value);
-        } else {
-          arguments.add(option.typed().getLast());
-          if (!(option.value() instanceof Option.Value.Flag)) {
-            arguments.add(value);
-          }
-        }
-      }
-    }
-    if (words.stream().anyMatch(word -> word.startsWith("-"))) {
-      arguments.add("--");
-    }
-    arguments.addAll(words);
-    return arguments;
-  }
-
-  private static List<String> values(Form form, Option option) {
-    String text = form.text(field(option));
-    return (option.use() == Option.Use.REPEATED ? text.lines() : Stream.of(text))
-        .filter(value -> !value.isEmpty())
-        .toList();
-  }
-
-  private static void start(ConsoleRequest request, Program program, boolean makesFiles) {
-    Form form = request.form();
-    List<Location> inputs =
-        Stream.concat(form.decoded("input").stream(), form.optional("path").stream())
-            .map(Location::parse)
-            .toList();
-    if (inputs.isEmpty()) {
-      throw invalid("Select at least one input file or folder");
-    }
-    List<ObjectRef> files = new ArrayList<>();
-    List<String> labels = new ArrayList<>();
-    List<PrefixInput> folders = new ArrayList<>();
-    for (Location input : inputs) {
-      if (input.isFolder()) {
-        String head = Location.SCHEME + input.bucket() + "/";
-        folders.add(new PrefixInput(files.size(), input.bucket(), input.path(), head));
-      } else {
-        files.add(input.ref());
-        labels.add(
-            program.settings().each()
-                ? EachNames.label(input.path(), input.path())
-                : Location.SCHEME + input);
-      }
-    }
-
-    Optional<Location> output = JobOutput.of(request, program, inputs, makesFiles);
+    boolean same = form.checked("same-inputs");
+    Optional<Explanation> earlier = earlier(request, same ? Integer.MAX_VALUE : 0);
+    ProgramForm fields = program(request, form.required("program"), earlier);
+    JobSettings settings = same ? fields.read() : fields.read().withoutRows();
+    Program program = settings.program();
+    JobInputs inputs =
+        same && earlier.isPresent()
+            ? JobInputs.sameAs(request, earlier.get(), program)
+            : JobInputs.picked(request, program);
+    boolean makesFiles = JobOutput.makesFiles(request, program);
+    Optional<Location> output =
+        JobOutput.of(
+            request, program, inputs.selection(), makesFiles, earlier.map(it -> it.job().spec()));
     Optional<Overwrite> confirmed =
         output.isPresent()
-            ? JobOutput.confirm(request, output.get(), makesFiles)
+            ? JobOutput.confirm(
+                request, ResultPreview.Destination.of(output.get(), inputs.selection(), program))
             : Optional.of(Overwrite.ALWAYS);
     if (confirmed.isEmpty()) {
       return;
     }
-    String page =
-        JobOutput.submit(
-            request,
-            confirmed.get(),
-            policy ->
-                new JobRequest(
-                    program,
-                    files,
-                    labels,
-                    output.map(Location::bucket),
-                    output.map(it -> new ObjectKey(it.path())),
-                    JobOptions.USUAL
-                        .with(form.checked("volunteers") ? VolunteerUse.SAMPLE : VolunteerUse.NONE)
-                        .with(policy),
-                    form.checked("fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
-                    folders));
+    String page;
+    try {
+      page =
+          JobOutput.submit(
+              request,
+              confirmed.get(),
+              policy ->
+                  new JobRequest(
+                      program,
+                      inputs.files(),
+                      inputs.labels(),
+                      output.map(Location::bucket),
+                      output.map(it -> new ObjectKey(it.path())),
+                      settings.options().with(policy),
+                      reuse(form, program),
+                      inputs.folders()));
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.NO_SUCH_KEY || e.code() == ErrorCode.NO_SUCH_VERSION) {
+        inputs.requireFiles(request, same ? "same-inputs" : "input-picker");
+      }
+      throw e;
+    }
     if (form.checked("confirmed")) {
       request.done("Started the job.", page);
     } else {
       request.redirect(page);
     }
+  }
+
+  private static JobRequest.Reuse reuse(Form form, Program program) {
+    if (!program.settings().callGroup().isEmpty()) {
+      return JobRequest.Reuse.APART;
+    }
+    return form.checked("fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED;
   }
 }

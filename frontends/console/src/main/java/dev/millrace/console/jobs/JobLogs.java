@@ -1,9 +1,10 @@
 package dev.millrace.console.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.client.Files;
 import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.live.LiveData;
@@ -14,41 +15,42 @@ import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.TaskId;
-import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.catalog.LogName;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskLog;
 import java.io.ByteArrayOutputStream;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// The tabs Log and Attempts of a job, a page at a time.
+/// The logs on a job's page, and the page that lists its attempts.
 public final class JobLogs {
+  /// The most logs of running tasks on a page, and separately the most stored logs.
   private static final int PAGE_LOGS = 10;
-  private static final int LOG_BYTES = 8192;
-  private static final int LIVE_LINES = 25;
+
   private static final int PAGE_ATTEMPTS = 100;
 
-  /// The end of what one attempt wrote to its standard error.
-  public record Log(
-      String task, String attempt, String input, ObjectRef file, String text, boolean whole) {}
-
-  /// A page of logs, with the address of the next one.
+  /// What one attempt wrote to standard error.
   ///
-  /// @param unchanged whether the browser already shows the stored logs. They are then left out,
-  ///   because each read counts as a download in the audit log
+  /// @param file absent while the attempt is running
+  /// @param content absent if the browser already shows it. A stored log is read only once, because
+  ///   each read counts as a download in the audit log
+  public record Log(LogName name, Optional<ObjectRef> file, Optional<TaskLog> content) {}
+
+  /// One page of a job's logs, starting with those of the running tasks.
+  ///
+  /// @param hidden how many running tasks have a log that didn't fit
+  /// @param partial whether this is a later page, or shows only one task
+  /// @param liveUrl the address of the next update of the job's page
   public record Logs(
-      JobSummary summary,
-      List<RunningTask> running,
-      List<Log> logs,
-      boolean unchanged,
-      String liveUrl,
-      Optional<String> next) {}
+      List<Log> logs, int hidden, boolean partial, String liveUrl, Optional<String> next) {}
 
   /// A page of attempts, with the address of the next one.
   public record Attempts(
@@ -60,12 +62,12 @@ public final class JobLogs {
   private JobLogs() {}
 
   public static void addTo(Routes routes, LiveData live) {
-    routes.get("/jobs/{id}/log", request -> request.page("jobs/logs", logs(request, "")));
     routes.get(
-        "/live/jobs/{id}/log",
-        request ->
-            request.fragment(
-                "jobs/logged", logs(request, request.query().optional("shown").orElse(""))));
+        "/jobs/{id}/log",
+        request -> {
+          String page = JobPages.url(request.jobs().progress(JobPages.id(request)).job().id());
+          request.redirect(Url.of(page, "task", request.query().text("task")));
+        });
     routes.get("/jobs/{id}/attempts", request -> attempts(request, live));
   }
 
@@ -85,59 +87,81 @@ public final class JobLogs {
     };
   }
 
-  /// The end of a running task's log, short enough that its newest line stays in view.
-  public static String lastLines(RunningTask task) {
-    List<String> lines = task.log().text().lines().toList();
-    return String.join("\n", lines.subList(Math.max(0, lines.size() - LIVE_LINES), lines.size()));
-  }
-
-  /// @param shown the digest of the stored logs that the browser has
-  private static Logs logs(ConsoleRequest request, String shown) {
-    JobId id = JobPages.id(request);
-    var summary = new JobSummary(request.jobs().progress(id), Optional.empty());
-    String after = request.query().optional("after").orElse("");
-    String task = request.query().optional("task").orElse("");
-    List<RunningTask> running =
-        summary.ended() || !after.isEmpty()
-            ? List.of()
-            : request.jobs().running(id, new LogRequest(LOG_BYTES, Map.of())).stream()
-                .filter(one -> one.log().end() > 0)
-                .filter(one -> task.isEmpty() || one.task().toString().equals(task))
-                .toList();
-    Files files = request.files();
-    ListRequest first =
+  /// Reads the page of logs that the query selects. Its parameter `task` selects a single task, and
+  /// `shown` lists the stored logs that the browser already has.
+  ///
+  /// Keys sort `10` before `2`, so a whole listing is sorted by task number first. The parameter
+  /// `after` selects that listing, and `from` the position in it.
+  ///
+  /// @param running the running tasks, which must be listed first so that no log is missed
+  static Logs read(ConsoleRequest request, JobId id, List<RunningTask> running) {
+    Form query = request.query();
+    String task = query.text("task");
+    String after = query.text("after");
+    long from = query.number("from").orElse(0L);
+    ListRequest all =
         ListRequest.all(
-                BucketName.LOGS, id + "/" + (task.isEmpty() ? "" : TaskId.parse(task) + "/"))
-            .limitedTo(PAGE_LOGS);
-    ListPage page =
-        files.list(
-            after.isEmpty() ? first : first.from(new ListRequest.Cursor(after, Optional.empty())));
-    String digest =
-        Integer.toHexString(page.entries().stream().map(Listed::version).toList().hashCode());
-    boolean unchanged = !page.entries().isEmpty() && digest.equals(shown);
-    String url = summary.url() + "/log";
+            BucketName.LOGS, id + "/" + (task.isEmpty() ? "" : TaskId.parse(task) + "/"));
+    ListPage listing =
+        request
+            .files()
+            .list(
+                after.isEmpty() ? all : all.from(new ListRequest.Cursor(after, Optional.empty())));
+    List<Listed> stored =
+        listing.entries().stream()
+            .sorted(Comparator.comparing(it -> LogName.parse(it.key()), LogName.ORDER))
+            .skip(from)
+            .limit(PAGE_LOGS)
+            .toList();
+    boolean first = after.isEmpty() && from == 0;
+    List<Log> live =
+        running.stream()
+            .filter(it -> first && it.log().end() > 0)
+            .filter(it -> task.isEmpty() || it.task().toString().equals(task))
+            .map(it ->
+                new Log(
+                    new LogName(id, it.task(), it.attempt()),
+                    Optional.empty(),
+                    Optional.of(it.log())))
+            .filter(log -> stored.stream().noneMatch(it -> it.key().equals(log.name().key())))
+            .sorted(Comparator.comparing(Log::name, LogName.ORDER))
+            .toList();
+    List<String> shown = List.of(query.text("shown").split(",", -1));
+    String page = Url.of(JobPages.url(id), "task", task);
     return new Logs(
-        summary,
-        running,
-        unchanged ? List.of() : page.entries().stream().map(entry -> log(files, entry)).toList(),
-        unchanged,
-        Url.of("/live" + url, "task", task, "after", after, "shown", digest),
-        page.next().map(it -> Url.of(url, "task", task, "after", it.key())));
+        Stream.concat(
+                live.stream().limit(PAGE_LOGS),
+                stored.stream().flatMap(it -> stored(request.files(), it, shown).stream()))
+            .toList(),
+        Math.max(0, live.size() - PAGE_LOGS),
+        !first || !task.isEmpty(),
+        Url.of(
+            Url.of("/live" + page, "after", after, "from", from),
+            "shown",
+            stored.stream().map(JobLogs::digest).collect(Collectors.joining(","))),
+        from + PAGE_LOGS < listing.entries().size()
+            ? Optional.of(Url.of(page, "after", after, "from", from + PAGE_LOGS))
+            : listing.next().map(it -> Url.of(page, "after", it.key())));
   }
 
-  /// The key of a log is `JOB/TASK/ATTEMPT`.
-  private static Log log(Files files, Listed entry) {
-    var file = new ObjectRef(BucketName.LOGS, entry.key(), Optional.of(entry.version()));
-    var text = new ByteArrayOutputStream();
-    long size = entry.sizeBytes();
-    String input = "";
-    if (size > 0) {
-      ObjectInfo stored =
-          files.get(file, new ByteRange.Between(Math.max(0, size - LOG_BYTES), size - 1), text);
-      input = TaskLog.stored(text.toByteArray(), stored.metadata()).input();
+  /// Absent if the log has expired or was erased since it was listed.
+  private static Optional<Log> stored(Files files, Listed entry, List<String> shown) {
+    LogName name = LogName.parse(entry.key());
+    ObjectRef file = entry.in(BucketName.LOGS);
+    if (shown.contains(digest(entry))) {
+      return Optional.of(new Log(name, Optional.of(file), Optional.empty()));
     }
-    String[] parts = (entry.key() + "//").split("/", -1);
-    return new Log(parts[1], parts[2], input, file, text.toString(UTF_8), size <= LOG_BYTES);
+    var bytes = new ByteArrayOutputStream();
+    return Failures.emptyOn(
+            Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION),
+            () -> files.get(file, ByteRange.whole(), bytes).metadata())
+        .map(metadata -> TaskLog.stored(bytes.toByteArray(), metadata))
+        .map(content -> new Log(name, Optional.of(file), Optional.of(content)));
+  }
+
+  private static String digest(Listed log) {
+    return Integer.toHexString(
+        (log.key() + " " + log.version() + " " + log.createdMillis()).hashCode());
   }
 
   private static void attempts(ConsoleRequest request, LiveData live) {

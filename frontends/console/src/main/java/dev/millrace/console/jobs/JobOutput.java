@@ -1,7 +1,5 @@
 package dev.millrace.console.jobs;
 
-import static dev.millrace.base.MillraceException.invalid;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -13,28 +11,19 @@ import dev.millrace.console.files.Listing;
 import dev.millrace.console.files.Picker;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
+import dev.millrace.model.JobSpec;
 import dev.millrace.model.KeyPaths;
-import dev.millrace.model.ListPage;
-import dev.millrace.model.ListRequest;
-import dev.millrace.model.Listed;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Where a job from the console stores its result, and which files it may replace there.
 public final class JobOutput {
   private static final int LISTED_FILES = 100;
-
-  /// The dialog that confirms “Replace”.
-  ///
-  /// @param form the fields of the job's form
-  /// @param preview the fields of the [ChangePreview]
-  public record Dialog(
-      Map<String, List<String>> form, Map<String, String> preview, ChangePreview.Section files) {}
 
   private JobOutput() {}
 
@@ -42,41 +31,39 @@ public final class JobOutput {
   /// that the user has seen in a preview.
   ///
   /// @return absent if it has responded with that preview, in which case no job must be started
-  static Optional<Overwrite> confirm(ConsoleRequest request, Location output, boolean makesFiles) {
-    if (!request.form().checked("replace")) {
-      return Optional.of(Overwrite.of(Overwrite.Mode.NEVER));
+  static Optional<Overwrite> confirm(ConsoleRequest request, ResultPreview.Destination output) {
+    var preview = new ResultPreview(request).add(output);
+    boolean replace = request.form().checked("replace");
+    if (replace) {
+      preview.add(
+          existing(request, new Location(output.target().bucket(), output.target().path())),
+          "The result replaces any of the existing files that has the same name as one of its own."
+              + " If someone saves such a file from now on, the job keeps that file and reports"
+              + " the conflict.");
     }
-    var preview = new ChangePreview(request);
-    List<ChangePreview.Section> sections = List.of(existing(request, output, makesFiles));
-    if (sections.getFirst().count() == 0 || preview.covers(sections)) {
-      return Optional.of(
-          new Overwrite(Overwrite.Mode.UNCHANGED, preview.cutoff(), Optional.empty()));
+    if (preview.asks("Start job")) {
+      return Optional.empty();
     }
-    Map<String, String> fields = preview.dialogFields(sections, Map.of());
-    request.dialog(
-        "jobs/replace",
-        new Dialog(request.form().without(fields.keySet()), fields, sections.getFirst()));
-    return Optional.empty();
+    return Optional.of(
+        replace
+            ? new Overwrite(Overwrite.Mode.UNCHANGED, preview.cutoff(), Optional.empty())
+            : Overwrite.of(Overwrite.Mode.NEVER));
   }
 
-  private static ChangePreview.Section existing(
-      ConsoleRequest request, Location output, boolean makesFiles) {
-    String prefix = makesFiles && !output.isFolder() ? output.path() + "/" : output.path();
-    ListRequest all = ListRequest.all(output.bucket(), prefix);
+  private static ChangePreview.Section existing(ConsoleRequest request, Location output) {
+    Stream<Location> files =
+        output.isFolder()
+            ? output.files(request.files())
+            : Stream.of(output)
+                .filter(it -> Listing.exists(request.files(), it.bucket(), it.path()));
     List<String> names = new ArrayList<>();
-    long count = 0;
-    Optional<ListRequest> next = Optional.of(makesFiles ? all : all.limitedTo(1));
-    while (next.isPresent()) {
-      ListPage page = request.files().list(next.get());
-      for (Listed file : page.entries()) {
-        boolean affected = makesFiles ? !file.folderMarker() : file.key().value().equals(prefix);
-        if (affected && ++count <= LISTED_FILES) {
-          names.add(Text.printable(output.bucket() + "/" + file.key()));
-        }
+    long[] count = {0};
+    files.forEach(file -> {
+      if (++count[0] <= LISTED_FILES) {
+        names.add(Text.printable(file.toString()));
       }
-      next = makesFiles ? page.next().map(all::from) : Optional.empty();
-    }
-    return new ChangePreview.Section("Existing files", count, names);
+    });
+    return new ChangePreview.Section("Existing files", count[0], names);
   }
 
   /// Submits a job with an overwrite policy, and returns the address of its page. Until an upgrade
@@ -98,53 +85,86 @@ public final class JobOutput {
     }
   }
 
+  /// Whether a program's result is a folder of files.
+  static boolean makesFiles(ConsoleRequest request, Program program) {
+    return program.settings().each()
+        || switch (program) {
+          case Program.Executable command -> command.files();
+          case Program.Instruction named -> request.jobs().instruction(named.name()).files();
+        };
+  }
+
+  /// The folder that holds a job's result, unless the result is temporary.
+  static Optional<Folder> folderOf(JobSpec job) {
+    return Optional.of(Folder.containing(job.outputBucket(), job.outputKey().value()))
+        .filter(it -> !it.bucket().system());
+  }
+
+  /// The name of a job's result as the form shows it.
+  static String nameOf(JobSpec job) {
+    return new FieldValues().put("name", Folder.nameOf(job.outputKey())).value("name");
+  }
+
   /// The folder that was picked with the field `name`, or the whole path in the field `output`.
-  /// Absent for a result that stays with its job.
+  /// Absent for a result that stays with its job. It ends with a slash if the result is a folder.
+  ///
+  /// @param earlier the job that the form was filled in from
   static Optional<Location> of(
-      ConsoleRequest request, Program program, List<Location> inputs, boolean makesFiles) {
+      ConsoleRequest request,
+      Program program,
+      List<Location> inputs,
+      boolean makesFiles,
+      Optional<JobSpec> earlier) {
     Form form = request.form();
     Optional<Location> output =
-        form.checked("save")
-            ? Optional.of(picked(request, program, inputs, makesFiles))
+        form.checked("save") || (program.settings().each() && form.checked("target"))
+            ? Optional.of(picked(request, program, inputs, makesFiles, earlier))
             : form.optional("output").map(Location::parse);
     if (makesFiles && output.filter(it -> !it.path().isEmpty()).isEmpty()) {
-      throw invalid("result: it consists of files: check 'Save the result to Files'");
+      throw program.settings().each()
+          ? Form.invalid("folder-picker", "Choose a folder for the results")
+          : Form.invalid("save", "The result consists of files, so it must be saved to Files");
     }
-    output.ifPresent(it -> check(request, it, inputs, makesFiles));
-    return output;
+    return output.map(it -> checked(request, makesFiles ? it.asFolder() : it, inputs, makesFiles));
   }
 
   private static Location picked(
-      ConsoleRequest request, Program program, List<Location> inputs, boolean makesFiles) {
-    Folder folder = Picker.target(request);
+      ConsoleRequest request,
+      Program program,
+      List<Location> inputs,
+      boolean makesFiles,
+      Optional<JobSpec> earlier) {
+    Folder folder = Form.at("folder-picker", () -> Picker.target(request));
+    Optional<String> typed = request.form().optional("name");
+    if (earlier.isPresent() && typed.equals(Optional.of(nameOf(earlier.get())))) {
+      return new Location(
+          folder.bucket(), folder.prefix() + Folder.nameOf(earlier.get().outputKey()));
+    }
     String input =
         KeyPaths.name(
             inputs.size() == 1
                 ? inputs.getFirst().toString()
                 : KeyPaths.commonParent(inputs.stream().map(Location::toString)));
-    String name =
-        request
-            .form()
-            .optional("name")
-            .orElse(makesFiles ? input + " results" : ResultName.of(program, input));
-    return new Location(folder.bucket(), folder.child(name) + (makesFiles ? "/" : ""));
+    String name = typed.orElse(makesFiles ? input + " results" : ResultName.of(program, input));
+    return new Location(folder.bucket(), Form.at("name", () -> folder.child(name)));
   }
 
-  private static void check(
+  private static Location checked(
       ConsoleRequest request, Location output, List<Location> inputs, boolean makesFiles) {
-    String what = "result '" + Text.printable(output.toString()) + "'";
+    String name = "“" + request.formats().name(output.toString()) + "”";
     if (!makesFiles && output.isFolder()) {
-      throw invalid(what + ": that is a folder, and the result is one file: add a name");
+      throw Form.invalid("name", name + " is a folder, but the result is one file. Add a name");
     }
     if (inputs.contains(output)) {
-      throw invalid(what + ": that is also the input: choose another name");
+      throw Form.invalid("name", name + " is also the input. Choose another name");
     }
-    String path = makesFiles && !output.isFolder() ? output.path() + "/" : output.path();
     if (!request.form().checked("replace")
-        && Listing.exists(request.files(), output.bucket(), path)) {
-      throw invalid(
-          what
-              + ": it exists already: choose another name, or check 'Replace existing files with this name'");
+        && Listing.exists(request.files(), output.bucket(), output.path())) {
+      throw Form.invalid(
+          "name",
+          name
+              + " already exists. Choose another name, or check “Replace existing files with this name”");
     }
+    return output;
   }
 }

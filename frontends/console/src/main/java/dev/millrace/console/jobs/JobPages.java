@@ -6,21 +6,25 @@ import dev.millrace.client.operation.AttentionOperations;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.JobFindings;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.console.live.InputNames;
 import dev.millrace.console.live.LiveData;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskLog;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /// The list of jobs, and the page of one. Each has a part that `live.js` fetches again.
 public final class JobPages {
-  private static final int SHOWN_INPUTS = 5;
+  private static final int SHOWN_INPUTS = 10;
 
   /// The part of a job's page that changes.
   public record State(
@@ -28,10 +32,21 @@ public final class JobPages {
       PieceChart chart,
       Optional<JobResult> result,
       List<RunningTask> running,
+      JobLogs.Logs logs,
       ResourceUsage usage,
       Function<NodeId, String> names) {}
 
-  public record View(State state, Explanation origin) {}
+  public record View(State state, Explanation origin) {
+    /// The job's program and input, such as `awk on weights.csv`.
+    public String title() {
+      return state.summary().title(InputNames.describe(origin));
+    }
+
+    /// Absent for jobs that `millrace run` doesn't start.
+    public Optional<RunCommandLine> commandLine() {
+      return state.summary().fitsForm() ? Optional.of(RunCommandLine.of(origin)) : Optional.empty();
+    }
+  }
 
   private JobPages() {}
 
@@ -40,9 +55,10 @@ public final class JobPages {
         "/jobs",
         request -> {
           live.forgetJobs(request);
-          request.page("jobs/list", live.jobs(request));
+          request.page("jobs/list", JobSearch.read(request, live));
         });
-    routes.get("/live/jobs", request -> request.fragment("jobs/listed", live.jobs(request)));
+    routes.get(
+        "/live/jobs", request -> request.fragment("jobs/listed", JobSearch.read(request, live)));
     routes.get(
         "/jobs/{id}",
         request -> {
@@ -73,11 +89,16 @@ public final class JobPages {
             JobFindings.of(request.millrace(), progress.job())
                 .map(AttentionOperations.Finding::state));
     JobHistory history = summary.ended() ? jobs.pieces(id, 0) : live.history(request, id);
+    // The tasks of a cancelled job store their logs only once they have stopped.
+    boolean writing = !summary.ended() || progress.job().state() == JobState.CANCELLED;
+    List<RunningTask> running =
+        writing ? jobs.running(id, new LogRequest(TaskLog.MAX_BYTES, Map.of())) : List.of();
     return new State(
         summary,
         new PieceChart(summary, history, request.clock().currentMillis()),
         JobResult.of(request, summary.job()),
-        summary.ended() ? List.of() : jobs.running(id, LogRequest.NONE),
+        summary.ended() ? List.of() : running,
+        JobLogs.read(request, id, running),
         history.usage(),
         live.names(request));
   }

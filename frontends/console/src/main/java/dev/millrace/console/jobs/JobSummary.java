@@ -5,6 +5,7 @@ import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.console.frame.OptionLabels;
 import dev.millrace.console.frame.Prose;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.InputQuery;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
@@ -21,10 +22,15 @@ import java.util.concurrent.TimeUnit;
 /// @param analysis the state of its analysis, if that is known. A job that can't read its recording
 ///   still succeeds
 public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State> analysis) {
-  private static final int TITLE_CHARACTERS = 60;
+  private static final int EXCERPT_CHARACTERS = 60;
 
   public boolean analysisFailed() {
     return analysis.equals(Optional.of(AnalysisOperations.State.FAILED));
+  }
+
+  /// Whether the job is shown as failed.
+  public boolean failed() {
+    return job().state() == JobState.FAILED || analysisFailed();
   }
 
   /// Whether the job is an analysis of which only the end of its job is known.
@@ -44,19 +50,50 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().state().ended();
   }
 
-  /// The beginning of its program.
+  /// The name of its program.
   public String title() {
+    return switch (job().spec().program()) {
+      case Program.Executable it -> RunCommandLine.programOf(it.command()).orElse("Shell command");
+      case Program.Instruction it ->
+          it.isAnalysis() ? "Analysis" : it.isQuery() ? "Query" : it.name();
+    };
+  }
+
+  /// Its program and its input, such as `awk on weights.csv`.
+  public String title(String inputs) {
+    return inputs.isBlank() ? title() : title() + " on " + inputs;
+  }
+
+  /// The shell command or the query that it runs, exactly as it was written.
+  public Optional<String> source() {
     Program program = job().spec().program();
-    if (program.isAnalysis()) {
-      return "Analysis";
-    }
+    return program instanceof Program.Executable it
+        ? Optional.of(it.command())
+        : Query.of(program).map(Query::sql);
+  }
+
+  /// The start of its command or arguments on one line, which tells similar jobs apart in a list.
+  public String excerpt() {
+    String arguments =
+        job().spec().program() instanceof Program.Instruction it && !it.isAnalysis()
+            ? String.join(" ", it.arguments())
+            : "";
     return Text.printable(
-        program instanceof Program.Executable it
-            ? it.command()
-            : Query.of(program)
-                .map(query -> query.sql().replaceAll("\\s+", " "))
-                .orElseGet(program::displayName),
-        TITLE_CHARACTERS);
+        source().orElse(arguments).strip().replaceAll("\\s+", " "), EXCERPT_CHARACTERS);
+  }
+
+  /// Whether the job form can describe it. Analyses have a form of their own, and so do queries
+  /// that name their files themselves.
+  public boolean fitsForm() {
+    Program program = job().spec().program();
+    return !program.isAnalysis() && (!program.isQuery() || InputQuery.of(program).isPresent());
+  }
+
+  /// The page on which the job can be changed and started again.
+  public Optional<String> editUrl() {
+    return fitsForm()
+        ? Optional.of(url() + "/edit")
+        : Query.of(job().spec().program()).map(_ -> "/sql/" + job().id());
   }
 
   public String owner() {

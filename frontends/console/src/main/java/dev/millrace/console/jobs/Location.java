@@ -1,8 +1,13 @@
 package dev.millrace.console.jobs;
 
+import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A file or a folder, as a person writes it: `bucket/key` or `bucket/folder/`, with or without
 /// `mr://` before it.
@@ -15,8 +20,38 @@ public record Location(BucketName bucket, String path) {
     return new Location(new BucketName(parts[0]), parts.length == 2 ? parts[1] : "");
   }
 
+  static Location of(ObjectRef file) {
+    return new Location(file.bucket(), file.key().value());
+  }
+
   public boolean isFolder() {
     return path.isEmpty() || path.endsWith("/");
+  }
+
+  /// This location with a final slash.
+  Location asFolder() {
+    return isFolder() ? this : new Location(bucket, path + "/");
+  }
+
+  /// Whether the other location is inside this folder, at any depth.
+  boolean contains(Location other) {
+    return isFolder() && !equals(other) && other.toString().startsWith(toString());
+  }
+
+  /// The current files in this folder and its subfolders, read one page at a time.
+  Stream<Location> files(Files files) {
+    ListRequest all = ListRequest.all(bucket, path);
+    return Stream.iterate(
+            Optional.of(files.list(all)),
+            Optional::isPresent,
+            page -> page.orElseThrow().next().map(all::from).map(files::list))
+        .flatMap(page -> page.orElseThrow().entries().stream())
+        .filter(it -> !it.folderMarker())
+        .map(it -> new Location(bucket, it.key().value()));
+  }
+
+  KeyScope scope() {
+    return new KeyScope(bucket, path);
   }
 
   ObjectRef ref() {

@@ -1,14 +1,8 @@
 package dev.millrace.console.jobs;
 
-import static dev.millrace.base.MillraceException.invalid;
-
-import dev.millrace.analysis.run.Templates;
-import dev.millrace.analysis.template.TemplateJson;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.api.JobJson;
 import dev.millrace.client.operation.AccountOperations;
-import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleChange;
@@ -16,33 +10,20 @@ import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.client.operation.RuleOperations.RuleDetails;
 import dev.millrace.client.operation.RuleOperations.RuleFilter;
 import dev.millrace.client.operation.RuleOperations.RuleName;
-import dev.millrace.client.operation.RuleOperations.RuleOptions;
 import dev.millrace.client.operation.RuleOperations.RuleOrphans;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
-import dev.millrace.console.files.Folder;
+import dev.millrace.console.files.ChangePreview;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
-import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.http.Response;
-import dev.millrace.model.BucketName;
-import dev.millrace.model.InstructionInfo;
-import dev.millrace.model.JobOptions;
-import dev.millrace.model.KeyPattern;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/// The form that adds a rule to a folder, and the pages that show rules.
+/// The pages that show rules, and the actions on them. [RuleForm] creates and edits rules.
 public final class RulePages {
-  /// The choice of an analysis. No instruction can have this name.
-  public static final String ANALYSE = "--analyse";
-
-  /// The choice that leaves the program of a rule as it is.
-  public static final String KEEP = "--keep";
-
   /// The page of a rule.
   ///
   /// @param accounts that an administrator can make its owner
@@ -51,60 +32,12 @@ public final class RulePages {
   /// The outputs of a rule whose inputs are deleted.
   public record Orphans(String rule, RuleOrphans found) {}
 
-  /// The form that adds or edits a rule.
-  ///
-  /// @param present the rule that is edited
-  /// @param program absent for an analysis
-  public record RuleForm(
-      Folder folder,
-      Optional<RuleDetails> present,
-      List<InstructionInfo> instructions,
-      Optional<JobForm.Choice> program,
-      List<AnalysisOperations.NamedTemplate> templates) {
-    public String name() {
-      return folder.path().replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("(?<=^.{64}).*|-$", "");
-    }
-
-    /// A whole bucket has no place beside it.
-    public String output() {
-      return present
-          .map(it -> path(it.rule().output()))
-          .orElse(folder.prefix().isEmpty() ? "" : folder.path().replaceFirst("/$", "-results/"));
-    }
-
-    public String include() {
-      return present.map(it -> String.join(", ", it.definition().include())).orElse("");
-    }
-
-    public RuleOptions options() {
-      return present.flatMap(it -> it.definition().options()).orElse(RuleOptions.USUAL);
-    }
-  }
-
   private RulePages() {}
 
   public static void addTo(Routes routes) {
-    routes.get(
-        "/files/{bucket}/new-rule",
-        request -> request.page("rules/form", form(request, Folder.of(request), Optional.empty())));
-    routes.get(
-        "/files/{bucket}/rule-options",
-        request ->
-            request.fragment("rules/options", form(request, Folder.of(request), Optional.empty())));
-    routes.post("/files/{bucket}/new-rule", RulePages::add);
-    routes.get("/rules/{name}/edit", request -> request.page("rules/form", editForm(request)));
-    routes.post("/rules/{name}/edit", RulePages::edit);
+    RuleForm.addTo(routes);
     routes.post("/rules/{name}/owner", RulePages::changeOwner);
     routes.get("/rules/{name}/orphans", RulePages::orphans);
-    routes.get(
-        "/rules/{name}/prune",
-        request ->
-            new Confirmation(
-                    "Delete these results?",
-                    "Their input files no longer exist, so the rule can’t recreate them.",
-                    url(name(request).name()) + "/prune",
-                    "Delete results")
-                .ask(request));
     routes.post("/rules/{name}/prune", RulePages::prune);
 
     routes.get(
@@ -120,10 +53,11 @@ public final class RulePages {
         request -> change(request, RuleOperations.PAUSE_RULE, "Paused the rule"));
     routes.post(
         "/rules/{name}/resume",
-        request -> change(request, RuleOperations.RESUME_RULE, "Resumed the rule"));
+        request -> restart(request, RuleOperations.RESUME_RULE, "Resume rule", "Resumed the rule"));
     routes.post(
         "/rules/{name}/retry",
-        request -> change(request, RuleOperations.RETRY_RULE, "Checking all files again"));
+        request ->
+            restart(request, RuleOperations.RETRY_RULE, "Retry rule", "Checking all files again"));
     routes.get(
         "/rules/{name}/remove",
         request ->
@@ -186,6 +120,15 @@ public final class RulePages {
   }
 
   private static void prune(ConsoleRequest request) {
+    var preview = new ResultPreview(request);
+    List<String> outputs = request.call(RuleOperations.LIST_ORPHANS, name(request)).outputs();
+    preview.add(
+        new ChangePreview.Section(
+            "Results", outputs.size(), outputs.stream().map(request.formats()::name).toList()),
+        "Their input files no longer exist, so the rule can’t recreate them.");
+    if (preview.asks("Delete results")) {
+      return;
+    }
     RuleOrphans removed = request.call(RuleOperations.PRUNE_RULE, name(request));
     int count = removed.outputs().size();
     request.done(
@@ -204,93 +147,16 @@ public final class RulePages {
         url(change.name()));
   }
 
-  private static RuleForm editForm(ConsoleRequest request) {
-    RuleDetails rule = request.call(RuleOperations.GET_RULE, name(request));
-    return form(request, new Folder(rule.definition().bucket(), ""), Optional.of(rule));
-  }
-
-  private static RuleForm form(
-      ConsoleRequest request, Folder folder, Optional<RuleDetails> present) {
-    return new RuleForm(
-        folder,
-        present,
-        JobForm.offered(request.jobs()),
-        request
-            .query()
-            .optional("program")
-            .filter(name -> !name.equals(ANALYSE) && !name.equals(KEEP))
-            .map(name -> JobForm.choice(request, name)),
-        new Templates(request.millrace()).list());
-  }
-
-  private static void add(ConsoleRequest request) {
-    Folder input = Folder.of(request);
-    if (KeyPattern.isIn(input.prefix())) {
-      throw invalid("folder: a rule would read the * or ? in its name as a wildcard: rename it");
+  /// Results are about to be stored again, and their folder may have been shared or locked since.
+  private static void restart(
+      ConsoleRequest request,
+      Operation<RuleName, RuleStatus> operation,
+      String button,
+      String message) {
+    RuleDefinition rule = request.call(RuleOperations.GET_RULE, name(request)).definition();
+    if (!RuleForm.asks(request, rule, button)) {
+      change(request, operation, message);
     }
-    RuleDefinition definition =
-        definition(request, input.bucket(), input.prefix(), Optional.empty());
-    request.done(
-        "Created the rule " + request.call(RuleOperations.ADD_RULE, definition).name(),
-        input.url());
-  }
-
-  private static void edit(ConsoleRequest request) {
-    RuleDefinition present = request.call(RuleOperations.GET_RULE, name(request)).definition();
-    String[] input =
-        request
-            .form()
-            .required("input")
-            .strip()
-            .replaceFirst("^" + Location.SCHEME, "")
-            .split("/", 2);
-    RuleDefinition next =
-        definition(
-            request,
-            new BucketName(input[0]),
-            input.length > 1 ? input[1] : "",
-            Optional.of(present));
-    var _ =
-        request.call(
-            RuleOperations.EDIT_RULE,
-            new RuleChange(present.name(), Optional.of(next), Optional.empty()));
-    request.done("Saved the rule", url(present.name()));
-  }
-
-  private static RuleDefinition definition(
-      ConsoleRequest request, BucketName bucket, String path, Optional<RuleDefinition> present) {
-    Form form = request.form();
-    Folder output = Folder.parse(Location.parse(form.required("output").strip()).toString());
-    String program = form.required("program");
-    Optional<RuleDefinition> kept = program.equals(KEEP) ? present : Optional.empty();
-    Optional<String> include = form.optional("include").map(String::strip);
-    return new RuleDefinition(
-        present.map(RuleDefinition::name).orElseGet(() -> form.required("name").strip()),
-        bucket,
-        path,
-        present
-            .map(RuleDefinition::include)
-            .filter(patterns -> include.equals(Optional.of(String.join(", ", patterns))))
-            .orElse(include.stream().toList()),
-        present.map(RuleDefinition::exclude).orElse(List.of()),
-        output.bucket(),
-        output.prefix(),
-        program.equals(ANALYSE)
-            ? Optional.of(
-                TemplateJson.argument(
-                    new Templates(request.millrace()).get(form.required("template"))))
-            : kept.flatMap(RuleDefinition::template),
-        program.equals(ANALYSE) || kept.isPresent()
-            ? kept.flatMap(RuleDefinition::job)
-            : Optional.of(JobJson.withoutFiles(JobForm.program(request), JobOptions.USUAL)),
-        new RuleOptions(
-                form.checked("each-version"),
-                form.number("quiet").orElse(0L),
-                form.checked("prune"),
-                Stream.of(RuleOperations.FindingDetail.values())
-                    .filter(it -> it.name().equalsIgnoreCase(form.text("findings")))
-                    .findAny())
-            .unlessUsual());
   }
 
   private static void change(

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /// Names the files of jobs for the rows of a list.
-final class InputNames {
+public final class InputNames {
   private static final int NAMED_INPUTS = 2;
 
   private InputNames() {}
@@ -36,9 +36,10 @@ final class InputNames {
   }
 
   /// Names the inputs of a job, such as `bed1.csv, bed2.csv and 7 more in Recordings`.
-  private static String describe(Explanation from) {
-    int more = from.inputCount() - from.inputs().size();
+  public static String describe(Explanation from) {
+    int more = from.inputCount() - Math.min(NAMED_INPUTS, from.inputs().size());
     return from.inputs().stream()
+            .limit(NAMED_INPUTS)
             .map(input -> KeyPaths.name(input.label()))
             .collect(Collectors.joining(", "))
         + (more > 0 ? " and " + more + " more" : "")

@@ -70,6 +70,16 @@ public record JobList(
     return new JobList(jobs, inputs, analyses(millrace, jobs, previous), counts, begunNanos);
   }
 
+  /// A list of these jobs, read now and not kept for later updates.
+  public static JobList of(Millrace millrace, List<JobProgress> jobs, JobCounts counts) {
+    return new JobList(
+        jobs,
+        InputNames.of(millrace.jobs(), jobs, Map.of()),
+        analyses(millrace, jobs, Optional.empty()),
+        counts,
+        0);
+  }
+
   private static Map<JobId, Optional<AnalysisOperations.State>> analyses(
       Millrace millrace, List<JobProgress> jobs, Optional<JobList> previous) {
     return jobs.stream()

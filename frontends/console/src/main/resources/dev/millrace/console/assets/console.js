@@ -49,7 +49,7 @@ function failed({ xhr, requestConfig }) {
     void askToSignIn();
   } else if (xhr.getResponseHeader("Millrace-Problem")) {
     const page = new DOMParser().parseFromString(xhr.responseText, "text/html");
-    showProblem(requestConfig.elt, [...page.body.children]);
+    showProblem(requestConfig.elt, [...page.body.children], xhr.getResponseHeader("Millrace-Field"));
   } else {
     showProblem(requestConfig.elt, [messageOf(xhr)]);
   }

@@ -8,6 +8,8 @@ import { listen } from "./stream.js";
 /** The least time between two fetches, which bounds what a tab costs the server. */
 const PAUSE_MILLIS = 1500;
 const FETCH_MILLIS = 20_000;
+/** A log that is scrolled this close to its end follows new output. */
+const END_PIXELS = 8;
 
 /** @type {import("./stream.js").News} */
 let news = { state: "connecting", digests: {} };
@@ -49,6 +51,23 @@ function showState() {
   }
 }
 
+/** The scroll positions of the logs in which the reader has scrolled away from the end. */
+function logPositions() {
+  const logs = [...document.querySelectorAll("[data-follow]")];
+  const scrolled = logs.filter((log) => log.scrollHeight - log.clientHeight - log.scrollTop > END_PIXELS);
+  return new Map(scrolled.map((log) => [log.id, log.scrollTop]));
+}
+
+/**
+ * Restores these positions, and scrolls all other logs to their newest line.
+ * @param {Map<string, number>} positions
+ */
+function scrollLogs(positions = new Map()) {
+  for (const log of document.querySelectorAll("[data-follow]")) {
+    log.scrollTop = positions.get(log.id) ?? log.scrollHeight;
+  }
+}
+
 /** @param {HTMLElement} element */
 async function fetchInto(element) {
   const options = { redirect: /** @type {const} */ ("error"), signal: AbortSignal.timeout(FETCH_MILLIS) };
@@ -58,7 +77,9 @@ async function fetchInto(element) {
     throw new Error(`status ${answer.status}`);
   }
   if (element.isConnected) {
+    const positions = logPositions();
     morph(element, model);
+    scrollLogs(positions);
     Reflect.get(window, "htmx").process(element);
   }
 }
@@ -96,4 +117,10 @@ function receive(latest) {
 for (const type of ["visibilitychange", "htmx:afterSwap", "htmx:historyRestore"]) {
   document.addEventListener(type, () => void update());
 }
+document.addEventListener("htmx:afterSwap", ({ target }) => {
+  if (target instanceof Element && target.querySelector("[data-follow]")) {
+    scrollLogs();
+  }
+});
+scrollLogs();
 void update();

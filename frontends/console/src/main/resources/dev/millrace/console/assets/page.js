@@ -78,15 +78,20 @@ export function instantiate(selector) {
  * Shows a failure in the form that was sent, or else as a toast. It replaces the last one.
  * @param {Element | null} source
  * @param {(Node | string)[]} message
+ * @param {string | null} [field] the name or id of the field that it is about
  */
-export function showProblem(source, message) {
+export function showProblem(source, message, field) {
   clearProblem();
   const form = source?.closest("form:not([data-toasts])");
   const problem = document.createElement("div");
   problem.className = "problem";
   problem.role = "alert";
   problem.append(...message);
-  if (form) {
+  const name = CSS.escape(field ?? "");
+  const control = field ? document.querySelector(`#main :is([name="${name}"], #${name})`) : null;
+  if (control instanceof HTMLElement && reveal(control)) {
+    showAtField(control, problem);
+  } else if (form) {
     const button = form.querySelector(":scope > :is(button, .row:last-child)");
     if (button) {
       button.before(problem);
@@ -102,7 +107,35 @@ export function showProblem(source, message) {
   activate(problem);
 }
 
+/**
+ * Opens the group that a field is in, and returns whether the field is visible now.
+ * @param {HTMLElement} control
+ */
+function reveal(control) {
+  control.closest("details")?.setAttribute("open", "");
+  return control.getClientRects().length > 0;
+}
+
+/**
+ * @param {HTMLElement} control
+ * @param {HTMLElement} problem
+ */
+function showAtField(control, problem) {
+  // The form may have been sent again by a confirmation dialog, which would cover the field.
+  find(document, "#dialog", HTMLDialogElement).close();
+  problem.id = "field-problem";
+  (control.closest("label") ?? control).after(problem);
+  control.setAttribute("aria-invalid", "true");
+  control.setAttribute("aria-errormessage", problem.id);
+  control.focus({ preventScroll: true });
+  problem.scrollIntoView({ block: "center" });
+}
+
 export function clearProblem() {
+  document.querySelectorAll("[aria-errormessage=field-problem]").forEach((control) => {
+    control.removeAttribute("aria-invalid");
+    control.removeAttribute("aria-errormessage");
+  });
   document.querySelectorAll("#toasts > .toast:has(> .problem), .problem").forEach((old) => old.remove());
 }
 

@@ -1,14 +1,14 @@
 package dev.millrace.service.files;
 
+import dev.millrace.base.Clock;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
-import dev.millrace.model.ObjectDetails;
-import dev.millrace.base.Clock;
 import dev.millrace.client.operation.ChangePlan.Consequence;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
@@ -122,7 +122,8 @@ public final class WriteForecast {
     retention.ofWrite(
         key,
         List.of(
-            new Version(Optional.empty(), false, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE)),
+            new Version(
+                Optional.empty(), false, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE)),
         plan);
     links.entrySet().stream()
         .filter(it -> it.getKey().covers(target) || target.covers(it.getKey()))
@@ -137,7 +138,8 @@ public final class WriteForecast {
                   .anyMatch(it -> person.may(Right.READ, bucket, it.prefix()));
       if (reads
           && (sources.isEmpty()
-              || !sources.stream().allMatch(it -> person.may(Right.READ, it.bucket(), it.path())))) {
+              || !sources.stream()
+                  .allMatch(it -> person.may(Right.READ, it.bucket(), it.path())))) {
         plan.accept(Consequence.GAINS, person.name());
       }
     }

@@ -3,6 +3,7 @@ package dev.millrace.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import java.io.IOException;
@@ -74,14 +75,10 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
       window.see("1 running");
       window.see("Running tasks");
       window.check("running-job");
-      window.follow("Log");
 
-      String first = window.page().locator(".job-log").innerText();
-      window
-          .page()
-          .waitForCondition(() -> !window.page().locator(".job-log").innerText().equals(first));
-      window.check("live-log");
-      window.follow("Progress");
+      awaitMoreOutput(window.page(), window.page().locator(".log"));
+      window.checkBothWidths("live-log");
+      followsTheLogUntilTheReaderScrollsBack(window.page());
       awaitStreams(browser, 1);
 
       tabs.forEach(tab -> tab.evaluate(HIDE, true));
@@ -95,7 +92,7 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
       window.press("Stop job");
       window.see("No result was stored");
       window.check("cancelled-job");
-      watcher.getByText("Cancelled").waitFor();
+      watcher.locator(".jobs").getByText("Cancelled").waitFor();
       assertThat(watcher.locator(".jobs a:focus").count()).isOne();
       assertThat(tabs.getLast().content()).as("a hidden tab").contains("1 active job");
       tabs.forEach(Page::close);
@@ -129,9 +126,32 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
     window.page().locator("[name=option-reverse]").waitFor();
     window.check("job-options");
     window.find(AriaRole.COMBOBOX, "Program").selectOption("Shell command");
-    window.fill("Command", "while sleep 1; do echo tick $SECONDS >&2; done");
-    window.check("job-command");
+    window.fill("Command", "seq 200 >&2\nwhile sleep 1; do echo tick $SECONDS >&2; done");
+    window.checkBothWidths("job-command");
+    window.page().getByText("Limits and priority").click();
+    window.fill("Memory", "lots");
+    window.page().getByText("Limits and priority").click();
     window.press("Start job");
+    window.page().locator("[name=memory][aria-invalid=true]:focus + .problem").waitFor();
+    window.checkBothWidths("job-field-error");
+    window.fill("Memory", "");
+    window.press("Start job");
+  }
+
+  private static void followsTheLogUntilTheReaderScrollsBack(Page page) {
+    Locator log = page.locator(".log");
+    log.evaluate("it => it.scrollTop = it.scrollHeight");
+    awaitMoreOutput(page, log);
+    assertThat(log.evaluate("it => it.scrollHeight - it.clientHeight - it.scrollTop < 2"))
+        .isEqualTo(true);
+    log.evaluate("it => it.scrollTop = 40");
+    awaitMoreOutput(page, log);
+    assertThat(log.evaluate("it => it.scrollTop")).isEqualTo(40);
+  }
+
+  private static void awaitMoreOutput(Page page, Locator log) {
+    String before = log.innerText();
+    page.waitForCondition(() -> !log.innerText().equals(before));
   }
 
   private static void seeLive(Page tab) {

@@ -50,7 +50,7 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.follow("Jobs");
       jane.seePage("Jobs");
       jane.checkBothWidths("jobs");
-      jane.follow("archive letter.txt, holter.edf in ward-3");
+      jane.follow("archive on letter.txt, holter.edf in ward-3");
       jane.press("Delete");
       jane.press("Delete the result");
       jane.see("The result is unavailable");
@@ -60,6 +60,13 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.press("Recordings");
       jane.see("No subfolders");
       jane.checkBothWidths("pick-output");
+      jane.press("Start job");
+      jane.follow("Edit and run again");
+      jane.see("Use the same input");
+      jane.checkBothWidths("edit-job");
+      jane.press("Start job");
+      jane.see("Existing files");
+      jane.checkBothWidths("replace-result");
       jane.press("Start job");
       jane.follow("Show in Files");
       jane.seePage("Recordings");

@@ -52,6 +52,7 @@ final class RulesInBrowserTest extends AbstractConsoleTest {
       window.press("Delete results");
       window.see("Deleted 1 result");
       window.follow("Edit");
+      window.page().getByText("Filters and timing").click();
       window.fill("File name filter (optional)", "bed-1.*");
       window.checkBothWidths("edit-rule");
       window.press("Save rule");

@@ -1,0 +1,205 @@
+package dev.millrace.console.jobs;
+
+import dev.millrace.console.frame.Form;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.Program;
+import dev.millrace.model.tool.KnownOptions;
+import dev.millrace.plugin.Option;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Maps the arguments of an instruction to one form field per declared option, and back. Pure.
+///
+/// For example, `sort -rk2` checks `option-reverse` and puts `2` into `option-key`. Arguments that
+/// have no field, such as the options that are accepted only for compatibility with a standard
+/// tool, are kept.
+public final class ArgumentFields {
+  /// One option with its value, or one positional argument.
+  ///
+  /// @param option absent if the instruction doesn't declare it
+  /// @param words how to pass it
+  private record Argument(
+      Optional<Option> option, String value, List<String> words, boolean positional) {}
+
+  private final InstructionInfo instruction;
+  private final List<String> original;
+  private final List<Argument> arguments = new ArrayList<>();
+
+  ArgumentFields(InstructionInfo instruction, List<String> original) {
+    this.instruction = instruction;
+    this.original = original;
+    var known = new KnownOptions(instruction);
+    List<String> positional = new ArrayList<>();
+    Deque<Option> expected = new ArrayDeque<>(instruction.options());
+    expected.removeIf(it -> it.use() != Option.Use.WORD);
+    for (Deque<String> rest = new ArrayDeque<>(original); !rest.isEmpty(); ) {
+      String word = rest.remove();
+      if (word.equals("--")) {
+        positional.addAll(rest);
+        rest.clear();
+      } else if (!word.matches("(?s)-.+")) {
+        positional.add(word);
+      } else if (known.read(word) instanceof KnownOptions.Word.Options options) {
+        List<KnownOptions.Given> given = new ArrayList<>(options.given());
+        if (options.valueFollows() && !rest.isEmpty()) {
+          given.add(known.withValue(given.removeLast(), rest.remove()));
+        }
+        given.forEach(it -> arguments.add(parsed(it)));
+        if (given.stream().anyMatch(known::givesPattern)) {
+          expected.clear();
+        }
+      } else {
+        arguments.add(new Argument(Optional.empty(), "", List.of(word), false));
+      }
+    }
+    for (String word : positional) {
+      arguments.add(new Argument(Optional.ofNullable(expected.poll()), word, List.of(word), true));
+    }
+  }
+
+  public static String name(Option option) {
+    return "option-" + option.name();
+  }
+
+  public InstructionInfo instruction() {
+    return instruction;
+  }
+
+  /// Whether the option is shown before the optional ones.
+  public boolean isMain(Option option) {
+    return option.use() == Option.Use.REQUIRED
+        || (option.use() == Option.Use.WORD && option.usual().isEmpty());
+  }
+
+  /// Whether the field must be filled in. `grep -e PATTERN` has no positional pattern, for example.
+  public boolean isRequired(Option option) {
+    return isMain(option) && (original.isEmpty() || !values(option).isEmpty());
+  }
+
+  public boolean isMultiline(Option option) {
+    return option.use() == Option.Use.REPEATED
+        || (instruction.name().equals(Program.SQL) && option.name().equals("query"))
+        || values(option).stream().anyMatch(it -> it.contains("\n"));
+  }
+
+  /// The arguments that have no field.
+  public List<String> others() {
+    return arguments.stream()
+        .filter(it -> it.option().isEmpty())
+        .flatMap(it -> it.words().stream())
+        .toList();
+  }
+
+  void show(FieldValues fields) {
+    for (Option option : instruction.options()) {
+      List<String> values = values(option);
+      String last = values.isEmpty() ? "" : values.getLast();
+      if (option.value() instanceof Option.Value.Flag) {
+        fields.put(name(option), !values.isEmpty());
+      } else if (option.use() == Option.Use.REPEATED) {
+        fields.putLines(name(option), values.stream());
+      } else if (isMultiline(option)) {
+        fields.putText(name(option), last);
+      } else {
+        // A number field discards a value with a plus sign.
+        boolean number = option.value() instanceof Option.Value.Range;
+        fields.put(name(option), number ? last.replace("+", "") : last);
+      }
+    }
+  }
+
+  /// The arguments after the user's changes. Without changes they are the original ones.
+  List<String> read(Form form, FieldValues fields) {
+    List<Argument> next = new ArrayList<>(arguments);
+    for (Option option : instruction.options()) {
+      List<String> values = read(form, fields, option);
+      if (values.isEmpty() && isRequired(option)) {
+        throw Form.invalid(name(option), "Enter a value");
+      }
+      if (!values.equals(values(option))) {
+        values.forEach(value -> check(option, value));
+        next.removeIf(it -> it.option().equals(Optional.of(option)));
+        values.forEach(value -> next.add(declared(option, value)));
+      }
+    }
+    return next.equals(arguments) ? original : words(next);
+  }
+
+  private List<String> read(Form form, FieldValues fields, Option option) {
+    String name = name(option);
+    List<String> values = values(option);
+    if (option.value() instanceof Option.Value.Flag) {
+      return !form.checked(name) ? List.of() : values.isEmpty() ? List.of("") : values;
+    }
+    return option.use() == Option.Use.REPEATED
+        ? fields.readLines(form, name, values)
+        : fields.read(form, name, values, text -> text.isEmpty() ? List.of() : List.of(text));
+  }
+
+  private static void check(Option option, String value) {
+    if (option.value() instanceof Option.Value.Range(int least, int most)
+        && !(value.matches("-?\\d{1,18}")
+            && Long.parseLong(value) >= least
+            && Long.parseLong(value) <= most)) {
+      throw Form.invalid(name(option), "Enter a whole number from " + least + " to " + most);
+    }
+  }
+
+  /// Options come first. Positional arguments follow in the order of their declaration.
+  private List<String> words(List<Argument> all) {
+    List<String> words = new ArrayList<>();
+    all.stream().filter(it -> !it.positional()).forEach(it -> words.addAll(it.words()));
+    List<String> positional =
+        Stream.concat(
+                instruction.options().stream().map(Optional::of),
+                Stream.of(Optional.<Option>empty()))
+            .flatMap(
+                option -> all.stream().filter(it -> it.positional() && it.option().equals(option)))
+            .map(Argument::value)
+            .toList();
+    if (positional.stream().anyMatch(word -> word.startsWith("-"))) {
+      words.add("--");
+    }
+    words.addAll(positional);
+    return words;
+  }
+
+  private List<String> values(Option option) {
+    return arguments.stream()
+        .filter(it -> it.option().equals(Optional.of(option)))
+        .map(Argument::value)
+        .toList();
+  }
+
+  private Argument parsed(KnownOptions.Given given) {
+    if (instruction.options().contains(given.option())) {
+      return declared(given.option(), given.value().orElse(""));
+    }
+    String typed = given.typed();
+    List<String> words =
+        given
+            .value()
+            .map(it -> typed.startsWith("--") ? List.of(typed + "=" + it) : List.of(typed, it))
+            .orElse(List.of(typed));
+    return new Argument(Optional.empty(), "", words, false);
+  }
+
+  private Argument declared(Option option, String value) {
+    if (option.use() == Option.Use.WORD) {
+      return new Argument(Optional.of(option), value, List.of(value), true);
+    }
+    String typed = option.typed().getLast();
+    // Query.of recognizes only the form with an equals sign.
+    List<String> words =
+        option.value() instanceof Option.Value.Flag
+            ? List.of(typed)
+            : instruction.name().equals(Program.SQL)
+                ? List.of(typed + "=" + value)
+                : List.of(typed, value);
+    return new Argument(Optional.of(option), value, words, false);
+  }
+}

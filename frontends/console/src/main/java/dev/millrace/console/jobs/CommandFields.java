@@ -1,0 +1,202 @@
+package dev.millrace.console.jobs;
+
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Url;
+import dev.millrace.model.CompanionRule;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program.Cut;
+import dev.millrace.model.Program.Cut.Unit;
+import dev.millrace.model.Program.Executable;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.WithFiles;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Maps a shell command and its options to form fields, and back. Pure.
+final class CommandFields {
+  private CommandFields() {}
+
+  static void show(Executable command, FieldValues fields) {
+    ProgramSettings settings = command.settings();
+    Cut cut = command.cut();
+    fields
+        .putText("command", command.command())
+        .putText("reduce", command.reduce().orElse(""))
+        .put("files", command.files())
+        .put("split", split(cut))
+        .put("record", cut.recordStart() + cut.recordEnd() + count(cut.recordLines()))
+        .put("header", count(cut.headerLines()))
+        .put("header-prefix", settings.headerPrefix())
+        .put("keep-header", settings.keepHeader())
+        .put("as-file", settings.asFile())
+        .put("keep-braces", settings.keepBraces())
+        .put("by-key", settings.byKey())
+        .put("key-separator", settings.keySeparator().replace("\t", "\\t"))
+        .put("software", settings.environmentArchive().map(CommandFields::value).orElse(""))
+        .put(
+            "ok-status",
+            settings.okStatuses().stream().map(String::valueOf).collect(Collectors.joining(",")))
+        .putLines("environment", variables(settings).stream())
+        .putLines("with", settings.with().stream().map(CommandFields::path))
+        .putLines("companions", settings.companions().texts().stream());
+  }
+
+  /// The value of an environment in its list box.
+  static String value(ObjectRef environment) {
+    return Url.encode(environment.bucket() + "/" + environment.key());
+  }
+
+  /// @param each whether each file gets its own result. The form then hides the fields for
+  ///   splitting, and otherwise those for companion files
+  static Executable read(Form form, FieldValues fields, Executable original, boolean each) {
+    if (form.text("command").isBlank()) {
+      throw Form.invalid("command", "Enter a command");
+    }
+    String command = fields.read(form, "command", original.command(), text -> text);
+    Optional<String> reduce =
+        fields.read(
+            form,
+            "reduce",
+            original.reduce(),
+            text -> Optional.of(text).filter(it -> !it.isBlank()));
+    ProgramSettings common = settings(form, fields, original.settings());
+    Cut cut = each ? original.cut() : cut(form, fields, original.cut());
+    ProgramSettings settings =
+        each
+            ? withCompanions(form, fields, common)
+            : fields
+                .read(form, "header-prefix", common, common::withHeaderPrefix)
+                .withKeepHeader(form.checked("keep-header"))
+                .withCompanions(CompanionRule.NONE);
+    Executable result =
+        Form.at(
+            "command",
+            () ->
+                new Executable(
+                    command, cut, reduce, form.checked("files"), original.shipped(), settings));
+    if (!result.equals(original)) {
+      check(result);
+    }
+    return result;
+  }
+
+  private static ProgramSettings settings(Form form, FieldValues fields, ProgramSettings original) {
+    List<String> variables = fields.readLines(form, "environment", variables(original));
+    ProgramSettings withVariables = Form.at("environment", () -> original.withVariables(variables));
+    ProgramSettings withStatuses =
+        fields.read(
+            form,
+            "ok-status",
+            withVariables,
+            text -> withVariables.withOkStatuses(Optional.of(text).filter(it -> !it.isBlank())));
+    return fields
+        .read(form, "key-separator", withStatuses, withStatuses::withKeySeparator)
+        .withAsFile(form.checked("as-file"))
+        .withKeepBraces(form.checked("keep-braces"))
+        .withByKey(form.checked("by-key"))
+        .withFiles(
+            fields.readLines(
+                form, "with", original.with(), CommandFields::path, CommandFields::withFiles))
+        .withEnvironmentArchive(
+            fields.read(
+                form,
+                "software",
+                original.environmentArchive(),
+                text ->
+                    Optional.of(Form.decode(text))
+                        .filter(it -> !it.isEmpty())
+                        .map(it -> Location.parse(it).ref())));
+  }
+
+  private static ProgramSettings withCompanions(
+      Form form, FieldValues fields, ProgramSettings settings) {
+    List<String> patterns = fields.readLines(form, "companions", settings.companions().texts());
+    return settings.withCompanions(Form.at("companions", () -> CompanionRule.parse(patterns)));
+  }
+
+  private static void check(Executable command) {
+    ProgramSettings settings = command.settings();
+    if (settings.byKey() && command.reduce().isEmpty()) {
+      throw Form.invalid("reduce", "Enter a reduce command, or clear “Reduce by key”");
+    }
+    if (!settings.keySeparator().isEmpty() && !settings.byKey()) {
+      throw Form.invalid("key-separator", "Choose “Reduce by key”, or clear this field");
+    }
+    if (command.files() && command.reduce().isPresent()) {
+      throw Form.invalid(
+          "reduce",
+          "A reduce command can’t read collected files. Clear this field, or “Collect files from the output folder”");
+    }
+  }
+
+  private static Cut cut(Form form, FieldValues fields, Cut original) {
+    int header = fields.read(form, "header", original.headerLines(), it -> lines("header", it));
+    if (!fields.changed(form, "split", "record")) {
+      return new Cut(
+          original.unit(),
+          header,
+          original.recordEnd(),
+          original.recordStart(),
+          original.recordLines());
+    }
+    String split = form.optional("split").orElse("auto");
+    String record = form.text("record");
+    if (split.startsWith("record-") == record.isEmpty()) {
+      throw Form.invalid(
+          "record",
+          record.isEmpty()
+              ? "Enter the marker or the number of lines that defines a record"
+              : "Choose a “By record” option under “Split input”, or clear this field");
+    }
+    return switch (split) {
+      case "record-start" -> new Cut(Unit.RECORDS, header, "", record, 0);
+      case "record-end" -> new Cut(Unit.RECORDS, header, record);
+      case "record-lines" -> new Cut(Unit.RECORDS, header, "", "", lines("record", record));
+      default ->
+          Stream.of(Unit.values())
+              .filter(unit -> unit.name().equalsIgnoreCase(split))
+              .map(unit -> new Cut(unit, header, ""))
+              .findFirst()
+              .orElseThrow(() -> Form.invalid("split", "Choose an entry from the list"));
+    };
+  }
+
+  /// The entry under “Split input”. The record options of `millrace run` have the same names.
+  static String split(Cut cut) {
+    if (cut.unit() != Unit.RECORDS) {
+      return cut.unit().name().toLowerCase(Locale.ROOT);
+    }
+    return cut.recordLines() > 0
+        ? "record-lines"
+        : cut.recordStart().isEmpty() ? "record-end" : "record-start";
+  }
+
+  private static int lines(String field, String typed) {
+    if (!typed.strip().matches("\\d{0,9}")) {
+      throw Form.invalid(field, "Enter a number of lines, such as 4");
+    }
+    return typed.isBlank() ? 0 : Integer.parseInt(typed.strip());
+  }
+
+  private static String count(int lines) {
+    return lines == 0 ? "" : Integer.toString(lines);
+  }
+
+  private static List<String> variables(ProgramSettings settings) {
+    return settings.environment().entrySet().stream()
+        .map(it -> it.getKey() + "=" + it.getValue())
+        .toList();
+  }
+
+  private static String path(WithFiles files) {
+    return files.bucket() + "/" + files.path();
+  }
+
+  private static WithFiles withFiles(String typed) {
+    Location place = Location.parse(typed);
+    return new WithFiles(place.bucket(), place.path());
+  }
+}

@@ -1,0 +1,141 @@
+package dev.millrace.console.jobs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.client.Explanation;
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The inputs of a job that is started from the form.
+///
+/// @param selection the files and folders as the user chose them
+/// @param labels for each of `files`, how the result names it
+record JobInputs(
+    List<Location> selection,
+    List<ObjectRef> files,
+    List<String> labels,
+    List<PrefixInput> folders) {
+  /// The most files in a selection of several folders, which are listed before the job starts.
+  private static final int MAX_LISTED_FILES = 100_000;
+
+  /// The files and folders that were selected in the picker.
+  static JobInputs picked(ConsoleRequest request, Program program) {
+    Form form = request.form();
+    List<Location> selection =
+        Stream.concat(form.decoded("input").stream(), form.optional("path").stream())
+            .map(Location::parse)
+            .toList();
+    if (selection.isEmpty()) {
+      throw Form.invalid("input-picker", "Select at least one input file or folder");
+    }
+    if (program.settings().each()) {
+      return forEach(request, selection);
+    }
+    List<ObjectRef> files = new ArrayList<>();
+    List<String> labels = new ArrayList<>();
+    List<PrefixInput> folders = new ArrayList<>();
+    for (Location input : selection) {
+      if (input.isFolder()) {
+        folders.add(folder(files.size(), input));
+      } else {
+        files.add(input.ref());
+        labels.add(Location.SCHEME + input);
+      }
+    }
+    return new JobInputs(selection, files, labels, folders);
+  }
+
+  /// A single folder's results are named by their paths below it. Several items keep their names,
+  /// as in a copy: the folders `mouse-1` and `mouse-2` give `mouse-1/weights.csv` and
+  /// `mouse-2/weights.csv`, and so do these two files if they are selected directly.
+  private static JobInputs forEach(ConsoleRequest request, List<Location> selection) {
+    if (selection.size() == 1 && selection.getFirst().isFolder()) {
+      return new JobInputs(
+          selection, List.of(), List.of(), List.of(folder(0, selection.getFirst())));
+    }
+    List<Location> outermost =
+        selection.stream()
+            .distinct()
+            .filter(it -> selection.stream().noneMatch(other -> other.contains(it)))
+            .toList();
+    List<String> names =
+        KeyPaths.distinctNames(outermost.stream().map(Location::toString).toList());
+    List<ObjectRef> files = new ArrayList<>();
+    List<String> labels = new ArrayList<>();
+    for (int i = 0; i < outermost.size(); i++) {
+      Location item = outermost.get(i);
+      Stream<Location> found = item.isFolder() ? item.files(request.files()) : Stream.of(item);
+      for (Location file : found.limit(MAX_LISTED_FILES + 1L - files.size()).toList()) {
+        files.add(file.ref());
+        labels.add(names.get(i) + file.path().substring(item.path().length()));
+      }
+    }
+    if (files.size() > MAX_LISTED_FILES) {
+      throw Form.invalid(
+          "input-picker", "These folders hold too many files for one job. Select fewer at a time");
+    }
+    if (files.isEmpty()) {
+      throw Form.invalid("input-picker", "The selected folders are empty. Select some files");
+    }
+    return new JobInputs(selection, files, labels, List.of());
+  }
+
+  private static PrefixInput folder(int position, Location folder) {
+    return new PrefixInput(
+        position, folder.bucket(), folder.path(), Location.SCHEME + folder.bucket() + "/");
+  }
+
+  /// The current versions of an earlier job's inputs, in the same order.
+  static JobInputs sameAs(ConsoleRequest request, Explanation earlier, Program program) {
+    List<ObjectRef> files =
+        earlier.inputs().stream()
+            .map(Explanation.Input::ref)
+            .map(it -> it.bucket().system() ? it : ObjectRef.current(it.bucket(), it.key()))
+            .toList();
+    List<Location> selection = files.stream().map(Location::of).toList();
+    List<String> labels = earlier.inputs().stream().map(Explanation.Input::label).toList();
+    Program before = earlier.job().spec().program();
+    if (before.settings().each() == program.settings().each()
+        && isArchive(before) == isArchive(program)) {
+      return new JobInputs(selection, files, labels, List.of());
+    }
+    // The copy of a local file is known only by its label.
+    List<String> paths =
+        IntStream.range(0, files.size())
+            .mapToObj(i ->
+                files.get(i).bucket().system() ? labels.get(i) : Location.SCHEME + selection.get(i))
+            .toList();
+    int common = program.settings().each() ? KeyPaths.commonParent(paths.stream()).length() : 0;
+    return new JobInputs(
+        selection, files, paths.stream().map(it -> it.substring(common)).toList(), List.of());
+  }
+
+  private static boolean isArchive(Program program) {
+    return program instanceof Program.Instruction named && named.name().equals("archive");
+  }
+
+  /// Reports the first input that doesn't exist at this field. Call it to explain a refusal, since
+  /// it looks up every file.
+  void requireFiles(ConsoleRequest request, String field) {
+    Set<ErrorCode> missing = Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION);
+    for (int i = 0; i < files.size(); i++) {
+      ObjectRef file = files.get(i);
+      if (Failures.emptyOn(missing, () -> request.files().stat(file)).isEmpty()) {
+        String name = file.bucket().system() ? labels.get(i) : Location.of(file).toString();
+        throw Form.invalid(
+            field,
+            "“%s” was not found. It may have been moved or deleted, so select the files again"
+                .formatted(request.formats().name(name)));
+      }
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package dev.millrace.console.jobs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.console.files.Listing;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.WithFiles;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The part of the form that jobs and rules share: a program and its options. Used for one request.
+///
+/// The form always edits existing [JobSettings], which for a new job are the defaults. Only the
+/// fields that the user changed are applied to them, so an option without a field is never lost.
+public final class ProgramForm {
+  private final ConsoleRequest request;
+  private final JobSettings original;
+  private final Optional<String> originalChoice;
+  private final boolean rule;
+  private final Optional<ArgumentFields> arguments;
+  private final FieldValues fields = new FieldValues();
+
+  /// @param choice the selected entry in the list of programs
+  /// @param base the job or rule that the form is filled in from
+  /// @param rule whether the form is for a rule, which always has one result for each file
+  ProgramForm(ConsoleRequest request, String choice, Optional<JobSettings> base, boolean rule) {
+    this.request = request;
+    this.rule = rule;
+    this.originalChoice = base.map(JobSettings::choice);
+    boolean same = originalChoice.equals(Optional.of(choice));
+    JobSettings other =
+        base.map(it -> it.switchedTo(choice)).orElseGet(() -> JobSettings.defaults(choice));
+    this.original = same ? base.orElseThrow() : rule ? other.forRule() : other;
+    Program program = original.program();
+    this.arguments =
+        program instanceof Program.Instruction named
+            ? Optional.of(new ArgumentFields(instruction(request, choice, same), named.arguments()))
+            : Optional.empty();
+    arguments.ifPresent(it -> it.show(fields));
+    if (program instanceof Program.Executable command) {
+      CommandFields.show(command, fields);
+      fields.putText("command", same ? command.command() : "");
+    }
+    JobOptions options = original.options();
+    fields
+        .put("unpack", program.settings().unpack())
+        .put("output-extension", program.settings().outputExtension())
+        .put("priority", options.priority() == Priority.NORMAL ? "" : options.priority().word())
+        .put("volunteers", options.volunteers().wanted())
+        .put("unsandboxed", options.unsandboxed());
+    LimitFields.changed(options.limits(), defaultLimits())
+        .forEach(it -> fields.put(it.field(), it.text(options.limits())));
+  }
+
+  /// The form of a job or rule must open even if its plug-in was removed.
+  private static InstructionInfo instruction(ConsoleRequest request, String name, boolean stored) {
+    return stored
+        ? Failures.emptyOn(ErrorCode.NO_SUCH_PROGRAM, () -> request.jobs().instruction(name))
+            .orElseGet(() -> new InstructionInfo(name, "This program is no longer installed.", ""))
+        : request.jobs().instruction(name);
+  }
+
+  /// The programs to choose from. Queries have a page of their own.
+  static List<String> choices(ConsoleRequest request, Optional<String> current) {
+    boolean commands = request.caller().administrator() || request.caller().mayRunCommands();
+    return Stream.of(
+            request.jobs().instructions().stream()
+                .map(InstructionInfo::name)
+                .filter(name -> !name.equals(Program.SQL)),
+            Stream.of(JobSettings.COMMAND).filter(_ -> commands),
+            current.stream())
+        .flatMap(it -> it)
+        .distinct()
+        .toList();
+  }
+
+  public List<String> choices() {
+    return choices(request, originalChoice);
+  }
+
+  public JobSettings original() {
+    return original;
+  }
+
+  public boolean isRule() {
+    return rule;
+  }
+
+  public FieldValues fields() {
+    return fields;
+  }
+
+  /// Absent for a shell command.
+  public Optional<ArgumentFields> arguments() {
+    return arguments;
+  }
+
+  public TaskLimits defaultLimits() {
+    return JobSettings.defaultLimits(original.program());
+  }
+
+  /// The limits that apply to the program.
+  public List<LimitFields> limits() {
+    return original.program().startsProcesses()
+        ? List.of(LimitFields.values())
+        : List.of(LimitFields.OUTPUT);
+  }
+
+  public List<StoredEnvironment> environments() {
+    return StoredEnvironment.list(request, original.program().settings().environmentArchive());
+  }
+
+  /// The names of the files that were shipped from the command line, and that the form keeps.
+  public List<String> shipped() {
+    return original.program() instanceof Program.Executable command
+        ? command.shipped().stream().map(Program.Shipped::name).toList()
+        : List.of();
+  }
+
+  /// Applies the submitted changes. Invalid input is reported at its field.
+  JobSettings read() {
+    Form form = request.form();
+    boolean each = rule || form.optional("each").isPresent();
+    Program before = (each && !rule ? original.forEachFile() : original).program();
+    Program program =
+        switch (before) {
+          case Program.Executable command -> CommandFields.read(form, fields, command, each);
+          case Program.Instruction named ->
+              new Program.Instruction(
+                  named.name(), arguments.orElseThrow().read(form, fields), named.settings());
+        };
+    ProgramSettings common = program.settings().withUnpack(form.checked("unpack"));
+    ProgramSettings settings =
+        each
+            ? fields.read(
+                form, "output-extension", common, it -> common.withOutputExtension(it.strip()))
+            : common.withEach(false).withOutputExtension("");
+    settings.with().stream()
+        .filter(it -> !rule || !before.settings().with().contains(it))
+        .forEach(this::requireFiles);
+    return new JobSettings(program.with(settings), options(form));
+  }
+
+  private void requireFiles(WithFiles files) {
+    String path = files.bucket() + "/" + files.path();
+    String prefix = files.path();
+    boolean exists =
+        Form.at(
+            "with",
+            () -> prefix.isEmpty() || Listing.exists(request.files(), files.bucket(), prefix));
+    if (!exists) {
+      throw Form.invalid(
+          "with",
+          "“%s” was not found. Check the name, and end a folder’s name with a slash"
+              .formatted(request.formats().name(path)));
+    }
+  }
+
+  private JobOptions options(Form form) {
+    JobOptions before = original.options();
+    VolunteerUse volunteers =
+        before.volunteers().wanted() ? before.volunteers() : VolunteerUse.SAMPLE;
+    return new JobOptions(
+        LimitFields.read(form, fields, before.limits(), defaultLimits()),
+        before.unsandboxed() && form.checked("unsandboxed"),
+        fields.read(
+            form,
+            "priority",
+            before.priority(),
+            it -> it.isEmpty() ? Priority.NORMAL : Priority.parse(it)),
+        form.checked("volunteers") ? volunteers : VolunteerUse.NONE,
+        before.sandbox(),
+        before.overwrite());
+  }
+}

@@ -1,0 +1,121 @@
+package dev.millrace.console.jobs;
+
+import dev.millrace.client.operation.ChangePlan;
+import dev.millrace.client.operation.PreviewOperations;
+import dev.millrace.console.files.ChangePreview;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Program;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Asks before a job, a rule or an analysis stores results where they would be exposed, locked or
+/// expired, or would replace files. Used for one request.
+public final class ResultPreview {
+  /// Where results will be stored.
+  ///
+  /// @param target a file, or a folder for results whose names aren't known yet
+  /// @param sources what they are computed from. People who can read all of it gain nothing
+  public record Destination(KeyScope target, List<KeyScope> sources) {
+    /// The destination of a program that reads these inputs and its own additional files.
+    static Destination of(Location output, List<Location> inputs, Program program) {
+      Stream<KeyScope> additional =
+          program.settings().with().stream().map(it -> new KeyScope(it.bucket(), it.path()));
+      return new Destination(
+          output.scope(), Stream.concat(inputs.stream().map(Location::scope), additional).toList());
+    }
+  }
+
+  /// The dialog, which sends the original request again.
+  ///
+  /// @param form the fields of that request
+  /// @param preview the fields of the [ChangePreview]
+  public record Dialog(
+      String title,
+      String button,
+      String action,
+      Map<String, List<String>> form,
+      Map<String, String> preview,
+      List<ChangePreview.Section> sections,
+      String note) {}
+
+  private final ConsoleRequest request;
+  private final ChangePreview preview;
+  private final ChangePlan.Builder plan = new ChangePlan.Builder();
+  private final List<ChangePreview.Section> lists = new ArrayList<>();
+  private String note = "";
+
+  /// Create the preview before listing any file for it.
+  public ResultPreview(ConsoleRequest request) {
+    this.request = request;
+    this.preview = new ChangePreview(request);
+  }
+
+  Optional<Long> cutoff() {
+    return preview.cutoff();
+  }
+
+  public ResultPreview add(Destination destination) {
+    KeyScope target = destination.target();
+    if (!target.bucket().system()) {
+      request
+          .call(
+              PreviewOperations.RESULTS,
+              new PreviewOperations.Results(target, fewer(destination.sources())))
+          .entries()
+          .forEach(it -> plan.add(it.consequence(), it.name()));
+    }
+    return this;
+  }
+
+  /// Adds a list of files that the action affects, and a note that explains how.
+  ResultPreview add(ChangePreview.Section files, String explanation) {
+    if (files.count() > 0) {
+      lists.add(files);
+      note = explanation;
+    }
+    return this;
+  }
+
+  /// Responds with the dialog if there is anything that the user hasn't confirmed.
+  ///
+  /// @param button the action, such as “Start job”
+  /// @return true if it has responded, in which case the caller must change nothing
+  public boolean asks(String button) {
+    List<ChangePreview.Section> sections =
+        Stream.concat(
+                plan.build().warnings().stream().map(ChangePreview.Section::of), lists.stream())
+            .toList();
+    if (sections.isEmpty() || preview.covers(sections)) {
+      return false;
+    }
+    Map<String, String> fields = preview.dialogFields(sections, Map.of());
+    String query = request.exchange().rawQuery();
+    request.dialog(
+        "jobs/preview",
+        new Dialog(
+            button + "?",
+            button,
+            request.exchange().path() + (query.isEmpty() ? "" : "?" + query),
+            request.form().without(fields.keySet()),
+            fields,
+            sections,
+            note));
+    return true;
+  }
+
+  /// Replaces sources by their folders until they fit into a request. That can only add warnings.
+  private static List<KeyScope> fewer(List<KeyScope> sources) {
+    List<KeyScope> distinct = sources.stream().distinct().toList();
+    if (distinct.size() <= PreviewOperations.MAX_FILES) {
+      return distinct;
+    }
+    List<KeyScope> parents =
+        distinct.stream().map(it -> new KeyScope(it.bucket(), KeyPaths.parent(it.path()))).toList();
+    return parents.equals(distinct) ? List.of() : fewer(parents);
+  }
+}

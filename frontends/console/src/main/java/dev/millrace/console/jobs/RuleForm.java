@@ -1,0 +1,381 @@
+package dev.millrace.console.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.run.Templates;
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.TemplateJson;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Explanation;
+import dev.millrace.client.api.JobJson;
+import dev.millrace.client.operation.AnalysisOperations.NamedTemplate;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.FindingDetail;
+import dev.millrace.client.operation.RuleOperations.RuleChange;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.client.operation.RuleOperations.RuleName;
+import dev.millrace.client.operation.RuleOperations.RuleOptions;
+import dev.millrace.console.files.Folder;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeyPattern;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.Program;
+import dev.millrace.model.Sha256;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The page that creates or edits a rule. It starts from a folder, an earlier job or an existing
+/// rule, and shares its program fields with the job form. Used for one request.
+public final class RuleForm {
+  /// The value that selects an analysis. No instruction can have this name.
+  public static final String ANALYSE = "--analyse";
+
+  private static final Duration MAX_QUIET = Duration.ofDays(7);
+
+  private final ConsoleRequest request;
+  private final Optional<RuleDefinition> present;
+  private final Optional<Explanation> job;
+  private final Optional<Location> input;
+  private final Optional<JobSettings> base;
+  private final Optional<String> template;
+  private final RuleOptions options;
+  private final List<NamedTemplate> templates;
+  private final FieldValues fields = new FieldValues();
+
+  private RuleForm(
+      ConsoleRequest request,
+      Optional<RuleDefinition> present,
+      Optional<Explanation> job,
+      Optional<Folder> folder) {
+    this.request = request;
+    this.present = present;
+    this.job = job;
+    Optional<Program> program = job.map(it -> it.job().spec().program());
+    this.input =
+        present
+            .map(it -> new Location(it.bucket(), it.path()))
+            .or(() -> folder.map(it -> new Location(it.bucket(), it.prefix())));
+    this.template =
+        present.flatMap(RuleDefinition::template).or(() -> program.flatMap(RuleForm::templateOf));
+    this.base =
+        present
+            .flatMap(RuleDefinition::job)
+            .map(JobSettings::ofRule)
+            .or(() -> job.map(it -> JobSettings.of(it.job().spec()).forRule()))
+            .filter(_ -> template.isEmpty());
+    this.options = present.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL);
+    this.templates = new Templates(request.millrace()).list();
+    String path = folder.map(Folder::path).orElse("");
+    // A whole bucket has no folder beside it.
+    String beside = folder.filter(it -> !it.prefix().isEmpty()).isPresent() ? path : "";
+    fields
+        .put("name", path.replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("(?<=^.{64}).*|-$", ""))
+        .put("input", input.map(Location::toString).orElse(""))
+        .put("output", output().map(Folder::path).orElse(beside.replaceFirst("/$", "-results/")))
+        .putLines("include", present.stream().flatMap(it -> it.include().stream()))
+        .putLines("exclude", present.stream().flatMap(it -> it.exclude().stream()))
+        .put("quiet", options.quietSeconds() == 0 ? "" : Long.toString(options.quietSeconds()))
+        .put("each-version", options.eachVersion())
+        .put("prune", options.prune())
+        .put(
+            "findings", options.findings().map(it -> it.name().toLowerCase(Locale.ROOT)).orElse(""))
+        .put("template", template.map(this::nameOf).orElse(BuiltIn.STANDARD.name()));
+  }
+
+  static void addTo(Routes routes) {
+    routes.get("/files/{bucket}/new-rule", request -> ofFolder(request).show());
+    routes.post("/files/{bucket}/new-rule", request -> ofFolder(request).submit());
+    routes.get("/jobs/{id}/automate", request -> ofJob(request, request.path("id")).show());
+    routes.post("/jobs/{id}/automate", request -> ofJob(request, request.path("id")).submit());
+    routes.get("/rules/{name}/edit", request -> ofRule(request, request.path("name")).show());
+    routes.post("/rules/{name}/edit", request -> ofRule(request, request.path("name")).submit());
+    routes.get(
+        "/jobs/new/rule-options",
+        request -> {
+          Form query = request.query();
+          request.fragment(
+              "rules/options",
+              query
+                  .optional("rule")
+                  .map(name -> ofRule(request, name))
+                  .or(() -> query.optional("job").map(id -> ofJob(request, id)))
+                  .orElseGet(() ->
+                      new RuleForm(request, Optional.empty(), Optional.empty(), Optional.empty())));
+        });
+  }
+
+  private static RuleForm ofFolder(ConsoleRequest request) {
+    return new RuleForm(
+        request, Optional.empty(), Optional.empty(), Optional.of(Folder.of(request)));
+  }
+
+  private static RuleForm ofJob(ConsoleRequest request, String id) {
+    Explanation job = request.jobs().explain(JobId.parse(id), 1);
+    return new RuleForm(
+        request, Optional.empty(), Optional.of(job), job.inputFolder().map(Folder::parse));
+  }
+
+  private static RuleForm ofRule(ConsoleRequest request, String name) {
+    RuleDefinition rule = request.call(RuleOperations.GET_RULE, new RuleName(name)).definition();
+    return new RuleForm(request, Optional.of(rule), Optional.empty(), Optional.empty());
+  }
+
+  private static Optional<String> templateOf(Program program) {
+    return program instanceof Program.Instruction named && named.isAnalysis()
+        ? named.arguments().stream().dropWhile(it -> !it.equals("--template")).skip(1).findFirst()
+        : Optional.empty();
+  }
+
+  /// The name of the template with these settings, or empty if it was changed or removed since.
+  private String nameOf(String stored) {
+    return templates.stream()
+        .filter(it ->
+            it.name().equals(stored)
+                || TemplateJson.argument(TemplateJson.parse(it.json())).equals(stored))
+        .map(NamedTemplate::name)
+        .findFirst()
+        .orElse("");
+  }
+
+  /// The output folder of the rule, or of the job if that had one result for each file.
+  private Optional<Folder> output() {
+    return present
+        .map(it -> new Folder(it.outputBucket(), it.outputFolder()))
+        .or(() ->
+            job.map(it -> it.job().spec())
+                .filter(it -> it.program().settings().each() && !it.outputBucket().system())
+                .map(it -> new Folder(it.outputBucket(), it.outputKey().value())));
+  }
+
+  public Optional<RuleDefinition> present() {
+    return present;
+  }
+
+  public FieldValues fields() {
+    return fields;
+  }
+
+  public List<NamedTemplate> templates() {
+    return templates;
+  }
+
+  public List<String> choices() {
+    return ProgramForm.choices(request, base.map(JobSettings::choice));
+  }
+
+  /// The selected entry in the list of programs.
+  public String choice() {
+    return request
+        .query()
+        .optional("program")
+        .or(() -> base.map(JobSettings::choice))
+        .orElse(ANALYSE);
+  }
+
+  /// The fields of the selected program. Absent for an analysis.
+  public Optional<ProgramForm> program() {
+    return program(choice());
+  }
+
+  private Optional<ProgramForm> program(String choice) {
+    return choice.equals(ANALYSE)
+        ? Optional.empty()
+        : Optional.of(new ProgramForm(request, choice, base, true));
+  }
+
+  /// Whether the form was filled in from a job that combined several files into one result.
+  public boolean fromCombinedJob() {
+    return base.isPresent()
+        && job.filter(it -> it.inputCount() > 1 && !it.job().spec().program().settings().each())
+            .isPresent();
+  }
+
+  /// The form is sent to the address of its own page.
+  public String action() {
+    return Url.of(request.exchange().path(), "folder", request.query().text("folder"));
+  }
+
+  public String optionsUrl() {
+    return Url.of(
+        "/jobs/new/rule-options",
+        "rule",
+        present.map(RuleDefinition::name).orElse(""),
+        "job",
+        job.map(it -> it.job().id().toString()).orElse(""));
+  }
+
+  /// A digest of the rule that is edited, to detect that someone else has changed it meanwhile.
+  public String revision() {
+    return Sha256.of(present.map(RuleDefinition::toString).orElse("").getBytes(UTF_8)).toString();
+  }
+
+  private void show() {
+    request.page("rules/form", this);
+  }
+
+  private void submit() {
+    if (request.form().optional("revision").filter(it -> !it.equals(revision())).isPresent()) {
+      throw MillraceException.invalid(
+          "This rule was changed while you were editing it. Reload the page, and make your changes again");
+    }
+    Form.inSentences(() -> {
+      RuleDefinition next = read(request.form());
+      boolean unchanged = present.equals(Optional.of(next));
+      if (unchanged || !asks(request, next, present.isEmpty() ? "Create rule" : "Save rule")) {
+        save(next);
+      }
+    });
+  }
+
+  private void save(RuleDefinition rule) {
+    if (present.isPresent()) {
+      var change = new RuleChange(rule.name(), Optional.of(rule), Optional.empty());
+      request.done(
+          "Saved the rule", RulePages.url(request.call(RuleOperations.EDIT_RULE, change).name()));
+      return;
+    }
+    try {
+      request.done(
+          "Created the rule " + request.call(RuleOperations.ADD_RULE, rule).name(),
+          new Folder(rule.bucket(), inputFolder(rule).path()).url());
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.RECORD_EXISTS
+          ? Form.invalid("name", "Another rule has this name. Choose a different one")
+          : e;
+    }
+  }
+
+  /// Previews what happens to a rule's results.
+  ///
+  /// @return true if it has responded with a dialog
+  static boolean asks(ConsoleRequest request, RuleDefinition rule, String button) {
+    var output = new Location(rule.outputBucket(), rule.outputFolder());
+    KeyScope input = inputFolder(rule);
+    return new ResultPreview(request)
+        .add(
+            rule.job()
+                .map(json ->
+                    ResultPreview.Destination.of(
+                        output,
+                        List.of(new Location(input.bucket(), input.path())),
+                        JobSettings.ofRule(json).program()))
+                .orElseGet(() -> new ResultPreview.Destination(output.scope(), List.of(input))))
+        .asks(button);
+  }
+
+  private static KeyScope inputFolder(RuleDefinition rule) {
+    String prefix = selection(rule.path()).prefix();
+    return new KeyScope(rule.bucket(), prefix.substring(0, prefix.lastIndexOf('/') + 1));
+  }
+
+  private static KeySelection selection(String path) {
+    return KeySelection.matching(
+        path, KeySelection.Reach.OBJECT, KeyFilter.of(List.of(), List.of()));
+  }
+
+  private RuleDefinition read(Form form) {
+    Optional<JobSettings> settings = program(form.required("program")).map(ProgramForm::read);
+    Location from = readInput(form);
+    Folder to = readOutput(form);
+    if (!KeyPattern.isIn(from.path())
+        && from.scope().covers(new KeyScope(to.bucket(), to.prefix()))) {
+      throw Form.invalid(
+          "output",
+          "The rule would read its own results. Choose a folder outside the input folder");
+    }
+    RuleOptions next = readOptions(form, settings.isEmpty());
+    return new RuleDefinition(
+        present.map(RuleDefinition::name).orElseGet(() -> readName(form)),
+        from.bucket(),
+        from.path(),
+        fields.readLines(form, "include", present.map(RuleDefinition::include).orElse(List.of())),
+        fields.readLines(form, "exclude", present.map(RuleDefinition::exclude).orElse(List.of())),
+        to.bucket(),
+        to.prefix(),
+        settings.isEmpty() ? Optional.of(readTemplate(form)) : Optional.empty(),
+        // The same settings can have another JSON text, which would count as a change.
+        present
+            .flatMap(RuleDefinition::job)
+            .filter(_ -> settings.equals(base))
+            .or(() -> settings.map(it -> JobJson.withoutFiles(it.program(), it.options()))),
+        present.isPresent() && next.equals(options) ? present.get().options() : next.unlessUsual());
+  }
+
+  private Location readInput(Form form) {
+    if (input.isPresent() && !fields.changed(form, "input")) {
+      if (present.isEmpty() && KeyPattern.isIn(input.get().path())) {
+        throw Form.invalid(
+            "input", "A rule would read the * or ? in this name as a wildcard. Rename the folder");
+      }
+      return input.get();
+    }
+    Location typed = location(form, "input");
+    return KeyPattern.isIn(typed.path()) ? typed : typed.asFolder();
+  }
+
+  private Folder readOutput(Form form) {
+    if (output().isPresent() && !fields.changed(form, "output")) {
+      return output().get();
+    }
+    Location typed = location(form, "output");
+    if (typed.path().isEmpty()) {
+      throw Form.invalid(
+          "output", "Enter a folder inside the bucket, such as " + typed + "results/");
+    }
+    return Form.at("output", () -> new Folder(typed.bucket(), typed.path()));
+  }
+
+  private Location location(Form form, String field) {
+    Location typed = Form.at(field, () -> Location.parse(form.required(field).strip()));
+    if (request.files().buckets().stream().noneMatch(it -> it.name().equals(typed.bucket()))) {
+      throw Form.invalid(
+          field,
+          "The bucket “%s” was not found. Enter a bucket’s name, followed by a slash and a folder"
+              .formatted(typed.bucket()));
+    }
+    return typed;
+  }
+
+  private static String readName(Form form) {
+    String name = form.text("name").strip();
+    if (!name.matches("[A-Za-z0-9][\\w.-]{0,63}")) {
+      throw Form.invalid("name", "Use up to 64 letters, digits, dots, underscores and hyphens");
+    }
+    return name;
+  }
+
+  private String readTemplate(Form form) {
+    return template
+        .filter(_ -> !fields.changed(form, "template"))
+        .orElseGet(() ->
+            Form.at(
+                "template",
+                () ->
+                    TemplateJson.argument(
+                        new Templates(request.millrace()).get(form.required("template")))));
+  }
+
+  private static RuleOptions readOptions(Form form, boolean analysis) {
+    long quiet = Form.at("quiet", () -> form.number("quiet").orElse(0L));
+    if (quiet > MAX_QUIET.toSeconds()) {
+      throw Form.invalid("quiet", "Enter at most " + MAX_QUIET.toSeconds() + " seconds (7 days)");
+    }
+    return new RuleOptions(
+        form.checked("each-version"),
+        quiet,
+        form.checked("prune"),
+        Stream.of(FindingDetail.values())
+            .filter(it -> analysis && it.name().equalsIgnoreCase(form.text("findings")))
+            .findAny());
+  }
+}

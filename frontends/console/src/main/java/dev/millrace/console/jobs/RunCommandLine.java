@@ -1,0 +1,187 @@
+package dev.millrace.console.jobs;
+
+import dev.millrace.client.Explanation;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program;
+import dev.millrace.model.Program.Cut;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.tool.ToolCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The `millrace run` command that repeats a job, quoted for a shell. Pure.
+///
+/// @param caveat what to check before running it, or empty
+public record RunCommandLine(String text, String caveat) {
+  /// Shell words that don't say what a command is for.
+  private static final Set<String> PREAMBLE =
+      Set.of(
+          "set", "cd", "export", "source", "mkdir", "trap", "umask", "ulimit", "for", "case",
+          "esac", "done", "fi", "read", "test", "true", "echo", "printf", "sleep");
+
+  /// Comments, quoted text, assignments and the words that can precede a command's name.
+  private static final Pattern NOISE =
+      Pattern.compile(
+          "(?<!\\S)#.*|'[^']*+'|\"[^\"]*+\"|\\$\\{[^}]*+\\}"
+              + "|(?<![^\\s;])(?:if|then|elif|else|while|until|do|exec|env|time)(?=\\s)");
+
+  /// The name of the main program in a shell command, such as `samtools`. This is a guess for
+  /// titles, and doesn't parse the shell's whole syntax.
+  static Optional<String> programOf(String command) {
+    List<String> names =
+        Stream.of(NOISE.matcher(command).replaceAll("").split("[\\n;|(){`]|&&", -1))
+            .flatMap(part ->
+                Stream.of(part.strip().split("\\s+", -1))
+                    .dropWhile(word -> word.matches("\\w+=.*"))
+                    .limit(1))
+            .map(word -> word.substring(word.lastIndexOf('/') + 1))
+            .filter(name -> name.matches("\\p{L}[\\p{L}\\p{N}._+-]{0,39}"))
+            .toList();
+    return Stream.concat(names.stream().filter(it -> !PREAMBLE.contains(it)), names.stream())
+        .findFirst();
+  }
+
+  static RunCommandLine of(Explanation job) {
+    JobSpec spec = job.job().spec();
+    Program program = JobSettings.of(spec).program();
+    List<String> words = new ArrayList<>(List.of("millrace", "run"));
+    List<String> caveats = new ArrayList<>();
+    switch (program) {
+      case Program.Instruction named -> words.add(named.name());
+      case Program.Executable command -> {
+        words.addAll(command(command));
+        if (!command.shipped().isEmpty()) {
+          caveats.add("Run it in the folder that holds the shipped files.");
+        }
+      }
+    }
+    words.addAll(settings(program.settings()));
+    words.addAll(options(spec));
+    if (!spec.outputBucket().system()) {
+      var output = new Location(spec.outputBucket(), spec.outputKey().value());
+      boolean folder =
+          job.job().files().isPresent()
+              || program.settings().each()
+              || (program instanceof Program.Executable command && command.files());
+      words.add("--output=" + Location.SCHEME + (folder ? output.asFolder() : output));
+    }
+    if (program instanceof Program.Instruction named) {
+      words.addAll(named.arguments());
+    }
+    words.addAll(inputs(job, caveats));
+    return new RunCommandLine(
+        words.stream().map(RunCommandLine::quoted).collect(Collectors.joining(" ")),
+        String.join(" ", caveats));
+  }
+
+  private static List<String> command(Program.Executable command) {
+    List<String> words = new ArrayList<>(List.of("--exec", command.command()));
+    command.reduce().ifPresent(it -> words.addAll(List.of("--reduce", it)));
+    if (command.files()) {
+      words.add("--files");
+    }
+    command.shipped().forEach(it -> words.add("--ship=" + it.plainName()));
+    Cut cut = command.cut();
+    if (command.settings().each() || command.settings().asFile()) {
+      return words;
+    }
+    if (cut.unit() == Cut.Unit.RECORDS) {
+      String record =
+          cut.recordLines() > 0 ? "" + cut.recordLines() : cut.recordStart() + cut.recordEnd();
+      words.add("--" + CommandFields.split(cut) + "=" + record);
+    } else if (cut.unit() != Cut.Unit.AUTO) {
+      words.add("--split=" + CommandFields.split(cut));
+    }
+    if (cut.headerLines() > 0) {
+      words.add("--header=" + cut.headerLines());
+    }
+    return words;
+  }
+
+  /// The environments of the home's token are in a reserved bucket, and go by their plain names.
+  private static List<String> settings(ProgramSettings settings) {
+    Stream<String> environment =
+        settings.environmentArchive().stream()
+            .map(it -> it.bucket().system() ? KeyPaths.name(it.key().value()) : it.toString())
+            .map(it -> "--environment=" + it);
+    ProgramSettings plain =
+        settings
+            .withEach(settings.each() && !settings.rows())
+            .withRows(false)
+            .withCallGroup("")
+            .withEnvironmentArchive(Optional.empty());
+    return Stream.concat(plain.words().stream(), environment).toList();
+  }
+
+  private static List<String> options(JobSpec spec) {
+    JobOptions options = spec.options();
+    List<String> words = new ArrayList<>();
+    LimitFields.changed(options.limits(), JobSettings.defaultLimits(spec.program()))
+        .forEach(it -> words.add(it.option(options.limits())));
+    if (options.priority() != Priority.NORMAL) {
+      words.add("--priority=" + options.priority().word());
+    }
+    if (options.volunteers().wanted()) {
+      words.add("--volunteers");
+    }
+    if (options.volunteers() == VolunteerUse.ALL) {
+      words.add("--verify=all");
+    }
+    if (options.unsandboxed()) {
+      words.add("--unsandboxed");
+    }
+    return words;
+  }
+
+  private static List<String> inputs(Explanation job, List<String> caveats) {
+    ProgramSettings settings = job.job().spec().program().settings();
+    if (settings.rows()) {
+      caveats.add("Replace FILE with the table of parameters.");
+      return List.of("--rows=FILE");
+    }
+    List<Explanation.Input> inputs = job.inputs();
+    // Files that are listed one by one would lose their subfolders in the names of the results.
+    boolean nested = settings.each() && inputs.stream().anyMatch(it -> it.label().contains("/"));
+    if (inputs.size() == job.inputCount() && !(nested && job.inputFolder().isPresent())) {
+      if (inputs.stream().anyMatch(it -> it.ref().bucket().system())) {
+        caveats.add("It reads local files, so run it where the job was started.");
+      }
+      return inputs.stream().map(RunCommandLine::name).toList();
+    }
+    if (job.inputFolder().isEmpty()) {
+      caveats.add("Replace INPUTS with the input files, which are too many to list.");
+      return List.of("INPUTS");
+    }
+    caveats.add("It reads the whole input folder, which may hold more files than this job read.");
+    String first = name(inputs.getFirst());
+    String label = inputs.getFirst().label();
+    return List.of(
+        settings.each() && first.endsWith("/" + label)
+            ? first.substring(0, first.length() - label.length())
+            : Location.SCHEME + job.inputFolder().get());
+  }
+
+  private static String name(Explanation.Input input) {
+    ObjectRef file = input.ref();
+    return file.bucket().system() ? input.label() : Location.SCHEME + Location.of(file);
+  }
+
+  /// Line breaks stay as they are, inside single quotes. A tab would trigger completion when it is
+  /// pasted, so it is escaped like the other control characters.
+  private static String quoted(String word) {
+    return word.contains("\n")
+            && word.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))
+        ? "'" + word.replace("'", "'\\''") + "'"
+        : ToolCommand.quoted(word);
+  }
+}

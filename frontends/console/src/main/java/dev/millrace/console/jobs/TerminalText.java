@@ -1,0 +1,193 @@
+package dev.millrace.console.jobs;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Turns a program's output into the text that a terminal would end up showing, with its colours.
+///
+/// For example, `10%\r20%\n` becomes the line `20%`. Cursor movements stay within the text that was
+/// already written, so the result is never much larger than the output. Escape sequences without a
+/// meaning here, such as links and window titles, are dropped. The result is still plain text,
+/// which the template escapes.
+public final class TerminalText {
+  /// A run of characters that look alike.
+  ///
+  /// @param classes its CSS classes, or empty for plain text
+  public record Span(String text, String classes) {}
+
+  /// @param colour an index into [#COLOURS], or -1 for the default
+  private record Style(int colour, boolean bold) {
+    static final Style PLAIN = new Style(-1, false);
+
+    String classes() {
+      return ((colour < 0 ? "" : "ansi-" + COLOURS.get(colour)) + (bold ? " ansi-bold" : ""))
+          .strip();
+    }
+  }
+
+  private record Cell(String text, Style style) {
+    static final Cell BLANK = new Cell(" ", Style.PLAIN);
+  }
+
+  /// In this order, the three bits of an index stand for red, green and blue.
+  private static final List<String> COLOURS =
+      List.of("black", "red", "green", "yellow", "blue", "magenta", "cyan", "white");
+
+  /// A control sequence (ECMA-48), an operating system command or another escape sequence. The log
+  /// of a running task may end in the middle of one.
+  private static final Pattern ESCAPE =
+      Pattern.compile(
+          "\\e(?:\\[([0-?]*+)[ -/]*+([@-~])?|\\][^\\a\\e\\n]*+(?:\\a|\\e\\\\)?|[ -/]*+[0-~]?)");
+
+  /// How far the cursor may move beyond the end of its line.
+  private static final int MAX_GAP = 16;
+
+  private final List<List<Cell>> lines = new ArrayList<>(List.of(new ArrayList<>()));
+  private Style style = Style.PLAIN;
+  private int row;
+  private int column;
+
+  private TerminalText() {}
+
+  /// Renders the output, without its final line break.
+  public static List<Span> of(String output) {
+    var terminal = new TerminalText();
+    Matcher escape = ESCAPE.matcher(output);
+    for (int i = 0; i < output.length(); ) {
+      int character = output.codePointAt(i);
+      if (character == 0x1b && escape.region(i, output.length()).lookingAt()) {
+        if (escape.group(2) != null && escape.group(1).matches("[0-9;:]*")) {
+          terminal.control(escape.group(2).charAt(0), numbers(escape.group(1)));
+        }
+        i = escape.end();
+      } else {
+        terminal.write(character);
+        i += Character.charCount(character);
+      }
+    }
+    return terminal.spans();
+  }
+
+  /// The colour space in `38:2::255:0:0` is empty, and is removed so that both notations read
+  /// alike.
+  private static List<Integer> numbers(String parameters) {
+    return Stream.of(parameters.replace("::", ":").split("[;:]", -1))
+        .map(it -> it.isEmpty() ? 0 : it.length() > 6 ? 999_999 : Integer.parseInt(it))
+        .toList();
+  }
+
+  private void write(int character) {
+    switch (character) {
+      case '\n' -> {
+        if (++row == lines.size()) {
+          lines.add(new ArrayList<>());
+        }
+        column = 0;
+      }
+      case '\r' -> column = 0;
+      case '\b' -> column = Math.max(0, column - 1);
+      case 0x07 -> {} // the bell
+      default -> {
+        List<Cell> line = lines.get(row);
+        while (line.size() <= column) {
+          line.add(Cell.BLANK);
+        }
+        boolean control = Character.isISOControl(character) && character != '\t';
+        String text = control ? "\\x%02x".formatted(character) : Character.toString(character);
+        line.set(column++, new Cell(text, style));
+      }
+    }
+  }
+
+  private void control(char command, List<Integer> numbers) {
+    int count = Math.max(1, numbers.getFirst());
+    switch (command) {
+      case 'A' -> moveTo(row - count, column);
+      case 'B' -> moveTo(row + count, column);
+      case 'C' -> moveTo(row, column + count);
+      case 'D' -> moveTo(row, column - count);
+      case 'E' -> moveTo(row + count, 0);
+      case 'F' -> moveTo(row - count, 0);
+      case 'G' -> moveTo(row, count - 1);
+      case 'K' -> erase(numbers.getFirst());
+      case 'm' -> select(numbers);
+      default -> {} // clearing the screen, for example, must not hide the log
+    }
+  }
+
+  private void moveTo(int nextRow, int nextColumn) {
+    row = Math.clamp(nextRow, 0, lines.size() - 1);
+    column = Math.clamp(nextColumn, 0, lines.get(row).size() + MAX_GAP);
+  }
+
+  /// @param part 0 erases from the cursor to the end of the line, 1 up to the cursor, and 2 all
+  private void erase(int part) {
+    List<Cell> line = lines.get(row);
+    if (part == 1) {
+      line.subList(0, Math.min(line.size(), column + 1)).replaceAll(_ -> Cell.BLANK);
+    } else {
+      line.subList(part == 0 ? Math.min(line.size(), column) : 0, line.size()).clear();
+      moveTo(row, column);
+    }
+  }
+
+  /// Applies a “select graphic rendition” sequence. Backgrounds are ignored, to keep the contrast.
+  private void select(List<Integer> codes) {
+    for (int i = 0; i < codes.size(); i++) {
+      int code = codes.get(i);
+      if (code == 0) {
+        style = Style.PLAIN;
+      } else if (code == 1 || code == 22) {
+        style = new Style(style.colour(), code == 1);
+      } else if (code == 38 || code == 48 || code == 58) {
+        int length = i + 1 < codes.size() && codes.get(i + 1) == 2 ? 3 : 1;
+        if (code == 38 && i + 1 + length < codes.size()) {
+          style = new Style(nearest(codes.subList(i + 2, i + 2 + length)), style.bold());
+        }
+        i += 1 + length;
+      } else if (code / 10 == 3 || (code >= 90 && code <= 97)) {
+        style = new Style(code == 39 ? -1 : code % 10, style.bold());
+      }
+    }
+  }
+
+  /// The basic colour nearest to an entry of the 256-colour palette, or to red, green and blue.
+  private static int nearest(List<Integer> colour) {
+    int first = colour.getFirst();
+    if (colour.size() == 1) {
+      int cube = first - 16;
+      return first < 16
+          ? first % COLOURS.size()
+          : first > 231 ? -1 : nearest(List.of(cube / 36, cube / 6 % 6, cube % 6));
+    }
+    int half = Math.max(first, Math.max(colour.get(1), colour.get(2))) / 2;
+    return (first > half ? 1 : 0) + (colour.get(1) > half ? 2 : 0) + (colour.get(2) > half ? 4 : 0);
+  }
+
+  private List<Span> spans() {
+    while (!lines.isEmpty() && lines.getLast().isEmpty()) {
+      lines.removeLast();
+    }
+    List<Span> spans = new ArrayList<>();
+    var text = new StringBuilder();
+    Style current = Style.PLAIN;
+    for (int i = 0; i < lines.size(); i++) {
+      text.append(i == 0 ? "" : "\n");
+      for (Cell cell : lines.get(i)) {
+        if (!cell.style().equals(current) && !text.isEmpty()) {
+          spans.add(new Span(text.toString(), current.classes()));
+          text.setLength(0);
+        }
+        current = cell.style();
+        text.append(cell.text());
+      }
+    }
+    if (!text.isEmpty()) {
+      spans.add(new Span(text.toString(), current.classes()));
+    }
+    return spans;
+  }
+}
