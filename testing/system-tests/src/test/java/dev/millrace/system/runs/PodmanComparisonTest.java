@@ -34,8 +34,8 @@ final class PodmanComparisonTest {
 
   private static final String MAP =
       """
-      sort | uniq -c; id -u; echo "$PATH ${TOOL_HOME-none}"; ls /usr/bin | cksum
-      cat /etc/debian_version 2> /dev/null || echo other; echo é | wc -m; cksum < /bin/sh
+      sort | uniq -c; id -u; echo "$PATH ${TOOL_HOME-none}"; ls /usr/bin | md5sum
+      cat /etc/debian_version 2> /dev/null || echo other; echo é | wc -m; md5sum < /bin/sh
       echo a > /var/tmp/a; echo b > /dev/shm/b; cat /var/tmp/a /dev/shm/b
       (echo > /usr/bin/new) 2> /dev/null || echo read-only; command -v python3 || echo none
       """;
@@ -69,7 +69,7 @@ final class PodmanComparisonTest {
     var _ =
         DebianImage.write(
             root,
-            "/usr/bin/cat /usr/bin/cksum /usr/bin/id /usr/bin/ls /usr/bin/sort /usr/bin/uniq /usr/bin/wc");
+            "/usr/bin/cat /usr/bin/md5sum /usr/bin/id /usr/bin/ls /usr/bin/sort /usr/bin/uniq /usr/bin/wc");
     Path inputs = Files.createDirectory(work.resolve("in"));
     for (int i = 0; i < FILES; i++) {
       Files.writeString(inputs.resolve(Integer.toString(i)), INPUT);
@@ -121,7 +121,7 @@ final class PodmanComparisonTest {
           cli.run(
               "run",
               environment,
-              "--files",
+              "--files", "--as-file",
               "--exec",
               toFile,
               "mr://lab/in/0",
