@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
 final class ImageMounts {
   /// bubblewrap accepts 9,000 arguments, and each entry takes three.
   private static final int MAX_ENTRIES = 2_000;
+
+  private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
   /// What the image must have at a path so that the folders above it need no rebuilding.
   private enum Need {
@@ -164,8 +167,23 @@ final class ImageMounts {
     }
   }
 
+  /// bubblewrap gets names as UTF-8. If that changed a name, it could lead to a link in the image,
+  /// which bubblewrap would follow to the machine's files.
+  private static void requireExactName(String name) {
+    boolean exact =
+        "UTF-8".equals(System.getProperty("sun.jnu.encoding"))
+            ? name.indexOf(REPLACEMENT_CHARACTER) < 0
+            : StandardCharsets.US_ASCII.newEncoder().canEncode(name);
+    if (!exact) {
+      throw MillraceException.invalid(
+          "file '%s' of the image: its name is not valid UTF-8, or the worker's locale isn't: rename the file in the image"
+              .formatted(Text.printable(name)));
+    }
+  }
+
   /// @param entry a path in the image, without a link above it
   private List<String> show(Path entry, Path inside) throws IOException {
+    requireExactName(entry.toString());
     Path host = files.onHost(entry);
     if (!entry.equals(inside)) {
       return List.of("--symlink", entry.toString(), inside.toString());

@@ -71,7 +71,8 @@ public final class TestImages {
       new String(programs, UTF_8)
           .lines()
           .filter(name -> !name.equals("busybox"))
-          .forEach(name -> tar.entry(root + "bin/" + name, '1', 0755, root + "bin/busybox", new byte[0]));
+          .forEach(name ->
+              tar.entry(root + "bin/" + name, '1', 0755, root + "bin/busybox", new byte[0]));
       return tar.symlink(root + "usr/bin/env", "/bin/env");
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException("BusyBox can't be read: install busybox-static", e);

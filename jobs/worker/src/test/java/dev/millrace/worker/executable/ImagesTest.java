@@ -280,7 +280,7 @@ final class ImagesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "/home/anna/my data",
+        "/lab/anna/my data",
         "/opt/tool/new",
         "/opt/tool/data/below",
         "/bin/new",
@@ -310,7 +310,7 @@ final class ImagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/", "/opt/tool", "/work/new", "/tmp/new"})
+  @ValueSource(strings = {"/", "/opt/tool", "/steps/new", "/tmp/new"})
   void aFileCanBeMountedAndAnyWorkingFolderChosen(String folder) throws IOException {
     Path host = Files.writeString(work.resolve("file"), "mounted\n");
     Files.setPosixFilePermissions(host, PosixFilePermissions.fromString("rw-rw-rw-"));
@@ -386,6 +386,14 @@ final class ImagesTest {
     assertThat(run(reader, "cat /etc/passwd /etc/group")).doesNotContain("secret");
     assertThat(secret).hasContent("secret");
     assertThat(outside).isEmptyDirectory();
+  }
+
+  /// Decoded and encoded again, the folder's name would be that of the link.
+  @Test
+  void aNameThatIsNotUtf8CannotStandForALink() throws IOException {
+    ObjectRef image =
+        image(Map.of(), tar -> tar.folder("rootfs/\377").symlink("rootfs/\357\277\275", "/usr"));
+    assertThatThrownBy(() -> run(image, ":")).hasMessageContaining("is not valid UTF-8");
   }
 
   @Test

@@ -121,7 +121,8 @@ final class PodmanComparisonTest {
           cli.run(
               "run",
               environment,
-              "--files", "--as-file",
+              "--files",
+              "--as-file",
               "--exec",
               toFile,
               "mr://lab/in/0",
