@@ -74,10 +74,16 @@ abstract class AbstractRunContractTest {
     node.close();
   }
 
-  /// Rules never run without a sandbox.
+  /// Rules never run without a sandbox, and steps only run in images.
   Stream<RunKind> kinds() {
     return Stream.of(RunKind.values())
-        .filter(kind -> kind != RunKind.RULE || level != SandboxLevel.NONE);
+        .filter(kind -> kind != RunKind.RULE || level != SandboxLevel.NONE)
+        .filter(kind -> kind != RunKind.STEP || !environment.isEmpty());
+  }
+
+  /// A step ends with its main process, as a container does, and has no folder for stray files.
+  Stream<RunKind> kindsThatWaitForBackgroundProcesses() {
+    return kinds().filter(kind -> kind != RunKind.STEP);
   }
 
   @ForEveryKind
@@ -95,7 +101,8 @@ abstract class AbstractRunContractTest {
     }
   }
 
-  @ForEveryKind
+  @ParameterizedTest
+  @MethodSource("kindsThatWaitForBackgroundProcesses")
   void outputsAreCompleteAndOtherFilesAreReported(RunKind kind) throws Exception {
     String code =
         """

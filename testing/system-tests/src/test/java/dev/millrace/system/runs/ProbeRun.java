@@ -2,6 +2,16 @@ package dev.millrace.system.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.home.RunningNode;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.client.remote.Gateway;
+import dev.millrace.client.Steps;
+import dev.millrace.client.Millrace;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.Step;
+import dev.millrace.model.BucketName;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.process.Cli;
@@ -71,10 +81,10 @@ final class ProbeRun implements AutoCloseable {
     import os, subprocess, sys
     stores_files = %s
     result = open("result" if stores_files else os.dup(1), "ab", buffering=0)
-    log = sys.stdout if stores_files else sys.stderr
+    log = sys.%s
     def pause(): subprocess.run(["sleep", "%s"])
     """
-        .formatted(kind.storesFiles() ? "True" : "False", pauseSeconds);
+        .formatted(kind.storesFiles() ? "True" : "False", kind.storesFiles() && kind != RunKind.STEP ? "stdout" : "stderr", pauseSeconds);
   }
 
   private Callable<Cli.Result> submission(Path script, boolean protects) {
@@ -93,6 +103,7 @@ final class ProbeRun implements AutoCloseable {
             Cli.Result waited = cli.run("rules", "wait", name);
             return new Cli.Result(waited.status(), "", waited.err() + cli.run("job", job()).out());
           };
+      case STEP -> () -> runStep(Files.readString(script));
       case CALL ->
           () ->
               cli.shell(
@@ -103,6 +114,28 @@ final class ProbeRun implements AutoCloseable {
                   "/usr/bin/python3 -B -c \"$CALLER\" '%s' %s %s '%s'"
                       .formatted(script, outputs, protects, environment));
     };
+  }
+
+  /// Runs the code as a step, and reports its end as a command would.
+  private Cli.Result runStep(String code) throws Exception {
+    var lab = new BucketName("lab");
+    Step step =
+        Step.of(List.of("python3", "-c", code))
+            .withVariables(Map.of("TMPDIR", "/tmp"))
+            .withWorkingDirectory("/data")
+            .withBinds(List.of(new Step.Bind("/data", lab, name + "/out/", true)));
+    Gateway gateway = RunningNode.find(cli.home()).orElseThrow().gateway(cli.home(), false);
+    try (Millrace millrace = RemoteMillrace.of(gateway)) {
+      var steps = new Steps(millrace.jobs(), millrace.files());
+      JobInfo job = steps.await(steps.submit(step, image(), Step.DEFAULT_LIMITS).job().id());
+      int status = job.failure().isPresent() ? 1 : job.stepResult().orElseThrow().exitStatus();
+      return new Cli.Result(status, "", job.failure().orElse(""));
+    }
+  }
+
+  private ObjectRef image() throws IOException, InterruptedException {
+    JsonNode stored = JSON.readTree(succeed(cli.run("environments", "ls", "--json")).out()).get(0);
+    return ObjectRef.current(new BucketName(stored.get("bucket").asText()), new ObjectKey(stored.get("key").asText()));
   }
 
   /// Waits for the end. Standard error has the notes and warnings that the user gets.

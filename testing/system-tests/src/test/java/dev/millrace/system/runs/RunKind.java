@@ -11,13 +11,16 @@ enum RunKind {
   /// `rules add --exec`
   RULE,
   /// A call of a Python executor with `output=`.
-  CALL;
+  CALL,
+  /// A step of a pipeline, submitted through the HTTP API. It needs a container image.
+  STEP;
 
-  /// Whether the result is the files that the code writes. Standard output then goes to the log.
+  /// Whether the result is the files that the code writes. Except in a step, standard output then
+  /// goes to the log.
   boolean storesFiles() {
     return switch (this) {
       case COMMAND, EACH, RULE -> false;
-      case FILES, CALL -> true;
+      case FILES, CALL, STEP -> true;
     };
   }
 }
