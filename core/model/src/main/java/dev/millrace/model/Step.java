@@ -1,9 +1,9 @@
 package dev.millrace.model;
 
+import dev.millrace.base.ShellWords;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.model.tool.ToolCommand;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -150,7 +150,7 @@ public record Step(
   /// @param image the stored file of a container image. The server refuses a step without one
   public Program.Executable program(Optional<ObjectRef> image) {
     String line =
-        words(entrypoint, arguments).map(ToolCommand::quoted).collect(Collectors.joining(" "));
+        words(entrypoint, arguments).map(ShellWords::quoted).collect(Collectors.joining(" "));
     if (line.codePointCount(0, line.length()) > SHOWN_CHARS) {
       line = line.substring(0, line.offsetByCodePoints(0, SHOWN_CHARS)) + "...";
     }

@@ -1,5 +1,6 @@
 package dev.millrace.model.tool;
 
+import dev.millrace.base.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -7,7 +8,6 @@ import java.util.stream.Collectors;
 
 /// Builds the `millrace run` options that run a standard tool instead of an instruction.
 public final class ToolCommand {
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
   private static final List<String> DIGESTS = List.of("md5", "sha256");
 
   private ToolCommand() {}
@@ -42,22 +42,6 @@ public final class ToolCommand {
 
   /// Quotes a word for the shell.
   public static String quoted(String word) {
-    if (PLAIN.matcher(word).matches()) {
-      return word;
-    }
-    if (word.chars().noneMatch(Character::isISOControl)) {
-      return "'" + word.replace("'", "'\\''") + "'";
-    }
-    // Uses bash's `$'…'`, so that the message stays on one line.
-    StringBuilder quoted = new StringBuilder("$'");
-    for (int i = 0; i < word.length(); i++) {
-      char c = word.charAt(i);
-      if (Character.isISOControl(c)) {
-        quoted.append(String.format("\\u%04x", (int) c));
-      } else {
-        quoted.append(c == '\'' || c == '\\' ? "\\" : "").append(c);
-      }
-    }
-    return quoted.append('\'').toString();
+    return ShellWords.quoted(word);
   }
 }
