@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
 import java.util.List;
@@ -134,7 +135,9 @@ public record Job(
         Optional.of(why),
         failures,
         provenance,
-        files);
+        files,
+        Optional.of(
+            ErrorInfo.of(ErrorCode.PRECONDITION_FAILED).with(ErrorInfo.REASON, "step-conflict")));
   }
 
   /// The job after its answer has taken the session key over.

@@ -1,8 +1,8 @@
 package dev.millrace.model;
 
-import dev.millrace.base.ShellWords;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ShellWords;
 import dev.millrace.base.Text;
 import java.util.Collections;
 import java.util.Comparator;

@@ -234,8 +234,8 @@ final class FrontDoors {
             .withBinds(List.of(new Step.Bind("/a", file.bucket(), file.key().value(), false))));
   }
 
-  /// The request is invalid, so that it is refused once its permissions have been checked. It isn't a
-  /// command, which these users may not run.
+  /// The request is invalid, so that it is refused once its permissions have been checked. It isn't
+  /// a command, which these users may not run.
   private static void step(Millrace who, Step step) {
     who.jobs().submit(Lab.job(SORT.with(ProgramSettings.NONE.withStep(Optional.of(step)))));
   }

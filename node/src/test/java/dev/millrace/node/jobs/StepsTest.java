@@ -80,26 +80,30 @@ final class StepsTest {
     JobInfo job = steps.follow(id, out, new ByteArrayOutputStream(), false);
 
     assertThat(job.state()).isEqualTo(JobState.FAILED);
-    assertThat(job.failure().orElseThrow()).contains("lab/conflict/list", ".results/" + id + "/files/");
+    assertThat(job.failure().orElseThrow())
+        .contains("lab/conflict/list", ".results/" + id + "/files/");
     assertThat(get(anna, ref("lab/conflict/list"))).isEqualTo("first\ncolleague\n");
-    assertThat(get(anna, ref(".results/" + id + "/files/conflict/list"))).isEqualTo("first\nstep\n");
+    assertThat(get(anna, ref(".results/" + id + "/files/conflict/list")))
+        .isEqualTo("first\nstep\n");
     assertThat(out.toString(UTF_8)).isEqualTo("done\n");
   }
 
   @Test
   void bothStreamsAreLiveAndContinueWithoutAGapOrARepeat() throws Exception {
-    String script = "echo out; echo err >&2; { %s; } 2>/dev/null; seq 50000; seq 50000 >&2; exit 3";
-    JobId id = submit(shell("streams", script.formatted(PAUSE)).withRun("streams"));
+    String script = "echo out; echo err >&2; { " + PAUSE + "; } 2>/dev/null; seq 50000; seq 50000 >&2; exit 3";
+    JobId id = submit(shell("streams", script).withRun("streams"));
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     var following = new FutureTask<>(() -> steps.follow(id, out, err, true));
     Thread.ofVirtual().start(following);
 
-    Await.until("live output", () -> out.toString(UTF_8) + err.toString(UTF_8), "out\nerr\n"::equals);
+    Await.until(
+        "live output", () -> out.toString(UTF_8) + err.toString(UTF_8), "out\nerr\n"::equals);
     resume();
 
     assertThat(following.get().stepResult().orElseThrow().exitStatus()).isEqualTo(3);
-    String numbers = IntStream.rangeClosed(1, 50_000).mapToObj(n -> n + "\n").collect(Collectors.joining());
+    String numbers =
+        IntStream.rangeClosed(1, 50_000).mapToObj(n -> n + "\n").collect(Collectors.joining());
     assertThat(out.toString(UTF_8)).isEqualTo("out\n" + numbers);
     assertThat(err.toString(UTF_8)).isEqualTo("err\n" + numbers);
     assertThat(steps.ofRun("streams").map(it -> it.job().id())).containsExactly(id);
@@ -126,7 +130,8 @@ final class StepsTest {
     lab.asHome().files().createBucket(bucket, Optional.empty());
     var admin = new Steps(lab.asHome().jobs(), lab.asHome().files());
     limit(bucket, 1000);
-    Step step = shell("", "seq 10000 > big").withBinds(List.of(new Step.Bind("/data", bucket, "", true)));
+    Step step =
+        shell("", "seq 10000 > big").withBinds(List.of(new Step.Bind("/data", bucket, "", true)));
     JobId id = admin.submit(step, image, Step.DEFAULT_LIMITS).job().id();
     assertThat(admin.await(id).failure().orElseThrow()).contains("quota", "--failed");
     Lab.assertFails(ErrorCode.NO_SUCH_KEY, () -> get(lab.asHome(), ref("small/big")));
@@ -151,7 +156,9 @@ final class StepsTest {
 
   private void limit(BucketName bucket, long bytes) {
     lab.asHome()
-        .call(QuotaOperations.SET_BUCKET, new QuotaOperations.SetBucketQuota(bucket, Optional.of(bytes), Optional.empty()));
+        .call(
+            QuotaOperations.SET_BUCKET,
+            new QuotaOperations.SetBucketQuota(bucket, Optional.of(bytes), Optional.empty()));
   }
 
   private static Step shell(String folder, String script) {
@@ -166,13 +173,16 @@ final class StepsTest {
   }
 
   private static void resume() throws Exception {
-    Await.until("the pause", StepsTest::sleeper, Optional::isPresent).orElseThrow().destroyForcibly();
+    Await.until("the pause", StepsTest::sleeper, Optional::isPresent)
+        .orElseThrow()
+        .destroyForcibly();
   }
 
   private static Optional<ProcessHandle> sleeper() {
     return ProcessHandle.current()
         .descendants()
-        .filter(process -> process.info().arguments().map(List::of).equals(Optional.of(List.of("98765"))))
+        .filter(process ->
+            process.info().arguments().map(List::of).equals(Optional.of(List.of("98765"))))
         .findFirst();
   }
 }

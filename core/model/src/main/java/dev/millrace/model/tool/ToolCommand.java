@@ -3,7 +3,6 @@ package dev.millrace.model.tool;
 import dev.millrace.base.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Builds the `millrace run` options that run a standard tool instead of an instruction.

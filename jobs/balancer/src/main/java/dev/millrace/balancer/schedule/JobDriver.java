@@ -372,7 +372,9 @@ final class JobDriver implements Runnable {
               : "submit the call again";
       notPublished(
           why.reworded("job %s: %s, then %s".formatted(id, why.getMessage(), remedy))
-              .with(ErrorInfo.REASON, "output-conflict")
+              .with(
+                  ErrorInfo.REASON,
+                  why.code() == ErrorCode.QUOTA_EXCEEDED ? "quota" : "output-conflict")
               .with(ErrorInfo.RETRY_FAILED, canRetry));
     } else {
       notPublished(why);

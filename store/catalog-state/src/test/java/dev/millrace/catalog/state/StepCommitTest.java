@@ -164,6 +164,7 @@ final class StepCommitTest extends AbstractResultsTest {
     assertThat(ended.state()).isEqualTo(JobState.FAILED);
     assertThat(ended.failure().orElseThrow()).contains("'project/p/shared'", job + "/files/");
     assertThat(JobInfo.of(ended).stepResult()).contains(new StepResult(3, 100, 0, List.of()));
+    assertThat(ended.errorInfo().orElseThrow().reason()).isEqualTo("step-conflict");
     assertThat(keys(bucket)).containsExactly("p/doomed", "p/shared");
     assertThat(current("p/shared")).isEqualTo(theirs);
     assertThat(keys(BucketName.RESULTS))

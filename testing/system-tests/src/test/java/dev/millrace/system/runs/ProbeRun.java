@@ -2,18 +2,18 @@ package dev.millrace.system.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.home.RunningNode;
-import dev.millrace.client.remote.RemoteMillrace;
-import dev.millrace.client.remote.Gateway;
-import dev.millrace.client.Steps;
-import dev.millrace.client.Millrace;
-import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
-import dev.millrace.model.JobInfo;
-import dev.millrace.model.Step;
-import dev.millrace.model.BucketName;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.Steps;
+import dev.millrace.client.remote.Gateway;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.home.RunningNode;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Step;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.Await;
 import dev.millrace.testkit.Checkout;
@@ -84,7 +84,10 @@ final class ProbeRun implements AutoCloseable {
     log = sys.%s
     def pause(): subprocess.run(["sleep", "%s"])
     """
-        .formatted(kind.storesFiles() ? "True" : "False", kind.storesFiles() && kind != RunKind.STEP ? "stdout" : "stderr", pauseSeconds);
+        .formatted(
+            kind.storesFiles() ? "True" : "False",
+            kind.storesFiles() && kind != RunKind.STEP ? "stdout" : "stderr",
+            pauseSeconds);
   }
 
   private Callable<Cli.Result> submission(Path script, boolean protects) {
@@ -135,7 +138,8 @@ final class ProbeRun implements AutoCloseable {
 
   private ObjectRef image() throws IOException, InterruptedException {
     JsonNode stored = JSON.readTree(succeed(cli.run("environments", "ls", "--json")).out()).get(0);
-    return ObjectRef.current(new BucketName(stored.get("bucket").asText()), new ObjectKey(stored.get("key").asText()));
+    return ObjectRef.current(
+        new BucketName(stored.get("bucket").asText()), new ObjectKey(stored.get("key").asText()));
   }
 
   /// Waits for the end. Standard error has the notes and warnings that the user gets.

@@ -28,11 +28,16 @@ final class RunKindTest {
 
   private static final Map<String, RunKind> SELECTING_OPTIONS =
       Map.of(
-          "command", RunKind.COMMAND,
-          "files", RunKind.FILES,
-          "each", RunKind.EACH,
-          "callGroup", RunKind.CALL,
- "step", RunKind.STEP);
+          "command",
+          RunKind.COMMAND,
+          "files",
+          RunKind.FILES,
+          "each",
+          RunKind.EACH,
+          "callGroup",
+          RunKind.CALL,
+          "step",
+          RunKind.STEP);
 
   /// These only change what a run reads, how often it happens, or what its output is called.
   private static final String OTHER_OPTIONS =
@@ -46,7 +51,8 @@ final class RunKindTest {
   /// These pass on or repeat the requests of others, offer the options of `run` in a form, or
   /// submit only queries and built-in programs.
   private static final String OTHER_PACKAGES =
-      "client client/api records rights/guard balancer/admission balancer/reuse" + " console/jobs console/sql sql analysis/run";
+      "client client/api records rights/guard balancer/admission balancer/reuse"
+          + " console/jobs console/sql sql analysis/run";
 
   private static final List<String> PRODUCT_FOLDERS =
       List.of("core", "store", "jobs", "services", "frontends", "process", "node");
