@@ -90,7 +90,8 @@ final class StepsTest {
 
   @Test
   void bothStreamsAreLiveAndContinueWithoutAGapOrARepeat() throws Exception {
-    String script = "echo out; echo err >&2; { " + PAUSE + "; } 2>/dev/null; seq 50000; seq 50000 >&2; exit 3";
+    String script =
+        "echo out; echo err >&2; { " + PAUSE + "; } 2>/dev/null; seq 50000; seq 50000 >&2; exit 3";
     JobId id = submit(shell("streams", script).withRun("streams"));
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
