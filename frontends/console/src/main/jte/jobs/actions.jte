@@ -6,7 +6,7 @@
 <div class="row" id="job-actions">
   @if(!summary.ended())
     <button class="button" id="cancel" type="button" hx-get="${summary.url()}/cancel">Cancel job</button>
-  @else
+  @elseif(job.step().isEmpty())
     @if(summary.canRetryFailed())
       <button class="button" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")${job.failures().isEmpty() ? "Store result" : "Retry failed tasks"}</button>
     @endif

@@ -21,7 +21,7 @@
                 <td class="num">${formats.size(attempt.inputBytes())}</td>
                 <td>${formats.time(attempt.startedMillis())}</td>
                 <td class="num">${JobSummary.measured(attempt.elapsedMillis())}</td>
-                <td>${JobLogs.outcome(attempt)}${attempt.detail().isEmpty() ? "" : ": " + formats.name(attempt.detail())}</td>
+                <td>${JobLogs.outcome(attempt)}${attempt.detail().isEmpty() ? "" : ": " + formats.text(attempt.detail())}</td>
               </tr>
             @endfor
           </tbody>

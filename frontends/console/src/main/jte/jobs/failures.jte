@@ -11,17 +11,18 @@
       <span class="notice__mark">@template.frame.icon("error")</span>
       <div class="notice__text job-text">
         @if(text.advice().isEmpty())
-          <h3>${text.location().isEmpty() ? "A task failed" : formats.name(text.location())}</h3>
-          <p>${formats.name(text.title())}</p>
+          <h3>${text.location().isEmpty() ? "A task failed" : formats.text(text.location())}</h3>
+          <p>${formats.text(text.title())}</p>
         @else
-          <h3>${formats.name(text.title())}</h3>
-          @if(!text.location().isEmpty())<p>${formats.name(text.location())}</p>@endif
-          <p>${formats.name(text.advice())}</p>
+          <h3>${formats.text(text.title())}</h3>
+          @if(!text.location().isEmpty())<p>${formats.text(text.location())}</p>@endif
+          <p>${formats.text(text.advice())}</p>
         @endif
         @if(!failure.log().isBlank())
-          <details open><summary>Last lines of standard error</summary><pre class="job-log">${String.join("\n", failure.lastLines())}</pre></details>
+          <%-- With a single task, the same lines are in the log below. --%>
+          <details open="${view.summary().progress().piecesTotal() > 1}"><summary>Last lines of standard error</summary>@template.jobs.terminal(text = failure.log(), id = "failure-" + failure.task(), label = "Last lines of task " + failure.task())</details>
         @endif
-        <details><summary>Technical details</summary>Task ${failure.task().toString()}, attempt ${failure.attempt()} · ${view.names().apply(failure.node())}<br>${formats.name(failure.message())}</details>
+        <details><summary>Technical details</summary>Task ${failure.task().toString()}, attempt ${failure.attempt()} · ${view.names().apply(failure.node())}<br>${formats.text(failure.message())}</details>
       </div>
     </div>
   @endfor

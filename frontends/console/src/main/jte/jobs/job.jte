@@ -6,7 +6,9 @@
 !{var job = summary.job();}
 !{var formats = request.formats();}
 !{var more = view.origin().inputCount() - view.origin().inputs().size();}
-@template.frame.layout(request = request, title = formats.name(view.title()), above = java.util.List.of(new Breadcrumb("Jobs", "/jobs")), actions = summary.ended() ? null : @`@template.live.state()`, content = @`
+!{var jobs = new Breadcrumb("Jobs", "/jobs");}
+!{var above = summary.run().map(run -> java.util.List.of(jobs, new Breadcrumb(run, dev.millrace.console.jobs.WorkflowRun.url(run)))).orElse(java.util.List.of(jobs));}
+@template.frame.layout(request = request, title = formats.name(view.title()), above = above, actions = summary.ended() ? null : @`@template.live.state()`, content = @`
 <div class="page__body">
   <div class="stack">
     @template.jobs.state(request = request, view = view.state())
@@ -34,7 +36,7 @@
             <p>and ${formats.number(more)} more</p>
           @endif
         </dd>
-        @if(summary.output().isPresent())
+        @if(summary.output().isPresent() && job.step().isEmpty())
           <dt>Result</dt><dd>${formats.name(summary.output().get().toString())}</dd>
         @endif
         <dt>Started</dt><dd>${formats.time(job.createdMillis())}, by ${summary.owner()}</dd>

@@ -1,4 +1,3 @@
-@import dev.millrace.console.jobs.JobSummary
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.jobs.JobSearch view
 !{var list = view.list();}
@@ -14,7 +13,7 @@
     @template.jobs.none()
   @else
     <form class="filters" id="job-filters" method="get" action="/jobs" role="search" aria-label="Jobs" data-keep>
-      <label class="field">Program, file or account<input class="input" type="search" name="q" value="${view.text()}"></label>
+      <label class="field">Search<input class="input" type="search" name="q" placeholder="Program or file" value="${view.text()}"></label>
       <div class="field">
         <label for="job-filter-state">State</label>
         <select class="input" id="job-filter-state" name="state">
@@ -35,9 +34,7 @@
   @endif
   @if(!list.jobs().isEmpty())
     <ul class="card jobs">
-      @for(var job : list.jobs())
-        @template.jobs.item(request = request, summary = new JobSummary(job, list.analyses().getOrDefault(job.job().id(), java.util.Optional.empty())), list = list, excerpt = true)
-      @endfor
+      @template.jobs.items(request = request, list = list, excerpt = true)
     </ul>
   @endif
   @if(view.older().isPresent())

@@ -20,7 +20,7 @@
       !{var title = "Task " + log.name().task() + (log.name().tried() > 1 ? ", attempt " + log.name().tried() : "");}
       <div class="log-part" id="${id}">
         <div class="row">
-          <h3 class="job-text">${formats.name(content.input())} <span class="muted">${title}</span></h3>
+          <h3 class="job-text">${formats.name(content.input().replaceFirst("^mr://", ""))} <span class="muted">${title}</span></h3>
           @if(log.file().isPresent())
             <a class="small push" href="${Folder.urlOf(log.file().get(), "/download")}" hx-boost="false" aria-label="Download the log of ${title}">Download</a>
           @elseif(!summary.ended())

@@ -12,7 +12,7 @@
     @template.jobs.area(fields = fields, label = "Command", name = "command", required = true, rows = 3, hint = "The command runs in a sandbox, reads standard input and writes to standard output. If each file has its own result, {} stands for the file’s path.")
     @template.jobs.environment(view)
     @if(!view.shipped().isEmpty())
-      <p class="field__hint job-text">The command can still use the files that were shipped with it: ${request.formats().name(String.join(", ", view.shipped()))}.</p>
+      <p class="field__hint job-text">The command can still use the files that were shipped with it: ${request.formats().text(String.join(", ", view.shipped()))}.</p>
     @endif
   @else
     <p class="field__hint">${arguments.instruction().description()}${arguments.instruction().files() && !view.isRule() ? " It creates files, so save its result to Files." : ""}</p>
@@ -25,7 +25,7 @@
       @endif
     @endfor
     @if(!arguments.others().isEmpty())
-      <p class="field__hint job-text">These arguments have no field, and are kept: <code>${request.formats().name(String.join(" ", arguments.others()))}</code></p>
+      <p class="field__hint job-text">These arguments have no field, and are kept: <code>${request.formats().text(String.join(" ", arguments.others()))}</code></p>
     @endif
   @endif
   <div class="job-groups">

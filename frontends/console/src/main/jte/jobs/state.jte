@@ -17,6 +17,9 @@
     <div>
       @if(summary.analysisFailed())
         <p class="status-line">Failed <span>· The recording could not be analysed</span></p>
+      @elseif(succeeded && summary.failed())
+        <p class="status-line">Failed <span>· The step exited with code ${summary.exitStatus()}</span></p>
+        <p class="status__detail">The files that it wrote were stored.</p>
       @elseif(succeeded)
         <p class="status-line">Done <span>· ${job.reusedFrom().isPresent() ? "Reused an earlier result" : "Took " + JobSummary.duration(job.endedMillis() - job.createdMillis())}</span></p>
         @for(var note : progress.notes())
@@ -28,12 +31,12 @@
         <p class="status-line">Failed <span>· Your input files are unchanged</span></p>
         @if(job.failures().isEmpty())
           !{var failure = dev.millrace.console.frame.FailureText.of(job);}
-          <p class="status__detail job-text">${formats.name(failure.advice().isEmpty() ? failure.title() : failure.sentences())}</p>
+          <p class="status__detail job-text">${formats.text(failure.advice().isEmpty() ? failure.title() : failure.sentences())}</p>
           @if(!failure.technical().isEmpty())
-            <details class="status__detail job-text"><summary>Full message</summary>${formats.name(failure.technical())}</details>
+            <details class="status__detail job-text"><summary>Full message</summary>${formats.text(failure.technical())}</details>
           @endif
         @else
-          <details class="status__detail job-text"><summary>Technical details</summary>${formats.name(job.failure().orElse(""))}</details>
+          <details class="status__detail job-text"><summary>Technical details</summary>${formats.text(job.failure().orElse(""))}</details>
         @endif
       @elseif(summary.waiting().isPresent())
         <p class="status-line">Waiting <span>· No machine is available for this job</span></p>
@@ -77,7 +80,7 @@
     @template.jobs.failures(request = request, view = view)
   @endif
   @template.jobs.actions(request = request, view = view)
-  @if(succeeded)
+  @if(succeeded && job.step().isEmpty())
     @template.jobs.result(request = request, summary = summary, result = view.result())
   @endif
   @if(!view.logs().logs().isEmpty() || view.logs().partial() || (job.spec().program() instanceof dev.millrace.model.Program.Executable && !succeeded))
@@ -95,7 +98,7 @@
           <p>${progress.stall().get()}</p>
         @else
           <h2 id="waits-title">${formats.count(open - running, "task")} queued</h2>
-          <p>All jobs share the task slots. Queued tasks start automatically when a slot is free.</p>
+          <p>All jobs share the task slots. Queued tasks start automatically when a slot is free. <a href="/machines">See the machines’ load</a>.</p>
         @endif
         @if(progress.spread().flatMap(spread -> spread.restriction()).isPresent())
           <p>Not every machine can run it: ${progress.spread().get().restriction().get()}.</p>

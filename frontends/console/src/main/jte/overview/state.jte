@@ -1,4 +1,3 @@
-@import dev.millrace.console.jobs.JobSummary
 @import dev.millrace.console.overview.Safety
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.overview.OverviewPage.View view
@@ -42,9 +41,7 @@
         @template.jobs.none()
       @else
         <ul class="card jobs">
-          @for(var job : view.jobs().get().jobs().stream().limit(3).toList())
-            @template.jobs.item(request = request, summary = new JobSummary(job, view.jobs().get().analyses().getOrDefault(job.job().id(), java.util.Optional.empty())), list = view.jobs().get())
-          @endfor
+          @template.jobs.items(request = request, list = view.jobs().get(), limit = 3)
         </ul>
       @endif
     </section>

@@ -27,8 +27,8 @@
       <div class="row"><button class="button" type="submit">Change owner</button></div>
     </form>
   @endif
-  @template.rules.files(title = "Failed", bucket = details.definition().bucket(), files = details.failures())
-  @template.rules.files(title = "Waiting", bucket = details.definition().bucket(), files = details.incomplete())
+  @template.rules.files(request = request, title = "Failed", bucket = details.definition().bucket(), files = details.failures())
+  @template.rules.files(request = request, title = "Waiting", bucket = details.definition().bucket(), files = details.incomplete())
   <div hidden hx-get="${url}/orphans" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false"></div>
 </div>
 `)

@@ -1,15 +1,31 @@
 package dev.millrace.node.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import dev.millrace.base.ByteUnits;
+import dev.millrace.client.Files;
+import dev.millrace.client.JobLogReader;
+import dev.millrace.client.LogLine;
+import dev.millrace.client.Steps;
 import dev.millrace.client.access.Role;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Step;
 import dev.millrace.node.console.ConsoleUser.Answer;
+import dev.millrace.testkit.TestImages;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -111,6 +127,61 @@ final class ConsoleJobPageTest {
     assertThat(listed(ada, "q=filtered")).containsExactly(hers);
     assertThat(user.get("/jobs?state=failed").one("[name=state] [selected]").val())
         .isEqualTo("failed");
+  }
+
+  @Test
+  @Tag("needs:fuse")
+  @Tag("needs:busybox")
+  void theStepsOfAWorkflowShareARowAndAPage() {
+    Files files = console.node().files();
+    ObjectRef image =
+        files
+            .put(
+                Files.PutRequest.of(new BucketName("lab"), new ObjectKey("image")),
+                new ByteArrayInputStream(TestImages.storedBusybox()))
+            .ref();
+    var steps = new Steps(console.node().jobs(), files);
+    BiFunction<String, String, JobId> submit =
+        (name, script) ->
+            steps
+                .submit(
+                    Step.of(List.of("sh", "-c", script)).withName(name).withRun("demo-1"),
+                    image,
+                    Step.limits(1000, 128 * ByteUnits.MIB))
+                .job()
+                .id();
+    steps.await(submit.apply("INDEX", "true"));
+    JobId failed = submit.apply("ALIGN (<i>liver)", "echo no reads >&2; exit 3");
+    steps.await(failed);
+    JobId running = submit.apply("SORT", "echo sorting >&2; tail -f /dev/null");
+    try {
+      List<LogLine> lines = new ArrayList<>();
+      new JobLogReader(console.node().jobs(), files, running, Optional.empty())
+          .follow(lines::add, lines::isEmpty);
+      Answer list = user.get("/jobs");
+      assertThat(list.html().select(".jobs li:contains(demo-1)").eachText())
+          .singleElement(as(STRING))
+          .contains("1 active, 1 failed, 1 done");
+      assertThat(list.text()).doesNotContain("ALIGN");
+
+      String url = list.one("#run-demo-1 a").attr("href");
+      Answer page = user.get(user.get(url).one("#workflow").attr("data-live"));
+      assertThat(page.html().select("tbody th").eachText())
+          .containsExactly("SORT", "ALIGN (<i>liver)", "INDEX");
+      assertThat(page.html().select("tbody .badge").eachText())
+          .containsExactly("Running", "Failed, exit code 3", "Done");
+      assertThat(page.html().select("tbody td:eq(2)").eachText()).doesNotContain("–");
+      assertThat(page.one(".log").text()).isEqualTo("sorting");
+      assertThat(user.get(page.one("tbody a:contains(ALIGN)").attr("href")).one(".log").text())
+          .isEqualTo("no reads");
+
+      Answer step = user.get("/jobs/" + failed);
+      assertThat(step.one("#job-status").text()).contains("Failed", "exited with code 3");
+      assertThat(step.html().select("#edit, #again, #automate")).isEmpty();
+      assertThat(console.add("bob", Role.USER).get(url).status()).isEqualTo(404);
+    } finally {
+      console.node().jobs().cancel(running);
+    }
   }
 
   private static List<String> listed(ConsoleUser viewer, String query) {

@@ -20,6 +20,9 @@ import java.util.function.Supplier;
 public final class Form {
   private static final int MAX_FIELDS = 2000;
 
+  /// The detail of a failure that names its field.
+  private static final String FIELD = "field";
+
   private final Map<String, List<String>> fields = new HashMap<>();
 
   Form(String encoded) {
@@ -41,7 +44,7 @@ public final class Form {
   /// @param field the field's name, or the id of an element that stands for several fields
   /// @param sentences what to do, without the final full stop
   public static MillraceException invalid(String field, String sentences) {
-    return MillraceException.invalid(sentences, new FieldMarker(field));
+    return MillraceException.invalid(sentences).with(FIELD, field);
   }
 
   /// Runs a step that parses a field, so that any user error is shown at that field.
@@ -61,8 +64,7 @@ public final class Form {
       action.run();
     } catch (MillraceException e) {
       throw needsWording(e)
-          ? new MillraceException(
-              e.code(), Prose.sentences(String.valueOf(e.getMessage()), false), e)
+          ? e.reworded(Prose.sentences(String.valueOf(e.getMessage()), false))
           : e;
     }
   }
@@ -77,17 +79,7 @@ public final class Form {
 
   /// The field at which a failure is shown.
   static Optional<String> fieldOf(MillraceException failure) {
-    return failure.getCause() instanceof FieldMarker it
-        ? Optional.ofNullable(it.getMessage())
-        : Optional.empty();
-  }
-
-  private static final class FieldMarker extends Exception {
-    private static final long serialVersionUID = 1;
-
-    FieldMarker(String field) {
-      super(field);
-    }
+    return failure.info().detail(FIELD);
   }
 
   /// The first value. Empty when the field is missing.

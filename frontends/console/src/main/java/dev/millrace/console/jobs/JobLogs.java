@@ -48,9 +48,15 @@ public final class JobLogs {
   ///
   /// @param hidden how many running tasks have a log that didn't fit
   /// @param partial whether this is a later page, or shows only one task
+  /// @param shown the query parameter with which the next update leaves these stored logs out
   /// @param liveUrl the address of the next update of the job's page
   public record Logs(
-      List<Log> logs, int hidden, boolean partial, String liveUrl, Optional<String> next) {}
+      List<Log> logs,
+      int hidden,
+      boolean partial,
+      String shown,
+      String liveUrl,
+      Optional<String> next) {}
 
   /// A page of attempts, with the address of the next one.
   public record Attempts(
@@ -128,6 +134,7 @@ public final class JobLogs {
             .toList();
     List<String> shown = List.of(query.text("shown").split(",", -1));
     String page = Url.of(JobPages.url(id), "task", task);
+    String digests = stored.stream().map(JobLogs::digest).collect(Collectors.joining(","));
     return new Logs(
         Stream.concat(
                 live.stream().limit(PAGE_LOGS),
@@ -135,10 +142,8 @@ public final class JobLogs {
             .toList(),
         Math.max(0, live.size() - PAGE_LOGS),
         !first || !task.isEmpty(),
-        Url.of(
-            Url.of("/live" + page, "after", after, "from", from),
-            "shown",
-            stored.stream().map(JobLogs::digest).collect(Collectors.joining(","))),
+        digests,
+        Url.of("/live" + page, "after", after, "from", from, "shown", digests),
         from + PAGE_LOGS < listing.entries().size()
             ? Optional.of(Url.of(page, "after", after, "from", from + PAGE_LOGS))
             : listing.next().map(it -> Url.of(page, "after", it.key())));

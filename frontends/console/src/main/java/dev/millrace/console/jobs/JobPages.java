@@ -51,6 +51,7 @@ public final class JobPages {
   private JobPages() {}
 
   public static void addTo(Routes routes, LiveData live) {
+    WorkflowPages.addTo(routes, live);
     routes.get(
         "/jobs",
         request -> {

@@ -103,6 +103,7 @@ public record JobSearch(
                     job.job().spec().program().displayName(),
                     summary.output().map(Location::toString).orElse(""),
                     summary.owner(),
+                    summary.run().orElse(""),
                     job.job().id().toString()))
             ::contains);
     return missing.isEmpty() || missing.stream().allMatch(inputs(request, job)::contains);

@@ -13,6 +13,8 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Program;
 import dev.millrace.model.Remaining;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
 import dev.millrace.sql.Query;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,17 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
 
   /// Whether the job is shown as failed.
   public boolean failed() {
-    return job().state() == JobState.FAILED || analysisFailed();
+    return job().state() == JobState.FAILED || analysisFailed() || exitStatus() != 0;
+  }
+
+  /// The exit status of a workflow step, whose job succeeds whatever that is. 0 for other jobs.
+  public int exitStatus() {
+    return job().stepResult().map(StepResult::exitStatus).orElse(0);
+  }
+
+  /// The workflow run of which the job is a step.
+  public Optional<String> run() {
+    return job().step().map(Step::run).filter(it -> !it.isEmpty());
   }
 
   /// Whether the job is an analysis of which only the end of its job is known.
@@ -53,7 +65,13 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   /// The name of its program.
   public String title() {
     return switch (job().spec().program()) {
-      case Program.Executable it -> RunCommandLine.programOf(it.command()).orElse("Shell command");
+      case Program.Executable it ->
+          job()
+              .step()
+              .map(Step::name)
+              .filter(name -> !name.isEmpty())
+              .or(() -> RunCommandLine.programOf(it.command()))
+              .orElse("Shell command");
       case Program.Instruction it ->
           it.isAnalysis() ? "Analysis" : it.isQuery() ? "Query" : it.name();
     };
@@ -61,7 +79,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
 
   /// Its program and its input, such as `awk on weights.csv`.
   public String title(String inputs) {
-    return inputs.isBlank() ? title() : title() + " on " + inputs;
+    return inputs.isBlank() || job().step().isPresent() ? title() : title() + " on " + inputs;
   }
 
   /// The shell command or the query that it runs, exactly as it was written.
@@ -83,10 +101,12 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   }
 
   /// Whether the job form can describe it. Analyses have a form of their own, and so do queries
-  /// that name their files themselves.
+  /// that name their files themselves. A workflow step is started only by its engine.
   public boolean fitsForm() {
     Program program = job().spec().program();
-    return !program.isAnalysis() && (!program.isQuery() || InputQuery.of(program).isPresent());
+    return !program.isAnalysis()
+        && !program.isStep()
+        && (!program.isQuery() || InputQuery.of(program).isPresent());
   }
 
   /// The page on which the job can be changed and started again.
@@ -143,7 +163,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return switch (job().state()) {
       case ACCEPTED -> "Starting";
       case RUNNING -> waiting().isPresent() ? "Waiting" : "Running";
-      case SUCCEEDED -> analysisFailed() ? "Failed" : unknown() ? "Ended" : "Done";
+      case SUCCEEDED -> failed() ? "Failed" : unknown() ? "Ended" : "Done";
       case FAILED -> "Failed";
       case CANCELLED -> "Cancelled";
     };
@@ -153,7 +173,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String tone() {
     return switch (job().state()) {
       case ACCEPTED, RUNNING -> waiting().isPresent() ? "warn" : "live";
-      case SUCCEEDED -> analysisFailed() ? "bad" : unknown() ? "plain" : "ok";
+      case SUCCEEDED -> failed() ? "bad" : unknown() ? "plain" : "ok";
       case FAILED -> "bad";
       case CANCELLED -> "plain";
     };
@@ -162,7 +182,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String icon() {
     return switch (job().state()) {
       case ACCEPTED, RUNNING -> waiting().isPresent() ? "clock" : "jobs";
-      case SUCCEEDED -> analysisFailed() ? "error" : unknown() ? "info" : "check";
+      case SUCCEEDED -> failed() ? "error" : unknown() ? "info" : "check";
       case FAILED -> "error";
       case CANCELLED -> "close";
     };
