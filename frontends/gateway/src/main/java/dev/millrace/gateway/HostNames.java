@@ -86,12 +86,21 @@ public final class HostNames {
   private static List<InetAddress> machineAddresses() {
     try {
       return NetworkInterface.networkInterfaces()
-          .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+          .sorted(
+              Comparator.comparing(HostNames::isDown).thenComparingInt(NetworkInterface::getIndex))
           .flatMap(NetworkInterface::inetAddresses)
           .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
           .toList();
     } catch (SocketException _) {
       return List.of(); // The machine has no network.
+    }
+  }
+
+  private static boolean isDown(NetworkInterface link) {
+    try {
+      return !link.isUp();
+    } catch (SocketException _) {
+      return true; // It has just been removed.
     }
   }
 
