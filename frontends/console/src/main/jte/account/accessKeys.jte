@@ -15,7 +15,7 @@
         <tbody>
           @for(var key : s3.keys())
             <tr>
-              <th scope="row">${key.label().isEmpty() ? "(no name)" : key.label()}@if(key.limit().isPresent() || key.policy().isPresent())<br><span class="muted">Restricted to: ${request.formats().name(key.limitText())}</span>@endif</th>
+              <th scope="row">${key.label().isEmpty() ? "(no name)" : key.label()}@if(key.limit().isPresent() || key.policy().isPresent())<br><span class="muted">Restricted to: ${request.formats().text(key.limitText())}</span>@endif</th>
               <td><code>${key.accessKey()}</code></td>
               <td data-label="Created">${request.formats().time(key.createdMillis())}</td>
               <td data-label="Expires">${key.expiresMillis().map(request.formats()::time).orElse("Never")}</td>

@@ -11,7 +11,7 @@
       @for(var credential : credentials)
         !{var name = credential.label().isEmpty() ? "(no name)" : credential.label();}
         <tr>
-          <th scope="row">${name}@if(credential.limit().isPresent())<br><span class="muted">Restricted to: ${request.formats().name(credential.limit().get().text())}</span>@endif</th>
+          <th scope="row">${name}@if(credential.limit().isPresent())<br><span class="muted">Restricted to: ${request.formats().text(credential.limit().get().text())}</span>@endif</th>
           <td>${credential.address()}</td>
           <td data-label="Created">${request.formats().time(credential.createdMillis())}</td>
           <td data-label="Expires">${credential.expiresMillis().map(request.formats()::time).orElse("Never")}</td>

@@ -33,7 +33,7 @@
                 <td><a href="${Url.of("/audit", "user", entry.user())}">${entry.user().isEmpty() ? "Millrace" : entry.user()}</a></td>
                 <td>${entry.address()}</td>
                 <td>${entry.action().replace('-', ' ')}${entry.count() > 1 ? ", " + formats.count(entry.count(), "time") : ""}</td>
-                <td class="table__text" title="${formats.name(entry.subject())}">${formats.shortIds(formats.name(entry.subject()))}@if(entry.via().isPresent()) <span class="muted">(${formats.shortIds(entry.via().get())})</span>@endif</td>
+                <td class="table__text" title="${formats.text(entry.subject())}">${formats.shortIds(formats.text(entry.subject()))}@if(entry.via().isPresent()) <span class="muted">(${formats.shortIds(entry.via().get())})</span>@endif</td>
               </tr>
             @endfor
           </tbody>

@@ -7,7 +7,7 @@
   @template.files.selected(view.selection())
   @template.files.previewFields(view.fields(), view.outdated())
   @if(plan.conflictCount() > 0)
-    @template.files.moveItems(request = request, title = "Name conflicts", count = plan.conflictCount(), texts = plan.conflicts().stream().map(Object::toString).toList())
+    @template.files.moveItems(request = request, title = "Name conflicts", count = plan.conflictCount(), texts = plan.conflicts().stream().map(it -> request.formats().name(it.toString())).toList())
     <div class="choices" role="radiogroup" aria-label="Conflicting files">
       <label class="choice"><input type="radio" name="conflicts" value="skip" checked><span>Skip these files<small>They stay where they are.</small></span></label>
       @if(!view.fields().containsKey("numbered"))

@@ -10,7 +10,7 @@
   <div class="erase-list" tabindex="0" role="group" aria-label="${title}">
     <ul class="small">
       @for(var text : texts.stream().limit(MoveForm.MAX_SHOWN).toList())
-        <li>${request.formats().name(text)}</li>
+        <li>${request.formats().text(text)}</li>
       @endfor
       !{int shown = Math.min(texts.size(), MoveForm.MAX_SHOWN);}
       @if(all > shown)

@@ -1,7 +1,7 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.LinkOperations.Link view
 @template.frame.dialog(title = "Link settings", action = "/links/" + view.id(), submit = "Save changes", content = @`
-  @template.frame.copy(label = request.formats().name(view.resultName().orElse(view.describe())), value = view.url().orElse(""))
+  @template.frame.copy(label = request.formats().text(view.resultName().orElse(view.describe())), value = view.url().orElse(""))
   @template.share.localOnly(view.url().orElse(""))
 <div class="dialog__pair">
     <div class="field">

@@ -26,7 +26,7 @@
           <tbody>
             @for(var link : view.page().links())
               !{var end = dev.millrace.console.share.FileExpiry.of(request, link);}
-            !{var place = formats.name(link.resultName().orElse(link.describe()));}
+            !{var place = link.items().size() > 1 ? formats.text(link.describe()) : formats.name(link.resultName().orElse(link.describe()));}
               <tr>
                 <th scope="row">${place}<br><span class="muted small">${link.uploads().isPresent() ? "Upload link" : link.recipient().isPresent() ? "For " + link.recipient().get() + ", who can " + dev.millrace.client.access.Right.words(link.rights()).replace(",", ", ") : !link.items().isEmpty() ? "Multiple items" : link.folder() ? "Folder" : link.resultName().isPresent() ? "Job result" : link.version().isPresent() ? "Fixed version" : "Latest version"}${link.hasPassword() ? ", password-protected" : ""}${view.all() ? ", by " + link.user() : ""}</span>@if(!link.senders().isEmpty())<br><span class="small">From ${formats.name(String.join(", ", link.senders()))}</span>@endif@template.share.fileEnd(request, link, end)</th>
                 <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Active"; case EXPIRED -> "Expired"; case USED_UP -> "Limit reached"; case SUSPENDED -> !link.deleted() ? "No permission to share" : !link.items().isEmpty() ? "Files deleted" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>

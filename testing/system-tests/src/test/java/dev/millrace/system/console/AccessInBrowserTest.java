@@ -92,6 +92,13 @@ final class AccessInBrowserTest extends AbstractConsoleTest {
 
       showsHiddenCharacters(window);
     }
+    cli.shell("echo '" + PASSWORD + "' | $MILLRACE users add bert --password-stdin");
+    try (Window bert = stranger()) {
+      bert.signIn("bert", PASSWORD);
+      bert.follow("Machines");
+      bert.page().locator("[data-resource=CPU] canvas").waitFor();
+      bert.checkBothWidths("load");
+    }
   }
 
   /// The upload tray marks names in the browser, and must agree with the server's file list.

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The console's switch for network access, seen from a second PC. The node and the PC each have a
 /// network namespace of their own, so no port is opened on the real network.
-@Tag("full")
+@Tag("slow")
 @Tag("needs:root")
 @Tag("needs:netns")
 @Tag("needs:curl")
