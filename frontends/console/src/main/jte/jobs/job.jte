@@ -23,19 +23,21 @@
           !{var environment = job.spec().program().settings().environmentArchive().get();}
           <dt>Environment</dt><dd>${formats.name(environment.bucket() + "/" + environment.key())}</dd>
         @endif
-        <dt>Input</dt>
-        <dd>
-          @for(var input : view.origin().inputs())
-            @if(input.ref().bucket().system())
-              <p>${formats.name(input.label())}</p>
-            @else
-              <p class="job-input"><a href="${Folder.urlOf(input.ref())}">${formats.name(input.ref().bucket() + "/" + input.ref().key())}</a></p>
+        @if(view.origin().inputCount() > 0)
+          <dt>Input</dt>
+          <dd>
+            @for(var input : view.origin().inputs())
+              @if(input.ref().bucket().system())
+                <p>${formats.name(input.label())}</p>
+              @else
+                <p class="job-input"><a href="${Folder.urlOf(input.ref())}">${formats.name(input.ref().bucket() + "/" + input.ref().key())}</a></p>
+              @endif
+            @endfor
+            @if(more > 0)
+              <p>and ${formats.number(more)} more</p>
             @endif
-          @endfor
-          @if(more > 0)
-            <p>and ${formats.number(more)} more</p>
-          @endif
-        </dd>
+          </dd>
+        @endif
         @if(summary.output().isPresent() && job.step().isEmpty())
           <dt>Result</dt><dd>${formats.name(summary.output().get().toString())}</dd>
         @endif

@@ -297,6 +297,29 @@ final class ConsoleJobFormTest {
   }
 
   @Test
+  void automateWatchesTheFolderOfAJobThatProcessedOnlyOneSubfolder() {
+    console.put("lab", "nested/sub/a", "1\n");
+    JobInfo job =
+        ended(
+            user.post(
+                "/jobs",
+                "program",
+                "sort",
+                "each",
+                "on",
+                "input",
+                "lab/nested/",
+                "output",
+                "lab/n/"));
+
+    assertThat(
+            form("/jobs/" + job.id() + "/automate")
+                .select("[name=input], [name=output]")
+                .eachAttr("value"))
+        .containsExactly("lab/nested/", "lab/n/");
+  }
+
+  @Test
   void aStoredEnvironmentCanBeChosen() {
     Element form = form("/jobs/new?program=--exec&input=lab/ref/a.fa");
     String tools = form.expectFirst("#software option:contains(tools)").val();

@@ -87,7 +87,7 @@ public final class JobForm {
   private static View filledIn(ConsoleRequest request, boolean same) {
     Explanation earlier = request.jobs().explain(JobPages.id(request), PICKED_INPUTS);
     JobSpec spec = earlier.job().spec();
-    Optional<Folder> inputFolder = earlier.inputFolder().map(Folder::parse);
+    Optional<Folder> inputFolder = JobInputs.folderOf(earlier).map(Folder::parse);
     List<String> picked =
         same && earlier.inputCount() <= PICKED_INPUTS
             ? earlier.inputs().stream()
@@ -100,7 +100,9 @@ public final class JobForm {
     return new View(
         program(request, JobSettings.of(spec).choice(), Optional.of(earlier)),
         Optional.of(spec),
-        Optional.of(InputNames.describe(earlier)).filter(_ -> same && earlier.inputCount() > 0),
+        same && earlier.inputCount() > 0
+            ? Optional.of(InputNames.describe(earlier))
+            : Optional.empty(),
         Picker.ofInputs(request, picked, inputFolder),
         Picker.ofFolder(request, outputFolder.or(() -> inputFolder)),
         same && outputFolder.isPresent() ? JobOutput.nameOf(spec) : "",

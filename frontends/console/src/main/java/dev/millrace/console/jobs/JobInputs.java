@@ -11,6 +11,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -117,6 +118,25 @@ record JobInputs(
     int common = program.settings().each() ? KeyPaths.commonParent(paths.stream()).length() : 0;
     return new JobInputs(
         selection, files, paths.stream().map(it -> it.substring(common)).toList(), List.of());
+  }
+
+  /// The folder that a job read. With one result for each file, the inputs' labels are relative to
+  /// it, even if the job had to process only the files in one subfolder.
+  static Optional<String> folderOf(Explanation job) {
+    if (job.inputs().isEmpty()
+        || job.inputFolder().isEmpty()
+        || !job.job().spec().program().settings().each()) {
+      return job.inputFolder();
+    }
+    Explanation.Input first = job.inputs().getFirst();
+    String path = Location.of(first.ref()).toString();
+    return job.inputFolder()
+        .map(common ->
+            path.endsWith("/" + first.label())
+                ? path.substring(0, path.length() - first.label().length())
+                : common)
+        .filter(job.inputFolder().get()::startsWith)
+        .or(job::inputFolder);
   }
 
   private static boolean isArchive(Program program) {

@@ -149,7 +149,7 @@ public final class JobLogs {
             : listing.next().map(it -> Url.of(page, "after", it.key())));
   }
 
-  /// Absent if the log has expired or was erased since it was listed.
+  /// Reads a stored log. Returns empty if it has expired or was erased since it was listed.
   private static Optional<Log> stored(Files files, Listed entry, List<String> shown) {
     LogName name = LogName.parse(entry.key());
     ObjectRef file = entry.in(BucketName.LOGS);

@@ -42,7 +42,7 @@ public final class JobPages {
       return state.summary().title(InputNames.describe(origin));
     }
 
-    /// Absent for jobs that `millrace run` doesn't start.
+    /// The command that repeats the job, unless `millrace run` can't start such a job.
     public Optional<RunCommandLine> commandLine() {
       return state.summary().fitsForm() ? Optional.of(RunCommandLine.of(origin)) : Optional.empty();
     }

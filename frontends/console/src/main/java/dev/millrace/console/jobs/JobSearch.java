@@ -51,13 +51,19 @@ public record JobSearch(
           newest.jobs().stream()
               .filter(it -> it.job().state().ended())
               .map(it -> it.job().id())
-              .min(Comparator.naturalOrder())
-              .filter(_ -> newest.counts().total() > newest.jobs().size());
+              .min(Comparator.naturalOrder());
+      boolean more = newest.counts().total() > newest.jobs().size();
       return new JobSearch(
-          state, text, mine, true, newest, last.map(it -> Url.of(url, "before", it)));
+          state,
+          text,
+          mine,
+          true,
+          newest,
+          more ? last.map(it -> Url.of(url, "before", it)) : Optional.empty());
     }
     var filter =
-        new JobFilter(Optional.of(request.caller().id()).filter(_ -> mine), state.equals("active"));
+        new JobFilter(
+            mine ? Optional.of(request.caller().id()) : Optional.empty(), state.equals("active"));
     Page<JobProgress> page = request.jobs().list(filter, before, SEARCHED_JOBS);
     List<JobProgress> found =
         page.entries().stream()

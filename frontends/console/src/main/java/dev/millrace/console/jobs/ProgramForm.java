@@ -76,7 +76,7 @@ public final class ProgramForm {
             request.jobs().instructions().stream()
                 .map(InstructionInfo::name)
                 .filter(name -> !name.equals(Program.SQL)),
-            Stream.of(JobSettings.COMMAND).filter(_ -> commands),
+            commands ? Stream.of(JobSettings.COMMAND) : Stream.<String>empty(),
             current.stream())
         .flatMap(it -> it)
         .distinct()
@@ -99,7 +99,7 @@ public final class ProgramForm {
     return fields;
   }
 
-  /// Absent for a shell command.
+  /// The fields for an instruction's arguments, or empty for a shell command.
   public Optional<ArgumentFields> arguments() {
     return arguments;
   }

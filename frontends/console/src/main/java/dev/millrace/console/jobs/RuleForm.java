@@ -72,7 +72,7 @@ public final class RuleForm {
             .flatMap(RuleDefinition::job)
             .map(JobSettings::ofRule)
             .or(() -> job.map(it -> JobSettings.of(it.job().spec()).forRule()))
-            .filter(_ -> template.isEmpty());
+            .filter(it -> job.isEmpty() || !it.program().isAnalysis());
     this.options = present.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL);
     this.templates = new Templates(request.millrace()).list();
     String path = folder.map(Folder::path).orElse("");
@@ -122,7 +122,7 @@ public final class RuleForm {
   private static RuleForm ofJob(ConsoleRequest request, String id) {
     Explanation job = request.jobs().explain(JobId.parse(id), 1);
     return new RuleForm(
-        request, Optional.empty(), Optional.of(job), job.inputFolder().map(Folder::parse));
+        request, Optional.empty(), Optional.of(job), JobInputs.folderOf(job).map(Folder::parse));
   }
 
   private static RuleForm ofRule(ConsoleRequest request, String name) {
@@ -304,10 +304,9 @@ public final class RuleForm {
         to.prefix(),
         settings.isEmpty() ? Optional.of(readTemplate(form)) : Optional.empty(),
         // The same settings can have another JSON text, which would count as a change.
-        present
-            .flatMap(RuleDefinition::job)
-            .filter(_ -> settings.equals(base))
-            .or(() -> settings.map(it -> JobJson.withoutFiles(it.program(), it.options()))),
+        present.isPresent() && settings.equals(base)
+            ? present.get().job()
+            : settings.map(it -> JobJson.withoutFiles(it.program(), it.options())),
         present.isPresent() && next.equals(options) ? present.get().options() : next.unlessUsual());
   }
 
@@ -355,14 +354,11 @@ public final class RuleForm {
   }
 
   private String readTemplate(Form form) {
-    return template
-        .filter(_ -> !fields.changed(form, "template"))
-        .orElseGet(() ->
-            Form.at(
-                "template",
-                () ->
-                    TemplateJson.argument(
-                        new Templates(request.millrace()).get(form.required("template")))));
+    if (template.isPresent() && !fields.changed(form, "template")) {
+      return template.get();
+    }
+    var stored = new Templates(request.millrace());
+    return Form.at("template", () -> TemplateJson.argument(stored.get(form.required("template"))));
   }
 
   private static RuleOptions readOptions(Form form, boolean analysis) {

@@ -163,12 +163,7 @@ public record RunCommandLine(String text, String caveat) {
       return List.of("INPUTS");
     }
     caveats.add("It reads the whole input folder, which may hold more files than this job read.");
-    String first = name(inputs.getFirst());
-    String label = inputs.getFirst().label();
-    return List.of(
-        settings.each() && first.endsWith("/" + label)
-            ? first.substring(0, first.length() - label.length())
-            : Location.SCHEME + job.inputFolder().get());
+    return List.of(Location.SCHEME + JobInputs.folderOf(job).orElseThrow());
   }
 
   private static String name(Explanation.Input input) {
