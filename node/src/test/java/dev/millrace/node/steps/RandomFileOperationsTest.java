@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// must have the same result, and after each step the store must match the folder.
 ///
 /// Use `-Dmillrace.seed=N` and `-Dmillrace.rounds=N` for other or longer runs.
-@Tag("slow")
+@Tag("full")
 @Tag("needs:sandbox")
 @Tag("needs:fuse")
 @Tag("needs:busybox")

@@ -60,7 +60,7 @@ final class StepNode implements AutoCloseable {
 
   /// Makes the worker's next mount fail, by unmounting its scratch and leaving a file in its place.
   void breakFuse() throws IOException, InterruptedException {
-    String device = out(shell("grep ' /tmp ' /proc/self/mountinfo")).split(" ", -1)[2];
+    String device = out(shell("grep fuse.millrace /proc/self/mountinfo")).split(" ", -1)[2];
     String point =
         Files.readAllLines(Path.of("/proc/self/mountinfo")).stream()
             .map(line -> line.split(" ", -1))

@@ -135,6 +135,11 @@ final class ScratchSpace implements AutoCloseable {
       return call.get();
     } catch (MillraceException e) {
       throw fail(Errno.EIO, e);
+    } catch (Errno.Refusal e) {
+      throw e;
+    } catch (RuntimeException | OutOfMemoryError e) {
+      throw fail(
+          Errno.EIO, new MillraceException(ErrorCode.BUG, "scratch: " + e + ": report this", e));
     }
   }
 

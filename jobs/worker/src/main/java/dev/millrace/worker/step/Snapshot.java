@@ -41,6 +41,9 @@ final class Snapshot implements AutoCloseable {
   private static final int FILE_MODE = 0644;
   private static final int MAX_LINK_BYTES = 4095;
 
+  /// A folder is listed as a whole, and may take about a quarter of the heap.
+  private static final long MAX_FOLDER_ENTRIES = Runtime.getRuntime().maxMemory() / 2048;
+
   /// This timeout is longer than the store's own attempts, so that the store gives the reason.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -193,6 +196,12 @@ final class Snapshot implements AutoCloseable {
         }
       }
       next = page.next().map(request::from);
+      if (children.size() > MAX_FOLDER_ENTRIES) {
+        throw new MillraceException(
+            ErrorCode.LIMIT_HIT,
+            "folder mr://%s/%s: it has more than the %d entries that this worker can show to a step: divide it into subfolders, or give the node a larger heap"
+                .formatted(request.bucket(), Text.printable(request.prefix()), MAX_FOLDER_ENTRIES));
+      }
     }
 
     /// The marker, if there is one, is the first key of the listing.

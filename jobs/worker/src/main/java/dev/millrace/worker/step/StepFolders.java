@@ -192,7 +192,7 @@ final class StepFolders implements AutoCloseable {
       T result = work.get();
       requireIntact();
       return result;
-    } catch (Errno.Refusal e) {
+    } catch (Errno.Refusal | MillraceException e) {
       requireIntact();
       throw e;
     }

@@ -65,7 +65,7 @@ public final class StepWriter implements AutoCloseable {
   public StepWriter(TaskData data, TaskOrder order, Runnable checkCancelled) {
     this.data = data;
     this.order = order;
-    this.maxBytes = Math.min(order.mostBytes(), order.job().options().limits().outputBytes());
+    this.maxBytes = order.job().options().limits().outputBytes();
     this.checkCancelled = checkCancelled;
   }
 
