@@ -47,6 +47,9 @@ public final class StepWriter implements AutoCloseable {
 
   private static final int LARGE_FILES_AT_ONCE = 4;
 
+  /// Inline content only needs encrypting, which waits for nothing.
+  private static final int INLINE_THREADS = 2;
+
   /// The space that inline content takes in the report, in addition to its bytes.
   private static final int INLINE_OVERHEAD_BYTES = 48;
 
@@ -85,6 +88,7 @@ public final class StepWriter implements AutoCloseable {
   /// as far as it has space, and so need no chunk and no disk sync of their own.
   List<Written> store(List<Changes.Fresh> files) {
     List<Written> written = new ArrayList<>();
+    List<Changes.Fresh> inline = new ArrayList<>();
     List<Changes.Fresh> small = new ArrayList<>();
     List<Changes.Fresh> large = new ArrayList<>();
     Set<Version> used = new HashSet<>();
@@ -96,11 +100,12 @@ public final class StepWriter implements AutoCloseable {
         written.add(early.as(file.key(), file.attributes()));
       } else if (sizeBytes <= Limits.INLINE_BYTES
           && (inlineBytes += sizeBytes + INLINE_OVERHEAD_BYTES) <= StepReport.MAX_INLINE_BYTES) {
-        written.add(store(file, true));
+        inline.add(file);
       } else {
         (sizeBytes <= Limits.FRAME_BYTES ? small : large).add(file);
       }
     }
+    written.addAll(Concurrently.map(inline, INLINE_THREADS, file -> store(file, true)));
     written.addAll(Concurrently.map(small, SMALL_FILES_AT_ONCE, file -> store(file, false)));
     written.addAll(Concurrently.map(large, LARGE_FILES_AT_ONCE, file -> store(file, false)));
     return written;
