@@ -142,7 +142,7 @@ final class RequestCodec {
     Program program = ProgramCodec.read(message.getProgram());
     long inputs = message.getInputs();
     Check.that(
-        inputs >= (program.isQuery() ? 0 : 1) && inputs <= Integer.MAX_VALUE,
+        inputs >= (program.isQuery() || program.isStep() ? 0 : 1) && inputs <= Integer.MAX_VALUE,
         "a job of %s inputs",
         Long.toUnsignedString(inputs));
     return new JobProgram(
