@@ -37,6 +37,9 @@ public record ImageSettings(
   /// The archive's folder that holds the root file system.
   public static final String ROOT = "rootfs";
 
+  /// The maximum number of files, folders and links in an image.
+  public static final int MAX_ENTRIES = 1_000_000;
+
   /// The maximum size of the encoded settings.
   public static final int MAX_BYTES = (int) (64 * ByteUnits.KIB);
 

@@ -2,6 +2,7 @@ package dev.millrace.cli.images;
 
 import dev.millrace.cli.images.TarScanner.Entry;
 import dev.millrace.cli.images.TarScanner.EntryType;
+import dev.millrace.model.image.ImageSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// what earlier layers created, so each name remembers the last layer that wrote at or below it.
 final class LayerTree {
   /// Counts the entries of all layers, and the folders that they imply.
-  static final int MAX_ENTRIES = 1_000_000;
+  static final int MAX_ENTRIES = ImageSettings.MAX_ENTRIES;
 
   /// Leaves room for the folder in which a worker unpacks the image, within Linux's 4,096 bytes.
   static final int MAX_PATH_BYTES = 3500;

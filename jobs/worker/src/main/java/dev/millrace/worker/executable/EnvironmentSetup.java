@@ -88,13 +88,17 @@ final class EnvironmentSetup {
 
   /// Reads the archive of an image. In the sandbox, its links can lead `tar` only to places that
   /// are read-only or thrown away. Modes are kept, except for the set-user-ID and similar bits.
+  ///
+  /// The script prints the listing for [ImageLimits]. It deletes named pipes, because they work on
+  /// a read-only mount, and would connect the jobs of all accounts that use the image.
   private static final String UNPACK_IMAGE =
       """
       umask 0
-      tar --extract --gzip --no-same-owner --no-same-permissions %1$s
+      LC_ALL=C tar --extract --gzip --no-same-owner --no-same-permissions --numeric-owner -vv %1$s >&3
       [[ -d %1$s && ! -L %1$s ]] || refuse "it has no folder %1$s: store the image with 'millrace environments add'"
       chmod -R u+rX .
       chmod 700 . %1$s
+      find . -type p -delete
       """
           .formatted(ImageSettings.ROOT);
 
@@ -242,13 +246,14 @@ final class EnvironmentSetup {
           "the image is for %s, and this worker is %s: add an image for the workers' architecture"
               .formatted(image.architecture(), Environments.ARCHITECTURE));
     }
-    var _ =
-        run(
-            name,
-            words(UNPACK_IMAGE, EnvironmentFolder.INSIDE),
-            new EnvironmentFolder(folder, List.of(), Access.UNPACK),
-            stdin -> feed(archive, stdin),
-            context);
+    run(
+        name,
+        words(UNPACK_IMAGE, EnvironmentFolder.INSIDE),
+        new EnvironmentFolder(folder, List.of(), Access.UNPACK),
+        stdin -> feed(archive, stdin),
+        new ImageLimits(name),
+        ImageLimits.MAX_LISTING_BYTES,
+        context);
     try {
       new ImageFiles(folder.resolve(ImageSettings.ROOT)).prepare();
       return image(name, image, folder);
@@ -315,17 +320,28 @@ final class EnvironmentSetup {
       EnvironmentFolder folder,
       ProgramRun.Feed feed,
       TaskContext context) {
+    var printed = new ByteArrayOutputStream();
+    run(name, words, folder, feed, out -> ProgramRun.copy(out, printed), VARIABLE_BYTES, context);
+    return printed.toString(UTF_8);
+  }
+
+  private void run(
+      ObjectRef name,
+      List<String> words,
+      EnvironmentFolder folder,
+      ProgramRun.Feed feed,
+      ProgramRun.Sink sink,
+      long maxOutputBytes,
+      TaskContext context) {
     SandboxRequest request =
         new SandboxRequest(words, Map.of(), List.of(), LIMITS, false, List.of(), Optional.empty())
             .in(folder);
-    var printed = new ByteArrayOutputStream();
     ProgramRun.Ended ended =
-        new ProgramRun(sandbox.start(request), context, VARIABLE_BYTES)
+        new ProgramRun(sandbox.start(request), context, maxOutputBytes)
             .guardedBy(() -> requireRoom(name, folder.host()))
-            .run(feed, stdout -> ProgramRun.copy(stdout, printed));
+            .run(feed, sink);
     requireRoom(name, folder.host());
     check(name, ended);
-    return printed.toString(UTF_8);
   }
 
   private static byte[] head(StoredFile archive) {

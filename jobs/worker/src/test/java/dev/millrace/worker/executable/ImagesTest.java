@@ -24,6 +24,7 @@ import dev.millrace.testkit.TestImages;
 import dev.millrace.testkit.TestTar;
 import dev.millrace.worker.view.Views;
 import dev.millrace.worker.view.WithPaths;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -394,6 +395,38 @@ final class ImagesTest {
     ObjectRef image =
         image(Map.of(), tar -> tar.folder("rootfs/\377").symlink("rootfs/\357\277\275", "/usr"));
     assertThatThrownBy(() -> run(image, ":")).hasMessageContaining("is not valid UTF-8");
+  }
+
+  /// Two sandboxes could exchange data through a named pipe, even on a read-only mount.
+  @Test
+  void namedPipesAreRemoved() throws IOException {
+    ObjectRef image =
+        image(
+            Map.of(),
+            tar ->
+                tar.entry("rootfs/opt/pipe", '6', 0666, "", new byte[0])
+                    .hardLink("rootfs/opt/again", "rootfs/opt/pipe")
+                    .file("rootfs/opt/file", ""));
+    assertThat(run(image, "ls /opt")).isEqualTo("file");
+  }
+
+  @Test
+  void anImageIsRefusedByItsHeadersBeforeItFillsTheDisk() throws IOException {
+    ObjectRef image = image(Map.of(), tar -> tar.header("rootfs/big", '0', 0644, "", 33L << 30));
+    assertThatThrownBy(() -> run(image, ":")).hasMessageContaining("the image has more than 32");
+  }
+
+  @Test
+  void entriesAndImpliedFoldersAreCountedWhileTheyAreUnpacked() throws IOException {
+    var limits = new ImageLimits(usual);
+    byte[] line = "drwxr-xr-x         Creating directory: rootfs/a\n".getBytes(UTF_8);
+    byte[] thousand = new String(line, UTF_8).repeat(1000).getBytes(UTF_8);
+    limits.from(new ByteArrayInputStream(line));
+    for (int i = 0; i < ImageSettings.MAX_ENTRIES; i += 1000) {
+      limits.from(new ByteArrayInputStream(thousand));
+    }
+    assertThatThrownBy(() -> limits.from(new ByteArrayInputStream(line)))
+        .hasMessageContaining("more than 1000000 entries");
   }
 
   @Test
