@@ -118,6 +118,18 @@ final class LauncherTest {
     assertThat(flags("", "get", source)).containsPattern(" TieredStopAtLevel += " + level + " ");
   }
 
+  @Test
+  void addingAnImageGetsTheOptimizingCompilerAndEnoughHeap() throws Exception {
+    Files.createDirectories(temp.resolve("home"));
+    Files.writeString(temp.resolve("home/node"), ProcessHandle.current().pid() + "\n");
+
+    assertThat(flags("-XX:ActiveProcessorCount=2", "environments"))
+        .containsPattern(" TieredStopAtLevel += 4 ")
+        .containsPattern(" MaxHeapSize += " + (1L << 30) + " ");
+    assertThat(flags("-Xmx300m", "environments"))
+        .containsPattern(" MaxHeapSize += " + (300L << 20) + " ");
+  }
+
   @ParameterizedTest
   @CsvSource({"login", "gateways"})
   void aCommandOnAnotherPcCompilesLittleButKeepsTheOptimizingCompilerForTls(String file)
