@@ -13,7 +13,9 @@ import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.NodeResources;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
+import dev.millrace.model.image.ImageInfo;
 import dev.millrace.records.Handlers;
+import dev.millrace.worker.executable.Environments;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,9 @@ import java.util.function.Supplier;
 
 /// Connects [ResourceOperations] to the samplers.
 final class ResourceListing {
+  /// The task slots of each machine, and the architectures for which images can be added.
+  private record Workers(Map<NodeId, Integer> slots, List<String> architectures) {}
+
   private ResourceListing() {}
 
   /// @param nodes takes the seconds of history
@@ -32,7 +37,7 @@ final class ResourceListing {
         (_, query) -> new ResourceOperations.ResourceList(nodes.apply(seconds(query))));
     handlers.add(
         ResourceOperations.LIST_LOAD,
-        (_, query) -> load(nodes.apply(seconds(query)), slots(admin.get())));
+        (_, query) -> load(nodes.apply(seconds(query)), workers(admin.get())));
   }
 
   private static long seconds(ResourceQuery query) {
@@ -45,8 +50,7 @@ final class ResourceListing {
   }
 
   /// Only administrators may learn the names of machines, so these are the names from job pages.
-  private static ResourceOperations.LoadList load(
-      List<NodeResources> nodes, Map<NodeId, Integer> slots) {
+  private static ResourceOperations.LoadList load(List<NodeResources> nodes, Workers workers) {
     return new ResourceOperations.LoadList(
         nodes.stream()
             .map(it -> {
@@ -54,23 +58,37 @@ final class ResourceListing {
               String name = nodes.size() == 1 ? "The machine" : "Machine " + id.brief();
               return new MachineLoad(
                   new NodeResources(it.node(), name, it.current(), it.history(), it.error()),
-                  Optional.ofNullable(slots.get(id)));
+                  Optional.ofNullable(workers.slots().get(id)));
             })
-            .toList());
+            .toList(),
+        workers.architectures());
   }
 
-  private static Map<NodeId, Integer> slots(Admin admin) {
+  private static Workers workers(Admin admin) {
     try {
       return admin
           .cluster()
           .status()
-          .map(it ->
-              it.nodes().stream()
-                  .collect(toMap(node -> node.member().id(), ResourceListing::availableSlots)))
-          .orElseGet(() -> admin.nodes().stream().collect(toMap(NodeInfo::id, NodeInfo::slots)));
+          .map(it -> workers(it.nodes()))
+          .orElseGet(() ->
+              new Workers(
+                  admin.nodes().stream().collect(toMap(NodeInfo::id, NodeInfo::slots)),
+                  List.of(Environments.ARCHITECTURE)));
     } catch (MillraceException _) {
-      return Map.of(); // Only the leader knows the slots, but the nodes still report their load.
+      // Only the leader knows the workers, but the nodes still report their load.
+      return new Workers(Map.of(), List.of());
     }
+  }
+
+  private static Workers workers(List<NodeStatus> nodes) {
+    return new Workers(
+        nodes.stream().collect(toMap(node -> node.member().id(), ResourceListing::availableSlots)),
+        ImageInfo.ARCHITECTURES.stream()
+            .filter(architecture ->
+                nodes.stream()
+                    .filter(node -> node.member().roles().contains(Role.WORKER))
+                    .anyMatch(node -> node.equipment().runsImages(architecture)))
+            .toList());
   }
 
   private static int availableSlots(NodeStatus node) {

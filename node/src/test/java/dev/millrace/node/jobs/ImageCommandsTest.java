@@ -3,6 +3,8 @@ package dev.millrace.node.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.client.operation.ResourceOperations;
+import dev.millrace.client.operation.ResourceOperations.ResourceQuery;
 import dev.millrace.node.fixture.EachShell;
 import dev.millrace.testkit.TestImages;
 import dev.millrace.testkit.TestTar;
@@ -32,6 +34,9 @@ final class ImageCommandsTest {
     Files.write(
         folder.resolve("renamed"), "#!/usr/bin/env run-singularity\n\0SIF_MAGIC".getBytes(UTF_8));
     shell.write("conda/bin/tool", "");
+    Files.write(
+        folder.resolve("export.tar"),
+        new TestTar().file("bin/sh", "").file("etc/passwd", "").bytes());
   }
 
   @AfterAll
@@ -78,6 +83,44 @@ final class ImageCommandsTest {
         .contains(id, other);
   }
 
+  /// The command prints a warning whenever it falls back on the client's architecture.
+  @Test
+  void anOrdinaryAccountGetsThePlatformFromTheServer() throws IOException {
+    save("native.tar", TestImages.ARCHITECTURE, "a");
+    assertThat(shell.run(0, "environments add native native.tar")).doesNotContain("is assumed");
+    assertThat(
+            shell
+                .lab
+                .node()
+                .call(ResourceOperations.LIST_LOAD, ResourceQuery.CURRENT)
+                .architectures())
+        .containsExactly(TestImages.ARCHITECTURE);
+  }
+
+  @Test
+  void aFolderInSkopeosFormatIsAnImage() throws IOException {
+    byte[] layer = new TestTar().file("bin/tool", "").bytes();
+    byte[] config = TestImages.config(TestImages.ARCHITECTURE, "{}", List.of(layer));
+    String manifest =
+        """
+        {"config": {"mediaType": "application/vnd.oci.image.config.v1+json", "digest": "%s"},
+         "layers": [{"digest": "%s"}]}
+        """
+            .formatted(TestImages.digest(config), TestImages.digest(layer));
+    shell.write("dir/manifest.json", manifest);
+    for (byte[] blob : List.of(layer, config)) {
+      Files.write(shell.folder.resolve(TestImages.digest(blob).replace("sha256:", "dir/")), blob);
+    }
+    assertThat(shell.run(0, "environments add dir dir --json"))
+        .contains(TestImages.digest(config), TestImages.digest(manifest.getBytes(UTF_8)));
+  }
+
+  @Test
+  void aReferenceInPlaceOfANameIsExplained() {
+    assertThat(shell.run(2, "environments rm docker://127.0.0.1/tool"))
+        .contains("'millrace environments add NAME docker://127.0.0.1/tool'");
+  }
+
   @Test
   void aCondaArchiveWithAManifestFileIsNotAnImage() throws IOException {
     Files.write(
@@ -92,6 +135,7 @@ final class ImageCommandsTest {
       delimiter = '|',
       value = {
         "1 | foreign.tar | foreign.tar: the image is for 'linux/s390x'",
+        "1 | export.tar | convert it with 'docker import'",
         "1 | tool.sif | (SIF) images are not supported",
         "1 | renamed | (SIF) images are not supported",
         "1 | library://lab/tool | (SIF) images are not supported",

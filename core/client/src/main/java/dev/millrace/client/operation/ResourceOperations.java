@@ -32,7 +32,11 @@ public final class ResourceOperations {
   ///   and absent while the cluster has no leader to ask
   public record MachineLoad(NodeResources resources, Optional<Integer> slots) {}
 
-  public record LoadList(List<MachineLoad> machines) {}
+  /// The load of all machines.
+  ///
+  /// @param architectures the workers' CPU architectures as container images name them, in
+  ///   alphabetical order; empty if none is known
+  public record LoadList(List<MachineLoad> machines, List<String> architectures) {}
 
   public static final Operation<ResourceQuery, LoadList> LIST_LOAD =
       Operation.of(

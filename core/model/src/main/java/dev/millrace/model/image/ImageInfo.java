@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /// @param references the normalised references under which the image is known
 public record ImageInfo(
     String architecture, String id, List<String> digests, List<String> references) {
+  /// The architectures on which workers can run, in alphabetical order.
+  public static final List<String> ARCHITECTURES = List.of("amd64", "arm64");
+
   private static final String ARCHITECTURE = "millrace-image";
   private static final String ID = "millrace-image-id";
   private static final String DIGESTS = "millrace-image-digests";

@@ -23,6 +23,10 @@ final class EnvironmentCheck {
   private static final Pattern PLATFORM = Pattern.compile("\"subdir\": *\"([a-z0-9-]+)\"");
   private static final Pattern BASE_PYTHON = Pattern.compile("(?m)^home *= *(.*?)\\s*$");
 
+  /// Entries of a container's root file system that no conda environment or venv has.
+  private static final Set<String> ROOT_FILES =
+      Set.of(".dockerenv", "dev/console", "etc/passwd", "proc/");
+
   /// The record of a package lists all its files.
   private static final int RECORD_BYTES = (int) (32 * ByteUnits.MIB);
 
@@ -43,6 +47,7 @@ final class EnvironmentCheck {
         for (TarArchiveEntry entry; (entry = tar.getNextEntry()) != null; ) {
           stop.check();
           String name = entry.getName().replaceFirst("^\\./", "");
+          check.refuseRootFileSystem(name);
           check.requireUnpackable(name, entry);
           check.add(name, tar);
         }
@@ -52,6 +57,15 @@ final class EnvironmentCheck {
       }
     }
     check.finish();
+  }
+
+  /// The output of `docker export` can have a `bin` folder, and so pass for an environment.
+  /// Commands would then run among the worker's files instead of the container's.
+  private void refuseRootFileSystem(String name) {
+    if (ROOT_FILES.contains(name)) {
+      throw refused(
+          "it is a root file system, such as the output of 'docker export', and not an image: convert it with 'docker import', and add the archive from 'docker save'");
+    }
   }
 
   /// Refuses what `tar` fails at on a worker, before it replaces a version that works.

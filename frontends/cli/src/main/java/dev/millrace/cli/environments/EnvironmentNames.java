@@ -14,6 +14,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ProgramFiles;
+import dev.millrace.model.image.ImageReference;
 import java.util.Optional;
 
 /// Finds the stored file that the name of an environment means.
@@ -22,6 +23,13 @@ public final class EnvironmentNames {
 
   /// A name with a `/` is that of any stored file. Any other is in the caller's own folder.
   static ObjectRef of(String word, Session session) {
+    if (word.startsWith(ImageReference.SCHEME)) {
+      throw Values.wrong(
+          "environment",
+          word,
+          "it is an image reference, not a name: store the image with 'millrace environments add NAME %s', and then use NAME"
+              .formatted(Text.printable(word)));
+    }
     if (word.contains("/")) {
       ObjectName name = ObjectName.parse(word);
       if (name.folder()) {

@@ -55,7 +55,7 @@ public final class EnvironmentsCommand implements Command {
             "--reference")
         .value(
             "PLATFORM",
-            "The workers' platform: linux/amd64 or linux/arm64 (default: this machine's architecture)",
+            "The image's platform: linux/amd64 or linux/arm64 (default: the workers' platform)",
             "--platform")
         .value("NAME", "The user name for the registry", "--user")
         .flag("Read the registry password from standard input", "--password-stdin")
@@ -103,13 +103,11 @@ public final class EnvironmentsCommand implements Command {
       Arguments arguments, OutputStream archive, Session session) {
     String source = arguments.word(2);
     ImageImport.refuseSif(source);
-    var images =
-        new ImageImport(
-            session,
-            arguments.matching(
-                "--platform",
-                String.join("|", ImageImport.PLATFORMS),
-                "use " + String.join(" or ", ImageImport.PLATFORMS)));
+    Optional<String> platform =
+        arguments.matching(
+            "--platform",
+            String.join("|", ImageImport.PLATFORMS),
+            "use " + String.join(" or ", ImageImport.PLATFORMS));
     List<String> references =
         arguments.values("--reference").stream()
             .map(text -> ImageReference.parse(text).toString())
@@ -117,7 +115,8 @@ public final class EnvironmentsCommand implements Command {
     if (source.startsWith(ImageReference.SCHEME)) {
       arguments.refuse(List.of("--image"), "%s works only with an archive: remove the option");
       ImageInfo image =
-          images.pull(ImageReference.parse(source), login(arguments, session), archive);
+          new ImageImport(session, platform)
+              .pull(ImageReference.parse(source), login(arguments, session), archive);
       return Optional.of(withReferences(image, references));
     }
     arguments.refuse(
@@ -136,8 +135,10 @@ public final class EnvironmentsCommand implements Command {
             Printable.of(source)
                 + ": it is a pipe or a device, but it must be read more than once: save it to a file first");
       }
-      if (images.isImage(path)) {
-        ImageInfo image = images.read(source, path, arguments.value("--image"), archive);
+      if (ImageImport.isImage(path, session.stop())) {
+        ImageInfo image =
+            new ImageImport(session, platform)
+                .read(source, path, arguments.value("--image"), archive);
         return Optional.of(withReferences(image, references));
       }
       arguments.refuse(

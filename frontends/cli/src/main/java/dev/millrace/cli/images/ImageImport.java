@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.EncryptedTempFile;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -12,7 +13,11 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.images.ImageIndex.Image;
 import dev.millrace.cli.images.TarScanner.Entry;
 import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.StopSignal;
 import dev.millrace.cli.show.Progress;
+import dev.millrace.client.operation.ResourceOperations;
+import dev.millrace.client.operation.ResourceOperations.LoadList;
+import dev.millrace.client.operation.ResourceOperations.ResourceQuery;
 import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.image.ImageReference;
 import dev.millrace.model.image.ImageSettings;
@@ -24,12 +29,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Reads a container image from a registry, an archive or an OCI layout folder, and writes it in
 /// the form in which it is stored. Thread-safe.
 public final class ImageImport {
   /// The platforms on which workers can run.
-  public static final List<String> PLATFORMS = List.of("linux/amd64", "linux/arm64");
+  public static final List<String> PLATFORMS =
+      ImageInfo.ARCHITECTURES.stream().map(architecture -> "linux/" + architecture).toList();
 
   /// The uncompressed size of an archive, which may hold several images.
   private static final long MAX_ARCHIVE_BYTES = 2 * Flattener.MAX_BYTES;
@@ -56,11 +63,29 @@ public final class ImageImport {
 
   /// Creates an importer for one platform.
   ///
-  /// @param platform one of [#PLATFORMS]; by default, Linux on this machine's architecture
+  /// @param platform one of [#PLATFORMS]; by default, the workers' platform
   public ImageImport(Session session, Optional<String> platform) {
     this.session = session;
-    this.platform =
-        platform.orElse("linux/" + ImageInfo.architectureOf(System.getProperty("os.arch")));
+    this.platform = platform.orElseGet(() -> "linux/" + workersArchitecture(session));
+  }
+
+  /// This machine may differ from the workers, as a Mac with an ARM processor does. Its own
+  /// architecture is therefore only the last resort.
+  private static String workersArchitecture(Session session) {
+    List<String> known =
+        Failures.emptyOn(
+                Failures.USER_ERRORS,
+                () -> session.call(ResourceOperations.LIST_LOAD, ResourceQuery.CURRENT))
+            .map(LoadList::architectures)
+            .orElse(List.of());
+    if (!known.isEmpty()) {
+      return known.getFirst();
+    }
+    String own = ImageInfo.architectureOf(System.getProperty("os.arch"));
+    session.remark(
+        "no worker has reported that it can run images, so this machine's platform linux/%s is assumed: if the workers differ, use 'millrace environments add --platform'"
+            .formatted(own));
+    return own;
   }
 
   /// Refuses a source that can only be a SIF image, judging by its name.
@@ -72,9 +97,10 @@ public final class ImageImport {
 
   /// Whether a local file or folder is meant to be an image, as opposed to a conda environment or a
   /// venv. A damaged image counts as an image.
-  public boolean isImage(Path path) throws IOException {
+  public static boolean isImage(Path path, StopSignal stop) throws IOException {
     if (Files.isDirectory(path)) {
-      return Files.exists(path.resolve("oci-layout")) && !Files.exists(path.resolve("bin"));
+      return Stream.of("oci-layout", "manifest.json").map(path::resolve).anyMatch(Files::exists)
+          && !Files.exists(path.resolve("bin"));
     }
     if (isSif(path)) {
       return true;
@@ -84,7 +110,7 @@ public final class ImageImport {
         InputStream content = Compression.decompress(file)) {
       var tar = new TarScanner(content);
       for (Entry entry; (entry = tar.next()) != null; ) {
-        session.stop().check();
+        stop.check();
         String name = entry.name().replaceFirst("^\\./", "");
         if (name.startsWith("bin/")) {
           return false;
@@ -96,7 +122,7 @@ public final class ImageImport {
         hasManifest |= name.equals("manifest.json") || name.equals("oci-layout");
       }
     } catch (IOException | MillraceException _) {
-      session.stop().check(); // Other failures recur, with a better message, when it is read.
+      stop.check(); // Other failures recur, with a better message, when it is read.
     }
     return hasManifest;
   }

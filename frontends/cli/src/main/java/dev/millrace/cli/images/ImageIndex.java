@@ -84,7 +84,21 @@ final class ImageIndex {
   }
 
   private void readDockerSave() throws IOException {
-    for (JsonValue entry : JsonValue.parse(files.require("manifest.json").read()).items()) {
+    byte[] bytes = files.require("manifest.json").read();
+    JsonValue manifest = JsonValue.parse(bytes);
+    if (manifest.value() instanceof Map) {
+      // skopeo's `dir:` format, which `podman save --format docker-dir` writes too.
+      if (isImage(manifest)) {
+        BlobSource blobs = byDigest(files);
+        consider(
+            blobs.find(manifest.get("config")),
+            () -> layers(manifest, blobs),
+            List.of(),
+            List.of(Blob.digestOf(bytes)));
+      }
+      return;
+    }
+    for (JsonValue entry : manifest.items()) {
       countManifest();
       String configName = entry.get("Config").text();
       Blob config = files.require(configName);
@@ -148,6 +162,14 @@ final class ImageIndex {
   /// Finds the file that an entry of a manifest describes.
   interface BlobSource {
     Blob find(JsonValue descriptor) throws IOException;
+  }
+
+  /// The files of skopeo's `dir:` format, which are named after their digests.
+  static BlobSource byDigest(ImageFiles files) {
+    return descriptor -> {
+      String digest = descriptor.get("digest").text();
+      return files.require(Blob.hexOf(digest)).expecting(digest);
+    };
   }
 
   static List<Blob> layers(JsonValue manifest, BlobSource source) throws IOException {
@@ -233,7 +255,7 @@ final class ImageIndex {
 
   static MillraceException wrongPlatform(Collection<String> found, String platform) {
     return MillraceException.invalid(
-        "the image is for %1$s, not for %2$s: use an image for %2$s or, if the workers have another architecture than this machine, specify it with --platform"
+        "the image is for %1$s, not for %2$s: use an image for %2$s or, if you have workers for the image's platform, specify it with --platform"
             .formatted(listed(found), platform));
   }
 

@@ -121,11 +121,7 @@ final class Skopeo {
     if (legacy) {
       manifest = JsonValue.parse(files.require("manifest.json").read());
     }
-    ImageIndex.BlobSource blobs =
-        descriptor -> {
-          String digest = descriptor.get("digest").text();
-          return files.require(Blob.hexOf(digest)).expecting(digest);
-        };
+    ImageIndex.BlobSource blobs = ImageIndex.byDigest(files);
     ImageConfig config = ImageConfig.parse(blobs.find(manifest.get("config")).read());
     requirePlatform(config, platform);
     return new Image(
