@@ -14,7 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,30 +34,63 @@ public final class Folders {
       return;
     }
     attempt(folder, () -> makeWritable(folder));
-    // A program may have left folders so deep that their paths are longer than the system allows.
-    // So each folder is moved up before it is emptied.
-    Deque<Path> full = new ArrayDeque<>(List.of(folder));
-    Deque<Path> empty = new ArrayDeque<>();
-    long moved = 0;
-    while (!full.isEmpty()) {
-      Path next = full.pop();
-      for (Path entry : entries(next)) {
-        if (!isFolder(entry)) {
-          attempt(entry, () -> Files.delete(entry));
-          continue;
-        }
-        Path above = folder.resolve("moved-" + moved++);
-        while (Files.exists(above, LinkOption.NOFOLLOW_LINKS)) {
-          above = folder.resolve("moved-" + moved++);
-        }
-        Path target = above;
-        if (attempt(entry, () -> move(entry, target))) {
-          full.push(target);
+    new Removal(folder).run();
+  }
+
+  /// Removes a tree of any depth and size in constant memory. A program may have left folders so
+  /// deep that their paths are longer than the system allows. So each folder is moved to the top as
+  /// `moved-0`, `moved-1` and so on, and these are emptied in that order.
+  private static final class Removal {
+    private static final String PREFIX = "moved-";
+    private static final Pattern MOVED = Pattern.compile(PREFIX + "(0|[1-9]\\d{0,17})");
+
+    private final Path top;
+    private long moved;
+
+    Removal(Path top) {
+      this.top = top;
+    }
+
+    void run() {
+      empty(top);
+      for (long number = 0; number < moved; number++) {
+        Path next = top.resolve(PREFIX + number);
+        if (isFolder(next)) {
+          attempt(next, () -> makeWritable(next));
+          empty(next);
+          attempt(next, () -> Files.delete(next));
         }
       }
-      empty.push(next);
+      attempt(top, () -> Files.delete(top));
     }
-    empty.forEach(each -> attempt(each, () -> Files.delete(each)));
+
+    private void empty(Path folder) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+        for (Path entry : entries) {
+          if (!isFolder(entry)) {
+            attempt(entry, () -> Files.delete(entry));
+          } else if (!folder.equals(top) || !isQueued(entry)) {
+            attempt(entry, () -> move(entry, nextPlace()));
+          }
+        }
+      } catch (IOException | DirectoryIteratorException _) {
+        // Deleting the folder will report what is wrong.
+      }
+    }
+
+    /// Whether [#run] will empty this folder at the top, which a program may have named so too.
+    private boolean isQueued(Path entry) {
+      Matcher name = MOVED.matcher(String.valueOf(entry.getFileName()));
+      return name.matches() && Long.parseLong(name.group(1)) < moved;
+    }
+
+    private Path nextPlace() {
+      Path place;
+      do {
+        place = top.resolve(PREFIX + moved++);
+      } while (Files.exists(place, LinkOption.NOFOLLOW_LINKS));
+      return place;
+    }
   }
 
   /// Whether a folder that a program may be changing holds more than `limitBytes`. Every entry
@@ -102,32 +136,21 @@ public final class Folders {
       Files.delete(target);
       throw new NotDirectoryException(folder.toString());
     }
-    makeWritable(target);
   }
 
   private static void makeWritable(Path folder) throws IOException {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
   }
 
-  private static List<Path> entries(Path folder) {
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries.toList();
-    } catch (IOException e) {
-      return List.of(); // the removal of the folder will report what is wrong
-    }
-  }
-
   private interface Step {
     void run() throws IOException;
   }
 
-  private static boolean attempt(Path path, Step step) {
+  private static void attempt(Path path, Step step) {
     try {
       step.run();
-      return true;
     } catch (IOException e) {
       LOG.warn("event=sandbox-file-stays file={} reason=\"{}\"", path, e.getMessage());
-      return false;
     }
   }
 }

@@ -33,6 +33,17 @@ final class FoldersTest {
     assertThat(temp).isEmptyDirectory();
   }
 
+  /// The top is listed in several parts, while folders are moved into it.
+  @Test
+  void foldersThatAreNamedLikeMovedOnesAreRemoved() throws IOException {
+    for (int i = 0; i < 3000; i += 2) {
+      Files.createDirectories(temp.resolve("top/moved-" + i + "/moved-0"));
+    }
+    Files.createDirectories(temp.resolve("top/moved-01/a"));
+    Folders.remove(temp.resolve("top"));
+    assertThat(temp).isEmptyDirectory();
+  }
+
   @Test
   void linksAreNotFollowedAndFoldersWithoutRightsAreRemoved() throws IOException {
     Path kept = Files.createDirectory(temp.resolve("kept"));
