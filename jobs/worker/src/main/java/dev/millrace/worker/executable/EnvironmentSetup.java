@@ -438,11 +438,7 @@ final class EnvironmentSetup {
     long bytes = 0;
     try (Stream<Path> all = Files.walk(folder)) {
       for (Iterator<Path> paths = all.iterator(); paths.hasNext(); ) {
-        bytes +=
-            BLOCK_BYTES
-                + Files.readAttributes(
-                        paths.next(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                    .size();
+        bytes += BLOCK_BYTES + shareBytes(paths.next());
         if (bytes > EnvironmentFolder.MAX_BYTES) {
           throw refused(
               name,
@@ -452,6 +448,16 @@ final class EnvironmentSetup {
       }
     }
     return bytes;
+  }
+
+  /// The hard links of a file share its size. BusyBox, for example, has hundreds of them.
+  private static long shareBytes(Path path) throws IOException {
+    var found = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    int links =
+        found.isRegularFile()
+            ? (int) Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS)
+            : 1;
+    return Math.ceilDiv(found.size(), Math.max(1, links));
   }
 
   private static String what(ObjectRef name) {

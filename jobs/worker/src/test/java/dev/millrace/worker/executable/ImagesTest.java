@@ -397,6 +397,15 @@ final class ImagesTest {
     assertThatThrownBy(() -> run(image, ":")).hasMessageContaining("is not valid UTF-8");
   }
 
+  @Test
+  void hardLinksCountOnceTowardsTheCache() throws IOException {
+    try (Environments.Hold hold =
+        environments.hold(context.store(TestImages.storedBusybox()), context)) {
+      long programBytes = Files.size(Path.of("/bin/busybox"));
+      assertThat(hold.unpacked().sizeBytes()).isBetween(programBytes, 10 * programBytes);
+    }
+  }
+
   /// Two sandboxes could exchange data through a named pipe, even on a read-only mount.
   @Test
   void namedPipesAreRemoved() throws IOException {
