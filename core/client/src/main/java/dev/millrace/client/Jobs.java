@@ -19,6 +19,7 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskLog;
@@ -333,6 +334,11 @@ public interface Jobs {
 
   /// Stops a job: nothing of it is published. Does nothing when it has ended.
   JobProgress cancel(JobId id);
+
+  /// The cores and memory that each running worker offers to commands.
+  default List<Resources> capacity() {
+    return List.of();
+  }
 
   /// All programs that are not commands, as they are shown to people.
   List<InstructionInfo> instructions();

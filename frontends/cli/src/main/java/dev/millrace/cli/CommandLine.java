@@ -29,7 +29,7 @@ public final class CommandLine {
   private static final String DEBUG = "MILLRACE_DEBUG";
 
   private static final Set<String> NODE_COMMANDS =
-      Set.of("up", "down", "setup", "local", "monitor", "catalog", "mount");
+      Set.of("up", "down", "setup", "local", "monitor", "catalog", "mount", "workflow");
 
   private CommandLine() {}
 

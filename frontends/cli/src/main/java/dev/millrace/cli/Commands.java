@@ -76,6 +76,7 @@ import dev.millrace.cli.process.StatusCommand;
 import dev.millrace.cli.process.UpCommand;
 import dev.millrace.cli.process.VersionCommand;
 import dev.millrace.cli.process.VolunteerCommand;
+import dev.millrace.cli.workflow.WorkflowCommand;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,10 @@ final class Commands {
                       "rules",
                       "[add|show …]",
                       "Run a program automatically on new and changed files"),
+                  new Summary(
+                      "workflow",
+                      "FOLDER -- ENGINE…",
+                      "Run a Nextflow, Snakemake, CWL or WDL pipeline"),
                   new Summary("sql", "QUERY", "Query stored tables with SQL"),
                   new Summary("events", "[add|rm …]", "Manage webhooks for bucket events"),
                   new Summary("jobs", "", "List jobs, newest first"),
@@ -292,6 +297,7 @@ final class Commands {
       case "share" -> new ShareCommand();
       case "run" -> new RunCommand(() -> HelpCommand.page("run"));
       case "rules" -> new RulesCommand(AnalyseCommand::templateArgument);
+      case "workflow" -> new WorkflowCommand();
       case "sql" -> new SqlCommand();
       case "environments" -> new EnvironmentsCommand();
       case "inputs" -> new InputsCommand();

@@ -5,20 +5,22 @@ import dev.millrace.cli.command.Terminal;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps one SIGINT from ending the process. The next one has its usual effect, and so has SIGTERM.
-/// Thread-safe.
+/// Keeps one signal from ending the process. The next one has its usual effect. Thread-safe.
 final class FirstInterrupt implements Terminal.Registration {
-  private static final String SIGNAL = "INT";
+  private final String signal;
 
   /// The handler to put back; null when it is in place.
   @GuardedBy("this")
   private @Nullable Object usual;
 
-  private FirstInterrupt() {}
+  private FirstInterrupt(String signal) {
+    this.signal = signal;
+  }
 
+  /// @param signal its name without `SIG`
   /// @param action runs on another thread, after the usual handler is back
-  static Terminal.Registration divert(Runnable action) {
-    FirstInterrupt first = new FirstInterrupt();
+  static Terminal.Registration divert(String signal, Runnable action) {
+    FirstInterrupt first = new FirstInterrupt(signal);
     first.register(action);
     return first;
   }
@@ -27,7 +29,7 @@ final class FirstInterrupt implements Terminal.Registration {
   private synchronized void register(Runnable action) {
     usual =
         Signals.register(
-            SIGNAL,
+            signal,
             () -> {
               close();
               action.run();
@@ -37,7 +39,7 @@ final class FirstInterrupt implements Terminal.Registration {
   @Override
   public synchronized void close() {
     if (usual != null) {
-      Signals.unregister(SIGNAL, usual);
+      Signals.unregister(signal, usual);
       usual = null;
     }
   }

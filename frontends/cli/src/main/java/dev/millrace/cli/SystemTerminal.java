@@ -72,7 +72,17 @@ final class SystemTerminal implements Terminal.Interrupts {
 
   @Override
   public Terminal.Registration insteadOfNext(Runnable action) {
-    return FirstInterrupt.divert(action);
+    return FirstInterrupt.divert("INT", action);
+  }
+
+  @Override
+  public Terminal.Registration insteadOfTermination(Runnable action) {
+    Terminal.Registration terminate = FirstInterrupt.divert("TERM", action);
+    Terminal.Registration hangUp = FirstInterrupt.divert("HUP", action);
+    return () -> {
+      terminate.close();
+      hangUp.close();
+    };
   }
 
   @Override

@@ -113,6 +113,9 @@ final class JobRoutes {
           RouteSchema.of("cancel-job", "DELETE /jobs/{job}", "Cancels a job")
               .answers(JobSchemas.Progress.class)
               .handledBy(JobRoutes::cancel),
+          RouteSchema.of("get-capacity", "GET /capacity", "Lists the workers' cores and memory")
+              .answers(JobSchemas.Capacity.class)
+              .handledBy(JobRoutes::capacity),
           RouteSchema.of("list-instructions", "GET /instructions", "Lists the instructions")
               .query("name", String.class, "Only this instruction")
               .answers(JobSchemas.Instructions.class)
@@ -168,7 +171,9 @@ final class JobRoutes {
 
   /// Whether a path is one of these routes.
   static boolean covers(String path) {
-    return path.startsWith(ApiNames.ROOT + "/jobs") || path.equals(ApiNames.ROOT + "/instructions");
+    return path.startsWith(ApiNames.ROOT + "/jobs")
+        || path.equals(ApiNames.ROOT + "/instructions")
+        || path.equals(ApiNames.ROOT + "/capacity");
   }
 
   static JobId job(Map<String, String> path) {
@@ -301,6 +306,19 @@ final class JobRoutes {
 
   private void cancel(Exchange exchange, Map<String, String> path) {
     Json.respond(exchange, JobJson.of(jobs.cancel(job(path))));
+  }
+
+  private void capacity(Exchange exchange, Map<String, String> path) {
+    Json.respond(
+        exchange,
+        new JsonObject()
+            .withObjects(
+                "workers",
+                jobs.capacity(),
+                worker ->
+                    new JsonObject()
+                        .with("memoryBytes", worker.memoryBytes())
+                        .with("milliCores", worker.milliCores())));
   }
 
   private void instructions(Exchange exchange, Map<String, String> path) {

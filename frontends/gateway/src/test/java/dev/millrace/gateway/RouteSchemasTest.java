@@ -242,6 +242,7 @@ final class RouteSchemasTest {
     api.call("POST " + job + "/again");
     api.call("POST " + job + "/retry");
     api.call("GET /instructions");
+    api.call("GET /capacity");
     fake.jobs.end(JobId.parse(id), JobState.SUCCEEDED, Optional.empty());
     api.call("GET " + job + "/output");
     api.call("DELETE " + job);

@@ -52,6 +52,7 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.AnswerUpdate;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
@@ -547,6 +548,11 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       return JobViews.recorded(catalog.execute(end.command(id, JobHistory.NONE)), 0);
     }
     return progress;
+  }
+
+  @Override
+  public List<Resources> capacity() {
+    return programs.capacity();
   }
 
   @Override

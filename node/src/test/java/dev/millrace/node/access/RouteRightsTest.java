@@ -96,6 +96,7 @@ final class RouteRightsTest {
           "GET /find",
           "GET /jobs",
           "GET /jobs/counts",
+          "GET /capacity",
           "GET /instructions",
           "GET /me",
           "GET /gateways",

@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -57,6 +58,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private final Lookups lookups;
   private final LocalNames local = new LocalNames();
   private final FolderTimes times;
+  private volatile Consumer<String> creations = _ -> {};
 
   /// Makes the tree, without a call to the store.
   ///
@@ -78,6 +80,16 @@ public final class BucketTree implements FileTree, AutoCloseable {
     this.lookups = new Lookups(clock);
     this.parts = new OpenFile.Parts(store, new BlockCache(CACHE_BYTES), lookups, scratch, clock);
     this.times = new FolderTimes(clock);
+  }
+
+  /// Returns the operations with which this process keeps the tree in step with its jobs.
+  public TreeSync sync() {
+    return new TreeSync(local, lookups, times);
+  }
+
+  /// Sets the listener that receives the path of each file that a program creates.
+  public void onCreate(Consumer<String> listener) {
+    creations = listener;
   }
 
   /// Whether the store has no file here. Fails when the bucket can't be listed.
@@ -107,20 +119,38 @@ public final class BucketTree implements FileTree, AutoCloseable {
     };
   }
 
+  /// Like [#stat], but it doesn't list a folder to find its time.
+  public Entry.Kind kind(String path) {
+    return local.file(path).isEmpty() && lookUp(path) instanceof Found.Folder
+        ? Entry.Kind.FOLDER
+        : stat(path).kind();
+  }
+
   private static Entry entry(Found.File file) {
     return OpenFile.entry(file.sizeBytes(), file.createdMillis(), file.attributes());
   }
 
   private Instant folderTime(String path) {
     try {
-      return times.current(
-          path, () -> names(path, MAX_WATCHED_NAMES, (_, _) -> {}).map(Map::keySet));
+      return times.current(path, () -> contents(path));
     } catch (MillraceException e) {
       if (!path.isEmpty()) {
         throw e;
       }
       return times.lastKnown(path); // The mount point stays a folder while the node is gone.
     }
+  }
+
+  private Optional<FolderTimes.Contents> contents(String path) {
+    LongAccumulator newest = new LongAccumulator(Math::max, 0);
+    BiConsumer<String, Found> stored =
+        (_, found) -> {
+          if (found instanceof Found.File file) {
+            newest.accumulate(file.createdMillis());
+          }
+        };
+    return names(path, MAX_WATCHED_NAMES, stored)
+        .map(names -> new FolderTimes.Contents(names.keySet(), newest.get()));
   }
 
   private Found lookUp(String path) {
@@ -246,6 +276,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     try {
       Handle handle = new FileHandles.Writing(file, local, file.addWriter(true, false));
       times.added(path);
+      creations.accept(path);
       return handle;
     } catch (RuntimeException e) {
       local.release(file);
@@ -314,7 +345,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     Found.File source = file(from);
     FileAttributes old = source.attributes();
     Optional<Instant> modified = Optional.of(entry(source).modified());
-    store.copy(source, to, new FileAttributes(old.kind(), modified, old.mode(), old.sparse()));
+    store.copy(
+        source.ref(), to, new FileAttributes(old.kind(), modified, old.mode(), old.sparse()));
     added(to);
   }
 

@@ -1,8 +1,10 @@
 package dev.millrace.mount;
 
+import static dev.millrace.mount.Errno.ENOTSUP;
 import static dev.millrace.mount.Errno.ESTALE;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The handles of a [BucketTree]. Each ends one use of its [OpenFile] when it is closed.
 final class FileHandles {
@@ -64,6 +66,18 @@ final class FileHandles {
     @Override
     public void append(ByteBuffer source) {
       change(() -> file.write(source, stat().sizeBytes()));
+    }
+
+    @Override
+    public long copyFrom(FileTree.Handle source, long offset, long length) {
+      if (!(source instanceof Reading reading)) {
+        throw ENOTSUP.refusal();
+      }
+      var version = reading.file().storedVersion().orElseThrow(ENOTSUP::refusal);
+      AtomicLong count = new AtomicLong();
+      change(() ->
+          count.set(file.appendShared(version, offset, length).orElseThrow(ENOTSUP::refusal)));
+      return count.get();
     }
 
     @Override

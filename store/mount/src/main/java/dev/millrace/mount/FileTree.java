@@ -110,6 +110,14 @@ public interface FileTree {
       throw EBADF.refusal();
     }
 
+    /// Copies a range of another file to the same offset in this one, without transferring bytes.
+    /// After ENOTSUP, the kernel reads and writes them instead.
+    ///
+    /// @return how many bytes were copied
+    default long copyFrom(Handle source, long offset, long length) {
+      throw Errno.ENOTSUP.refusal();
+    }
+
     default void resize(long sizeBytes) {
       throw EBADF.refusal();
     }

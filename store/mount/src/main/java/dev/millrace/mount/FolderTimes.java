@@ -17,6 +17,9 @@ import java.util.function.Supplier;
 /// Changes by others are found by comparing the sum of the names' hashes with that of a listing.
 /// The mount's own changes update this sum, so that they don't move the time a second time. `tar`
 /// would report that as a change during its work.
+///
+/// Workflow engines compare a folder's time with the one that an earlier mount showed. For them,
+/// [#deriveFromContents] makes the time a function of what is stored in the folder.
 final class FolderTimes {
   private static final int MAX_FOLDERS = 100_000;
 
@@ -24,6 +27,17 @@ final class FolderTimes {
   private static final Duration KEPT_PER_PAGE = Duration.ofSeconds(1);
 
   private static final Duration KEPT_IF_TOO_LARGE = Duration.ofMinutes(10);
+
+  /// The base time of a folder that contains only folders.
+  private static final Instant WITHOUT_FILES = Instant.parse("2000-01-01T00:00:00Z");
+
+  /// The range of the offset that the names add to a derived time.
+  private static final Duration NAMES_OFFSET = Duration.ofSeconds(5);
+
+  /// What a listing found.
+  ///
+  /// @param newestMillis when the newest file directly in the folder was stored, or 0
+  record Contents(Set<String> names, long newestMillis) {}
 
   /// @param sum absent when the names are not known
   /// @param dueNanos when the folder is listed again
@@ -33,7 +47,10 @@ final class FolderTimes {
   private final Instant mounted;
 
   @GuardedBy("this")
-  private final LruMap<String, State> folders = new LruMap<>(MAX_FOLDERS);
+  private LruMap<String, State> folders = new LruMap<>(MAX_FOLDERS);
+
+  @GuardedBy("this")
+  private boolean derived;
 
   @GuardedBy("this")
   private Instant latest;
@@ -44,8 +61,34 @@ final class FolderTimes {
     this.latest = mounted;
   }
 
-  /// @param listing gives the names in the folder, or nothing when there are too many
-  Instant current(String folder, Supplier<Optional<Set<String>>> listing) {
+  /// From now on, every listing computes its folder's time with [#derive].
+  synchronized void deriveFromContents() {
+    derived = true;
+  }
+
+  /// The time of the newest file, less an offset that depends on the names, so that a deletion
+  /// changes it too.
+  private static Instant derive(Contents contents, long sum) {
+    Instant base =
+        contents.newestMillis() > 0 ? Instant.ofEpochMilli(contents.newestMillis()) : WITHOUT_FILES;
+    return base.minusMillis(Math.floorMod(sum, NAMES_OFFSET.toMillis()));
+  }
+
+  /// Makes the next call list this folder again.
+  synchronized void expire(String folder) {
+    State old = state(folder);
+    folders.put(folder, new State(old.time(), old.sum(), clock.nanoTime()));
+  }
+
+  /// Makes the next calls list every folder again. Only derived times survive that.
+  synchronized void expireAll() {
+    if (derived) {
+      folders = new LruMap<>(MAX_FOLDERS);
+    }
+  }
+
+  /// @param listing gives the folder's contents, or nothing when it has too many names
+  Instant current(String folder, Supplier<Optional<Contents>> listing) {
     State before = state(folder);
     if (clock.nanoTime() - before.dueNanos() >= 0) {
       compare(folder, before, listing.get());
@@ -57,16 +100,22 @@ final class FolderTimes {
     return state(folder).time();
   }
 
-  private synchronized void compare(String folder, State before, Optional<Set<String>> names) {
+  private synchronized void compare(String folder, State before, Optional<Contents> contents) {
     if (!lastKnown(folder).equals(before.time())) {
       return; // The listing may be older than that change.
     }
+    Optional<Set<String>> names = contents.map(Contents::names);
     Optional<Long> sum = names.map(all -> all.stream().mapToLong(Names::hash).sum());
     Duration kept =
         names
             .map(all -> KEPT_PER_PAGE.multipliedBy(1L + all.size() / Limits.PAGE_ENTRIES))
             .orElse(KEPT_IF_TOO_LARGE);
-    Instant time = before.sum().isEmpty() || before.sum().equals(sum) ? before.time() : next();
+    Instant time;
+    if (derived && contents.isPresent()) {
+      time = derive(contents.get(), sum.orElseThrow());
+    } else {
+      time = before.sum().isEmpty() || before.sum().equals(sum) ? before.time() : next();
+    }
     folders.put(folder, new State(time, sum, clock.nanoTime() + kept.toNanos()));
   }
 

@@ -274,6 +274,13 @@ final class FuseAdapter implements FuseOperations {
     return run(path, () -> Allocation.apply(handle(handle), mode, offset, length, tree::freeBytes));
   }
 
+  /// Answers `copy_file_range` for a range that has the same offset in both files.
+  int copyRange(String path, long from, long to, long offset, long length) {
+    return answer(
+        path,
+        () -> (int) handle(to).copyFrom(handle(from), offset, Math.min(length, Integer.MAX_VALUE)));
+  }
+
   @Override
   public int chmod(String path, int mode, @Nullable FileInfo file) {
     return run(path, () -> tree.setMode(inner(path), mode & FileAttributes.MODE_BITS));

@@ -1,10 +1,12 @@
 package dev.millrace.mount;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.StoredFolder.Found;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// begins a new *generation*, in which earlier writers can change nothing.
 final class OpenFile {
   private static final int USUAL_MODE = 0644;
+
+  /// A smaller file is copied byte by byte, because only a put can detect a conflict reliably.
+  private static final long MIN_SHARED_BYTES = 256 * ByteUnits.KIB;
 
   /// What all open files of a mount use.
   ///
@@ -67,6 +72,10 @@ final class OpenFile {
   /// A program has opened the file when the store had a newer version. What replaces the file may
   /// be made from the old bytes, as with `sed -i`.
   private volatile boolean readOutdated;
+
+  /// The version whose first bytes this file holds, while `copy_file_range` fills it.
+  @GuardedBy("this")
+  private Found.@Nullable File copySource;
 
   @GuardedBy("this")
   private int writers;
@@ -172,6 +181,11 @@ final class OpenFile {
     contentLock.readLock().lock();
     try {
       FileTree.Handle bytes = content;
+      if (bytes instanceof StoredBytes) {
+        // An unfinished copy is shorter than its source.
+        long left = Math.clamp(facts.sizeBytes() - offset, 0, target.remaining());
+        target.limit(target.position() + (int) left);
+      }
       if (bytes != null) {
         bytes.read(target, offset);
       }
@@ -208,6 +222,64 @@ final class OpenFile {
     changed(Math.max(end, facts.sizeBytes()), State.WRITTEN);
   }
 
+  /// The stored version that this file equals, if it has no unsaved changes.
+  Optional<Found.File> storedVersion() {
+    return state == State.STORED ? base : Optional.empty();
+  }
+
+  /// Appends a range of a stored version by reference. That works only for copying a whole file in
+  /// order into an empty one. If the copy stays incomplete, [#store] transfers its bytes after all.
+  ///
+  /// @param offset the position in both files
+  /// @return how many bytes were appended, or empty if the caller has to read and write them
+  synchronized Optional<Long> appendShared(Found.File source, long offset, long length) {
+    if (offset != facts.sizeBytes()
+        || source.sizeBytes() < MIN_SHARED_BYTES
+        || (offset > 0 && !source.equals(copySource))) {
+      return Optional.empty();
+    }
+    if (offset == 0) {
+      copySource = source;
+      setContent(new StoredBytes(parts.store(), parts.cache(), source));
+    }
+    long count = Math.min(length, source.sizeBytes() - offset);
+    changed(offset + count, State.WRITTEN);
+    return Optional.of(count);
+  }
+
+  /// Stores a copy of `source` as this file, and returns true, if the file is empty.
+  synchronized boolean fill(ObjectRef source) {
+    String at = path;
+    if (at == null || facts.sizeBytes() > 0 || !isBasedOn(parts.store().find(at))) {
+      return false;
+    }
+    changed(0, state);
+    show(parts.store().copy(source, at, facts.attributes()));
+    parts.lookups().forget(at);
+    return true;
+  }
+
+  /// Switches to the newest stored version, unless the file has unsaved changes. Its writers can
+  /// continue, as they can on a local disk after another process has written to the file.
+  synchronized void showNewest() {
+    String at = path;
+    if (at != null
+        && state == State.STORED
+        && parts.store().find(at) instanceof Found.File newest) {
+      show(newest);
+    }
+  }
+
+  @GuardedBy("this")
+  private void show(Found.File version) {
+    base = Optional.of(version);
+    setContent(new StoredBytes(parts.store(), parts.cache(), version));
+    facts = Facts.of(version);
+    state = State.STORED;
+    copySource = null;
+    readOutdated = false;
+  }
+
   synchronized void resize(long sizeBytes) {
     if (sizeBytes != facts.sizeBytes()) {
       spool(Math.min(sizeBytes, facts.sizeBytes())).resize(sizeBytes);
@@ -233,6 +305,7 @@ final class OpenFile {
       throw e;
     }
     setContent(made);
+    copySource = null;
     return made;
   }
 
@@ -302,6 +375,7 @@ final class OpenFile {
     facts = base.map(Facts::of).orElse(new Facts(0, facts.createdMillis(), facts.attributes()));
     base.ifPresent(parts.store()::opened);
     state = State.STORED;
+    copySource = null;
     readOutdated = false;
     generation++;
   }
@@ -310,7 +384,13 @@ final class OpenFile {
   /// tried again.
   synchronized void removeWriter() {
     writers--;
-    if (writers == 0 && state != State.FAILED) {
+    if (writers == 0) {
+      storeUnlessFailed();
+    }
+  }
+
+  synchronized void storeUnlessFailed() {
+    if (state != State.FAILED) {
       store();
     }
   }
@@ -319,12 +399,19 @@ final class OpenFile {
   /// too.
   synchronized void store() {
     String at = path;
-    if (state == State.STORED || at == null || !(content instanceof Spool bytes)) {
+    if (state == State.STORED || at == null || content == null) {
       return;
     }
     state = State.FAILED;
     try {
-      commit(at, bytes);
+      Found.File source = copySource;
+      if (source != null
+          && source.sizeBytes() == facts.sizeBytes()
+          && isBasedOn(parts.store().find(at))) {
+        show(parts.store().copy(source.ref(), at, facts.attributes()));
+      } else {
+        commit(at, spool(facts.sizeBytes()));
+      }
     } catch (MillraceException e) {
       throw new MillraceException(
           e.code(), parts.store().name(at) + " could not be stored: " + e.getMessage(), e);

@@ -17,9 +17,9 @@ import org.cryptomator.jfuse.api.Fuse;
 
 /// Completes the `struct fuse_operations` that jFUSE has filled, before it is mounted.
 ///
-/// jFUSE has no `mknod`, no `link` and no `fallocate`. It also crashes on a null path, which
-/// libfuse passes for an open file whose folder was removed. Such calls get [FuseAdapter#NO_PATH]
-/// instead.
+/// jFUSE has no `mknod`, `link`, `fallocate` or `copy_file_range`. It also crashes on a null path,
+/// which libfuse passes for an open file whose folder was removed. Such calls get
+/// [FuseAdapter#NO_PATH] instead.
 @SuppressWarnings("restricted") // the launcher allows native access
 final class OperationTable {
   /// A function of the structure, whose order is a part of libfuse's binary interface.
@@ -34,6 +34,13 @@ final class OperationTable {
   private static final Slot MKNOD = Slot.of(2, JAVA_INT, JAVA_LONG);
   private static final Slot LINK = Slot.of(8, ADDRESS);
   private static final Slot FALLOCATE = Slot.of(39, JAVA_INT, JAVA_LONG, JAVA_LONG, ADDRESS);
+
+  private static final Slot COPY_FILE_RANGE =
+      new Slot(
+          40,
+          FunctionDescriptor.of(
+              JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG, JAVA_LONG,
+              JAVA_INT));
 
   private static final List<Slot> WITH_OPTIONAL_PATH =
       List.of(
@@ -80,6 +87,10 @@ final class OperationTable {
     set(MKNOD, own.bind(this, "mknod", MKNOD.signature().toMethodType()));
     set(LINK, own.bind(this, "link", LINK.signature().toMethodType()));
     set(FALLOCATE, own.bind(this, "fallocate", FALLOCATE.signature().toMethodType()));
+    MethodType copyType = COPY_FILE_RANGE.signature().toMethodType().dropParameterTypes(0, 1);
+    set(
+        COPY_FILE_RANGE,
+        MethodHandles.dropArguments(own.bind(this, "copyRange", copyType), 0, MemorySegment.class));
     MethodHandle orNoPath =
         own.bind(this, "orNoPath", MethodType.methodType(MemorySegment.class, MemorySegment.class));
     for (Slot slot : WITH_OPTIONAL_PATH) {
@@ -108,8 +119,24 @@ final class OperationTable {
   }
 
   int fallocate(MemorySegment path, int mode, long offset, long length, MemorySegment file) {
-    long handle = file.reinterpret(HANDLE_OFFSET + Long.BYTES).get(JAVA_LONG, HANDLE_OFFSET);
-    return adapter.fallocate(text(path), mode, offset, length, handle);
+    return adapter.fallocate(text(path), mode, offset, length, handle(file));
+  }
+
+  long copyRange(
+      MemorySegment from,
+      long fromOffset,
+      MemorySegment toPath,
+      MemorySegment to,
+      long toOffset,
+      long length,
+      int flags) {
+    return fromOffset == toOffset && flags == 0
+        ? adapter.copyRange(text(toPath), handle(from), handle(to), toOffset, length)
+        : -Errno.ENOTSUP.number();
+  }
+
+  private static long handle(MemorySegment file) {
+    return file.reinterpret(HANDLE_OFFSET + Long.BYTES).get(JAVA_LONG, HANDLE_OFFSET);
   }
 
   private String text(MemorySegment path) {

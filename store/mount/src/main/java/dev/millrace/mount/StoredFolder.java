@@ -293,9 +293,9 @@ final class StoredFolder {
     };
   }
 
-  Found.File copy(Found.File file, String to, FileAttributes attributes) {
+  Found.File copy(ObjectRef source, String to, FileAttributes attributes) {
     ObjectKey key = key(to);
-    return written(call(to, _ -> files.copy(file.ref(), bucket, key, Optional.of(attributes))));
+    return written(call(to, _ -> files.copy(source, bucket, key, Optional.of(attributes))));
   }
 
   /// Moves a file. Fails with INPUT_CHANGED when the key has a newer version.

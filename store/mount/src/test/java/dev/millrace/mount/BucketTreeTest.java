@@ -145,6 +145,61 @@ final class BucketTreeTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"whole", "partial", "appended", "cut", "conflict"})
+  void aCopyByReferenceHasExactlyTheBytesThatWereCopied(String how) {
+    store.objects().createBucket(LAB, BucketSettings.VERSIONED);
+    String text = "0123456789".repeat(40_000);
+    put("source", text);
+    int split = random.nextInt(1, text.length());
+    String expected = text.substring(0, split);
+    try (BucketTree tree = mount()) {
+      try (var from = tree.openToRead("source");
+          var to = tree.create("copy", 0600)) {
+        assertThat(to.copyFrom(from, 0, split)).isEqualTo(split);
+        assertThat(read(to)).isEqualTo(expected);
+        assertThatThrownBy(() -> to.copyFrom(from, split + 1L, 1)).hasMessage("ENOTSUP");
+        if (how.equals("appended")) {
+          to.append(bytes("x"));
+          expected += "x";
+        } else if (!how.equals("partial")) {
+          assertThat(to.copyFrom(from, split, Long.MAX_VALUE)).isEqualTo(text.length() - split);
+          if (how.equals("cut")) {
+            to.resize(split);
+          } else {
+            expected = text;
+          }
+        }
+        if (how.equals("conflict")) {
+          put("copy", "theirs");
+          assertThatThrownBy(to::flush).hasMessageContaining("is kept as");
+          assertThat(walk(tree, "")).containsEntry("copy", 0644 + " theirs");
+        }
+      }
+      assertThat(walk(tree, "").values()).contains(0600 + " " + expected);
+    }
+  }
+
+  @Test
+  void stableFolderTimesDependOnlyOnWhatIsStored() {
+    store.objects().createBucket(LAB, BucketSettings.VERSIONED);
+    put("in/a", "a");
+    put("in/b", "b");
+    try (BucketTree first = mount()) {
+      first.sync().useStableFolderTimes();
+      Instant before = first.stat("in").modified();
+      store.delete(LAB, new ObjectKey("top/in/a"));
+      first.sync().refresh(List.of("in/a"));
+      Instant after = first.stat("in").modified();
+      assertThat(after).isNotEqualTo(before);
+      clock.advanceMillis(3_600_000);
+      try (BucketTree second = mount()) {
+        second.sync().useStableFolderTimes();
+        assertThat(second.stat("in").modified()).isEqualTo(after);
+      }
+    }
+  }
+
   @Test
   void chmodDoesNotHideAVersionThatComesMeanwhile() {
     store.objects().createBucket(LAB, BucketSettings.VERSIONED);
@@ -404,7 +459,7 @@ final class BucketTreeTest {
   }
 
   private static String read(FileTree.Handle handle) {
-    ByteBuffer buffer = ByteBuffer.allocate(4096);
+    ByteBuffer buffer = ByteBuffer.allocate(4096 + (int) handle.stat().sizeBytes());
     handle.read(buffer, 0);
     return new String(buffer.array(), 0, buffer.position(), ISO_8859_1);
   }

@@ -20,6 +20,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -164,6 +165,13 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   /// Makes a call that may go to another node when its answer is lost.
   final JobProgress idempotent(Call call) {
     return JobJson.progress(api.attempt(() -> true, node -> node.json(call)));
+  }
+
+  @Override
+  public List<Resources> capacity() {
+    return api.json(Call.of("GET", Api.path("capacity")))
+        .objects(
+            "workers", one -> new Resources(one.number("memoryBytes"), one.integer("milliCores")));
   }
 
   @Override

@@ -63,6 +63,11 @@ public record Terminal(
     default Registration insteadOfNext(Runnable action) {
       return () -> {};
     }
+
+    /// Like [#insteadOfNext], for the next SIGTERM and the next SIGHUP.
+    default Registration insteadOfTermination(Runnable action) {
+      return () -> {};
+    }
   }
 
   /// A registration that is valid until it is closed.

@@ -95,7 +95,8 @@ public final class MountCommand implements Command {
     return timeout;
   }
 
-  private static Path scratch(Session session, MountPoint point, boolean writes) {
+  /// The folder for the files that are being written through a mount.
+  public static Path scratch(Session session, MountPoint point, boolean writes) {
     Path scratch = session.path(session.variable("TMPDIR").orElse("/tmp"));
     if (new MountPoint(scratch).path().startsWith(point.path())
         || (writes && !(Files.isDirectory(scratch) && Files.isWritable(scratch)))) {

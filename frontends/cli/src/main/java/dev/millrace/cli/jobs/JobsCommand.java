@@ -22,11 +22,19 @@ public final class JobsCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
-    syntax.flag("List all jobs (default: unfinished jobs and the newest 1,000)", "--all");
+    syntax
+        .flag("List all jobs (default: unfinished jobs and the newest 1,000)", "--all")
+        .value("RUN", "List the steps of a workflow run, which is otherwise a single row", "--run");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
+    Optional<String> run =
+        arguments.matching("--run", "[\\w.-]{1,64}", "copy the name of a run from 'millrace jobs'");
+    if (run.isPresent()) {
+      WorkflowRuns.printSteps(run.get(), session);
+      return;
+    }
     Jobs source = session.jobs();
     if (session.json() || arguments.flag("--all")) {
       print(source.stream(JobFilter.ALL), session);
@@ -34,11 +42,11 @@ public final class JobsCommand implements Command {
     }
     Page<JobProgress> newest = source.list(JobFilter.ALL, Optional.empty(), NEWEST);
     if (newest.last()) {
-      print(newest.entries().stream(), session);
+      printGrouped(newest.entries().stream(), session);
       return;
     }
     JobId oldest = newest.entries().getLast().job().id();
-    print(
+    printGrouped(
         Stream.concat(
             newest.entries().stream(),
             source.stream(JobFilter.UNFINISHED)
@@ -48,18 +56,38 @@ public final class JobsCommand implements Command {
   }
 
   private static void print(Stream<JobProgress> jobs, Session session) {
-    session.list(
-        jobs,
-        JsonViews::job,
-        new Table("JOB", "STATE", ">DONE", ">SPEED", ">LEFT", "CREATED", "PROGRAM").inBatches(),
-        job ->
-            List.of(
-                job.job().id(),
-                JobText.state(job),
-                JobText.done(job),
-                JobText.speed(job),
-                JobText.remaining(job),
-                session.time(job.job().createdMillis()),
-                job.job().spec().program().displayName()));
+    session.list(jobs, JsonViews::job, table().inBatches(), job -> row(job, session));
+  }
+
+  private static void printGrouped(Stream<JobProgress> jobs, Session session) {
+    Table table = table();
+    Optional<String> newestRun = Optional.empty();
+    for (List<JobProgress> group : WorkflowRuns.group(jobs.toList())) {
+      Optional<String> run = WorkflowRuns.runOf(group.getFirst());
+      newestRun = newestRun.isPresent() ? newestRun : run;
+      table.row(
+          (run.isPresent()
+                  ? WorkflowRuns.row(run.get(), group, session)
+                  : row(group.getFirst(), session))
+              .toArray());
+    }
+    table.print(session.out());
+    newestRun.ifPresent(
+        run -> session.hint("to list the steps of a run, use 'millrace jobs --run " + run + "'"));
+  }
+
+  private static Table table() {
+    return new Table("JOB", "STATE", ">DONE", ">SPEED", ">LEFT", "CREATED", "PROGRAM");
+  }
+
+  private static List<?> row(JobProgress job, Session session) {
+    return List.of(
+        job.job().id(),
+        JobText.state(job),
+        JobText.done(job),
+        JobText.speed(job),
+        JobText.remaining(job),
+        session.time(job.job().createdMillis()),
+        job.job().spec().program().displayName());
   }
 }

@@ -268,6 +268,10 @@ public final class JobSchemas {
 
   record Ancestor(String job, boolean whole) {}
 
+  public record Capacity(List<WorkerCapacity> workers) {}
+
+  record WorkerCapacity(long memoryBytes, int milliCores) {}
+
   public record Instructions(List<InstructionInfo> instructions) {}
 
   record InstructionInfo(

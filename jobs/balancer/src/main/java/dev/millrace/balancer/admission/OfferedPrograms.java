@@ -227,6 +227,20 @@ public final class OfferedPrograms implements AutoCloseable {
     return new TreeSet<>(known.sandboxes().stream().map(KnownWorkers.Tested::level).toList());
   }
 
+  /// What each worker offers to commands. A worker that reserves nothing counts by its slots.
+  public List<Resources> capacity() {
+    workers.awaitKnown();
+    return offers().stream()
+        .filter(offer -> !offer.foreign())
+        .map(offer ->
+            offer.capacity().equals(Resources.UNLIMITED)
+                ? new Resources(
+                    offer.slots() * TaskLimits.USUAL.memoryBytes(),
+                    offer.slots() * Resources.ONE_CORE)
+                : offer.capacity())
+        .toList();
+  }
+
   /// All instructions, by name. One is left out while none of its workers answers.
   public List<InstructionInfo> infos() {
     List<InstructionInfo> infos = new ArrayList<>();

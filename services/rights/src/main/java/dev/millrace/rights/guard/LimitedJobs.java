@@ -17,6 +17,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -140,6 +141,11 @@ final class LimitedJobs implements Jobs {
 
   @Override
   public List<JobProgress> list() {
+    throw refusal();
+  }
+
+  @Override
+  public List<Resources> capacity() {
     throw refusal();
   }
 

@@ -20,6 +20,7 @@ import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.records.audit.Event;
 import java.io.OutputStream;
@@ -213,6 +214,11 @@ final class OwnedJobs implements Jobs {
   @Override
   public JobCounts count(Optional<String> owner) {
     return jobs.count(owner);
+  }
+
+  @Override
+  public List<Resources> capacity() {
+    return jobs.capacity();
   }
 
   @Override

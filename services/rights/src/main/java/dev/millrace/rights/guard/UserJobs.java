@@ -28,6 +28,7 @@ import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -296,6 +297,11 @@ final class UserJobs implements Jobs {
   @Override
   public JobProgress cancel(JobId id) {
     return shown(() -> jobs.cancel(own(id)));
+  }
+
+  @Override
+  public List<Resources> capacity() {
+    return jobs.capacity();
   }
 
   @Override

@@ -151,7 +151,9 @@ final class PackageTest {
 
   private void followTutorials(Cli cli) throws Exception {
     succeed(cli, FOR_READER);
-    List<String> pages = succeed(cli, "cd reader && ls docs/start-*.md").out().lines().toList();
+    // WorkflowsTest follows the pipeline tutorial, which needs an engine, an image and FUSE.
+    List<String> pages =
+        succeed(cli, "cd reader && ls docs/start-*.md | grep -v pipeline").out().lines().toList();
     assertThat(pages).hasSizeGreaterThanOrEqualTo(3);
     try (var minio = new MinioServer(temp)) {
       for (String page : pages) {

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The recipes of `docs/workflows.md`, with the real engines.
+/// The recipes for `millrace-step` and the pipeline tutorial, with the real engines.
 @Tag("release")
 @Tag("needs:sandbox")
 @Tag("needs:python3")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class WorkflowsTest {
-  private static final String PAGE = "docs/workflows.md";
+  private static final String PAGE = "docs/workflow-step.md";
 
   @TempDir Path folder;
 
@@ -47,6 +47,30 @@ final class WorkflowsTest {
   }
 
   @Test
+  @Tag("needs:dpkg-deb")
+  @Tag("needs:fuse")
+  @Tag("needs:procps")
+  @Tag("fetch:snakemake")
+  void theTutorialRunsAnUnchangedPipeline() throws Exception {
+    Map<String, String> variables =
+        Map.of(
+            "PATH", System.getenv("PATH") + ":" + OutsideTools.folder("snakemake") + "/venv/bin",
+            "XDG_CACHE_HOME", folder + "/cache",
+            "XDG_STATE_HOME", folder + "/state",
+            "MAKE_IMAGE", Path.of("../workflows/make-image").toAbsolutePath().toString());
+    try (PageCommands reader = new PageCommands(folder)) {
+      // With an image stored under the tutorial's reference, nothing is pulled.
+      reader.run(
+          """
+          "$MAKE_IMAGE" image.tar
+          ./millrace environments add debian image.tar --reference debian:stable-slim
+          """,
+          variables);
+      reader.follow("docs/start-pipeline.md", variables);
+    }
+  }
+
+  @Test
   void aStepThatFailsBringsBackItsStatusAndItsLog() throws Exception {
     String step =
         """
@@ -63,18 +87,12 @@ final class WorkflowsTest {
   @Tag("needs:debian-java")
   @Tag("fetch:nextflow")
   void nextflowRunsItsStepsAsJobs() throws Exception {
+    Path launcher = Path.of("../workflows/nextflow").toAbsolutePath();
     Files.writeString(
-        folder.resolve("nextflow"),
-        """
-        #!/bin/sh
-        exec /usr/lib/jvm/java-17-openjdk-*/bin/java -XX:TieredStopAtLevel=1 -cp "$LIBRARIES" \\
-          $(printf -- '--add-opens=java.base/%s=ALL-UNNAMED ' java.lang java.io java.net java.nio java.util \\
-            java.util.concurrent.atomic java.util.regex java.nio.file.spi sun.nio.fs sun.nio.ch) \\
-          nextflow.cli.Launcher -quiet "$@"
-        """);
+        folder.resolve("nextflow"), "#!/bin/sh\nexec '%s' -quiet \"$@\"\n".formatted(launcher));
     follow(
         1,
-        "chmod +x nextflow\nexport NXF_HOME=$PWD/nxf NXF_OFFLINE=true NXF_DISABLE_CHECK_LATEST=true\n",
-        Map.of("LIBRARIES", OutsideTools.classPath("nextflow")));
+        "chmod +x nextflow\nexport NXF_HOME=$PWD/nxf\n",
+        Map.of("NEXTFLOW_LIBRARIES", OutsideTools.classPath("nextflow")));
   }
 }

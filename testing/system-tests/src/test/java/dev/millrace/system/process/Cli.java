@@ -33,7 +33,8 @@ public record Cli(Path home, Path work, List<String> wrapper, Path launcher) {
 
   /// These commands start nodes or are about the launcher, and the option chooses another home.
   private static final Set<String> NEED_A_PROCESS =
-      Set.of("up", "local", "monitor", "setup", "mount", "volunteer", "version", "--home");
+      Set.of(
+          "up", "local", "monitor", "setup", "mount", "workflow", "volunteer", "version", "--home");
 
   /// The launcher of this build.
   public static final Path LAUNCHER = Path.of("../..", "millrace").toAbsolutePath().normalize();

@@ -1,0 +1,53 @@
+package dev.millrace.cli.workflow;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.task.Resources;
+import java.util.Comparator;
+import java.util.List;
+
+/// The cores and memory that the workers offer to steps.
+///
+/// @param workers at least one
+record ClusterSize(List<Resources> workers) {
+  /// The least that a step can have.
+  private static final Resources SMALLEST = new Resources(8 * ByteUnits.MIB, 10);
+
+  ClusterSize {
+    workers = List.copyOf(workers);
+  }
+
+  int cores() {
+    return Math.max(1, workers.stream().mapToInt(Resources::milliCores).sum() / Resources.ONE_CORE);
+  }
+
+  long memoryBytes() {
+    return workers.stream().mapToLong(Resources::memoryBytes).sum();
+  }
+
+  /// The worker that limits the size of a step.
+  Resources largest() {
+    return workers.stream()
+        .max(
+            Comparator.comparingLong(Resources::memoryBytes)
+                .thenComparingInt(Resources::milliCores))
+        .orElseThrow();
+  }
+
+  /// The memory of a step that declares none: as much for each core as every worker can give.
+  long memoryShare(int milliCores) {
+    long perMilliCore =
+        workers.stream().mapToLong(one -> one.memoryBytes() / one.milliCores()).min().orElseThrow();
+    return Math.max(
+        TaskLimits.USUAL.memoryBytes(), perMilliCore * Math.max(Resources.ONE_CORE, milliCores));
+  }
+
+  /// Reduces a demand that no worker can meet. Docker, too, runs a container whose limits are above
+  /// the size of its machine.
+  Resources fit(Resources demand) {
+    Resources most = workers.stream().anyMatch(one -> one.holds(demand)) ? demand : largest();
+    return new Resources(
+        Math.max(SMALLEST.memoryBytes(), Math.min(demand.memoryBytes(), most.memoryBytes())),
+        Math.max(SMALLEST.milliCores(), Math.min(demand.milliCores(), most.milliCores())));
+  }
+}

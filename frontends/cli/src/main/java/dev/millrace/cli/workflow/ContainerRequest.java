@@ -1,0 +1,44 @@
+package dev.millrace.cli.workflow;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// A container that an engine asked for, in terms that don't depend on the tool it called. The
+/// parser of that tool fills in the fields.
+final class ContainerRequest {
+  /// A file or folder of this PC that appears in the container.
+  ///
+  /// @param source an absolute path
+  /// @param required whether a missing source is an error, rather than an empty folder
+  record Volume(Path source, String target, boolean writable, boolean required) {}
+
+  final String image;
+  final List<String> arguments;
+  final Map<String, String> variables = new LinkedHashMap<>();
+  final List<Volume> volumes = new ArrayList<>();
+  final List<String> temporaryDirectories = new ArrayList<>();
+
+  /// Absent for the image's own entry point.
+  Optional<List<String>> entrypoint = Optional.empty();
+
+  /// Empty for the image's own working directory.
+  String workingDirectory = "";
+
+  Optional<String> name = Optional.empty();
+  Optional<Path> idFile = Optional.empty();
+  Optional<Double> cores = Optional.empty();
+  Optional<Long> memoryBytes = Optional.empty();
+  Optional<Integer> processes = Optional.empty();
+  boolean readsInput;
+  boolean mayPull = true;
+  boolean removeAfterExit;
+
+  ContainerRequest(String image, List<String> arguments) {
+    this.image = image;
+    this.arguments = List.copyOf(arguments);
+  }
+}

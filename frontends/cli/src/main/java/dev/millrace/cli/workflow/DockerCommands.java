@@ -1,0 +1,289 @@
+package dev.millrace.cli.workflow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.environments.StoredImages;
+import dev.millrace.cli.workflow.Containers.Container;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.image.ImageReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The commands of `docker` and `podman`. Thread-safe.
+final class DockerCommands {
+  /// The release of Docker whose command line this follows.
+  private static final String VERSION = "24.0.0";
+
+  private static final int SHORT_ID_CHARS = 12;
+
+  private static final ToolOptions GLOBAL =
+      new ToolOptions("--version|-v --debug|-D --log-level|-l= --config= --cgroup-manager=");
+  private static final ToolOptions PULL = new ToolOptions("--quiet|-q --platform=");
+  private static final ToolOptions QUERY =
+      new ToolOptions("--format|-f= --type= --all|-a --quiet|-q --no-trunc --no-stream --size|-s");
+  private static final ToolOptions STOP =
+      new ToolOptions("--time|--timeout|-t= --signal|-s= --force|-f --volumes|-v");
+
+  /// The part of Go's templates that selects a field, such as `{{.State.ExitCode}}`.
+  private static final Pattern FIELD = Pattern.compile("\\{\\{\\s*(json\\s+)?\\.([\\w.]*)\\s*}}");
+
+  private final StepRunner steps;
+  private final Containers containers;
+  private final StoredImages images;
+  private final WorkflowFolder folder;
+
+  DockerCommands(
+      StepRunner steps, Containers containers, StoredImages images, WorkflowFolder folder) {
+    this.steps = steps;
+    this.containers = containers;
+    this.images = images;
+    this.folder = folder;
+  }
+
+  /// Runs a call, and returns its exit status.
+  int run(Call call) {
+    ToolOptions.Parsed global = GLOBAL.parseLeading(call.arguments());
+    List<String> words = global.words();
+    if (global.flag("--version")) {
+      String tool = call.tool().equals("docker") ? "Docker" : call.tool();
+      call.println(tool + " version " + VERSION + ", build millrace");
+      return 0;
+    }
+    boolean grouped = words.size() > 1 && words.getFirst().matches("container|image|system");
+    int length = Math.min(words.size(), grouped ? 2 : 1);
+    String command = String.join(" ", words.subList(0, length));
+    List<String> rest = words.subList(length, words.size());
+    if (command.matches("(container )?run")) {
+      return steps.run(
+          DockerRun.parse(rest, call.variables(), call.workingDirectory(), folder::readText), call);
+    }
+    switch (command) {
+      case "pull", "image pull" ->
+          PULL.parse(rest)
+              .words()
+              .forEach(name -> call.println(images.findOrPull(name).info().id()));
+      case "inspect", "image inspect", "container inspect" -> inspect(command, rest, call);
+      case "images", "image ls", "image list" -> listImages(QUERY.parse(rest), call);
+      case "ps", "container ls" -> listContainers(QUERY.parse(rest), call);
+      case "stop", "container stop" -> stop(STOP.parse(rest), Containers.TERMINATED, call);
+      case "kill", "container kill" -> stop(STOP.parse(rest), Containers.KILLED, call);
+      case "rm", "container rm" -> remove(STOP.parse(rest), call);
+      case "wait", "container wait" ->
+          rest.forEach(name -> call.println(container(name).exit().join().toString()));
+      case "stats", "container stats" -> {
+        // cwltool asks for a share of this PC's memory. 'millrace jobs' has the real figures.
+      }
+      case "version", "info", "system info" -> describe(QUERY.parse(rest), call);
+      default ->
+          throw new MillraceException(
+              ErrorCode.UNSUPPORTED,
+              "'%s' is not available in 'millrace workflow', which only runs containers as jobs: build or load images beforehand, and store them with 'millrace environments add'"
+                  .formatted(Text.printable(command)));
+    }
+    return 0;
+  }
+
+  private Container container(String name) {
+    return containers.find(name).orElseThrow(() -> missing("container", name));
+  }
+
+  private static MillraceException missing(String what, String name) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_RECORD, "No such " + what + ": " + Text.printable(name));
+  }
+
+  /// Handles every container that exists, and then fails if one doesn't.
+  private void forEach(List<String> names, Call call, Consumer<Container> action) {
+    List<String> unknown = new ArrayList<>();
+    for (String name : names) {
+      containers
+          .find(name)
+          .ifPresentOrElse(action.andThen(_ -> call.println(name)), () -> unknown.add(name));
+    }
+    if (!unknown.isEmpty()) {
+      throw missing("container", String.join(", ", unknown));
+    }
+  }
+
+  private void stop(ToolOptions.Parsed parsed, int status, Call call) {
+    forEach(parsed.words(), call, container -> stopAndWait(container, status));
+  }
+
+  private static void stopAndWait(Container container, int status) {
+    container.stop(status);
+    container.exit().join();
+  }
+
+  private void remove(ToolOptions.Parsed parsed, Call call) {
+    boolean force = parsed.flag("--force");
+    forEach(
+        parsed.words().stream().filter(one -> !force || containers.find(one).isPresent()).toList(),
+        call,
+        container -> {
+          if (container.running() && !force) {
+            throw new MillraceException(
+                ErrorCode.PRECONDITION_FAILED,
+                "container %s is running: stop it first, or add --force"
+                    .formatted(Text.printable(container.name())));
+          }
+          stopAndWait(container, Containers.KILLED);
+          containers.remove(container);
+        });
+  }
+
+  private void inspect(String command, List<String> arguments, Call call) {
+    ToolOptions.Parsed parsed = QUERY.parse(arguments);
+    String type =
+        parsed.value("--type").orElse(command.contains(" ") ? command.split(" ", 2)[0] : "object");
+    List<Map<String, Object>> found = new ArrayList<>();
+    for (String name : parsed.words()) {
+      found.add(
+          containers
+              .find(name)
+              .filter(_ -> !type.equals("image"))
+              .map(DockerCommands::fields)
+              .or(() ->
+                  type.equals("container")
+                      ? Optional.empty()
+                      : images.find(name).map(StoredImages.Image::inspect))
+              .orElseThrow(() -> missing(type, name)));
+    }
+    parsed
+        .value("--format")
+        .ifPresentOrElse(
+            template -> found.forEach(one -> call.println(format(template, one))),
+            () -> call.println(json(found)));
+  }
+
+  private static Map<String, Object> fields(Container container) {
+    String status = container.running() ? "running" : "exited";
+    var state =
+        Map.of(
+            "Status", status,
+            "Running", container.running(),
+            "ExitCode", container.exit().getNow(0));
+    return Map.of(
+        "Id", container.id(),
+        "ID", container.id(),
+        "Name", "/" + container.name(),
+        "Names", container.name(),
+        "Image", container.image(),
+        "Status", status,
+        "State", state);
+  }
+
+  private void listContainers(ToolOptions.Parsed parsed, Call call) {
+    list(
+        containers.all().stream()
+            .filter(one -> one.running() || parsed.flag("--all"))
+            .map(DockerCommands::fields)
+            .toList(),
+        "CONTAINER ID   IMAGE   STATUS   NAMES",
+        "{{.ID}}   {{.Image}}   {{.Status}}   {{.Names}}",
+        parsed,
+        call);
+  }
+
+  /// Lists the images that are named, or else those that this run has used.
+  private void listImages(ToolOptions.Parsed parsed, Call call) {
+    List<String> names =
+        parsed.words().isEmpty()
+            ? containers.all().stream().map(Container::image).distinct().toList()
+            : parsed.words();
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (StoredImages.Image image :
+        names.stream().flatMap(name -> images.find(name).stream()).distinct().toList()) {
+      String id = image.info().id();
+      for (String text : image.info().references()) {
+        ImageReference reference = ImageReference.parse(text);
+        rows.add(
+            Map.of(
+                "Repository", reference.repository().replaceFirst("^docker\\.io/(library/)?", ""),
+                "Tag", reference.tag().orElse("<none>"),
+                "ID", parsed.flag("--no-trunc") ? id : shortId(id)));
+      }
+    }
+    list(rows, "REPOSITORY   TAG   IMAGE ID", "{{.Repository}}   {{.Tag}}   {{.ID}}", parsed, call);
+  }
+
+  private static String shortId(String id) {
+    int start = id.indexOf(':') + 1;
+    return id.substring(start, start + SHORT_ID_CHARS);
+  }
+
+  private static void list(
+      List<Map<String, Object>> rows,
+      String header,
+      String columns,
+      ToolOptions.Parsed parsed,
+      Call call) {
+    Optional<String> template =
+        parsed.flag("--quiet") ? Optional.of("{{.ID}}") : parsed.value("--format");
+    if (template.isEmpty()) {
+      call.println(header);
+    }
+    rows.forEach(row -> call.println(format(template.orElse(columns), row)));
+  }
+
+  private void describe(ToolOptions.Parsed parsed, Call call) {
+    Map<String, Object> version = Map.of("Version", VERSION, "Os", "linux");
+    Map<String, Object> facts =
+        Map.of(
+            "Client",
+            version,
+            "Server",
+            version,
+            "ServerVersion",
+            VERSION,
+            "Name",
+            "millrace",
+            "OSType",
+            "linux",
+            "NCPU",
+            steps.cluster().cores(),
+            "MemTotal",
+            steps.cluster().memoryBytes());
+    String plain =
+        """
+        Client:
+         Version: {{.Client.Version}}
+        Server: Millrace
+         Version: {{.Server.Version}}
+         CPUs: {{.NCPU}}\
+        """;
+    call.println(format(parsed.value("--format").orElse(plain), facts));
+  }
+
+  /// Fills in the fields of a `--format` template.
+  static String format(String template, Map<String, Object> fields) {
+    if (FIELD.matcher(template).replaceAll("").contains("{{")) {
+      throw DockerRun.wrong("--format", template, "only fields are supported: use {{.NAME}}");
+    }
+    return FIELD
+        .matcher(template.equals("json") ? "{{json .}}" : template)
+        .replaceAll(match -> {
+          Object value = fields;
+          for (String name : match.group(2).split("\\.", -1)) {
+            if (!name.isEmpty()) {
+              value = value instanceof Map<?, ?> map ? map.get(name) : null;
+            }
+          }
+          if (value == null) {
+            throw DockerRun.wrong("--format", template, "there is no such field: remove it");
+          }
+          return Matcher.quoteReplacement(match.group(1) == null ? value.toString() : json(value));
+        });
+  }
+
+  static String json(Object value) {
+    return new String(RecordJson.bytes(value), UTF_8);
+  }
+}

@@ -1,0 +1,80 @@
+package dev.millrace.cli.workflow;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.mount.Errno;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What the wrapper script `.command.run` says about each running Nextflow task. Thread-safe.
+final class NextflowTasks {
+  /// The variable in which Nextflow gives a container its task's folder.
+  static final String FOLDER_VARIABLE = "NXF_TASK_WORKDIR";
+
+  private static final Pattern NAME =
+      Pattern.compile("(?m)^(?:### name: '(.*)'|# NEXTFLOW TASK: (.*))$");
+  private static final Pattern IN_CONTAINER =
+      Pattern.compile(
+          "(?s)\\nnxf_launch\\(\\) \\{\\n[^\\n]*\\b(docker|podman|singularity|apptainer) ");
+  private static final Pattern PATH = Pattern.compile("(?m)^export PATH=\"(.*)\"$");
+
+  /// One task.
+  ///
+  /// @param binFolders the folders that the pipeline adds to the task's `PATH`
+  record Task(String name, boolean inContainer, List<Path> binFolders) {}
+
+  private final WorkflowFolder folder;
+  private final Consumer<String> localSteps;
+  private final Map<Path, Optional<Task>> tasks = new ConcurrentHashMap<>();
+
+  /// @param localSteps receives the names of tasks that run on this PC
+  NextflowTasks(WorkflowFolder folder, Consumer<String> localSteps) {
+    this.folder = folder;
+    this.localSteps = localSteps;
+  }
+
+  /// Follows the files that a wrapper creates in the mount when its task begins and ends.
+  void fileCreated(String inner) {
+    Path file = folder.root().resolve(inner);
+    if (file.endsWith(".command.begin")) {
+      try {
+        in(file.resolveSibling(""))
+            .filter(task -> !task.inContainer())
+            .ifPresent(task -> localSteps.accept(task.name()));
+      } catch (MillraceException | Errno.Refusal _) {
+        // The notice is no reason to fail the task.
+      }
+    } else if (file.endsWith(".exitcode")) {
+      tasks.remove(file.resolveSibling(""));
+    }
+  }
+
+  /// The task that works in a folder.
+  Optional<Task> in(Path taskFolder) {
+    return tasks.computeIfAbsent(
+        taskFolder,
+        _ -> folder.readText(taskFolder.resolve(".command.run")).map(NextflowTasks::parse));
+  }
+
+  static Task parse(String wrapper) {
+    String name =
+        NAME.matcher(wrapper)
+            .results()
+            .map(match -> match.group(1) == null ? match.group(2) : match.group(1))
+            .findFirst()
+            .orElse("task");
+    List<Path> binFolders =
+        PATH.matcher(wrapper)
+            .results()
+            .flatMap(match -> Stream.of(match.group(1).split(":", -1)))
+            .filter(entry -> entry.startsWith("/"))
+            .map(Path::of)
+            .toList();
+    return new Task(name, IN_CONTAINER.matcher(wrapper).find(), binFolders);
+  }
+}

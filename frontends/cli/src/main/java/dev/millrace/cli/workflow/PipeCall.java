@@ -1,0 +1,250 @@
+package dev.millrace.cli.workflow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.millrace.base.BlockInput;
+import dev.millrace.base.BlockOutput;
+import dev.millrace.base.RawText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// The other end of `stand-in.sh`, which it reaches through named pipes and `/proc`. One thread
+/// uses it.
+///
+/// No call here can block on a stand-in that was killed: a pipe is first opened in both directions,
+/// which never waits, and only then in the direction that is needed.
+final class PipeCall implements Call, AutoCloseable {
+  private static final List<String> SUFFIXES = List.of(".alive", ".in", ".out", ".err", ".status");
+
+  private final Path prefix;
+  private final Path process;
+  private final List<FileChannel> channels = new ArrayList<>();
+  private final CompletableFuture<Boolean> exited = new CompletableFuture<>();
+  private List<String> words = List.of();
+  private final Map<String, String> variables = new LinkedHashMap<>();
+  private Path workingDirectory = Path.of("/");
+  private Descriptor input = new Descriptor("", 0);
+  private Descriptor output = new Descriptor("", 0);
+  private Descriptor errorOutput = new Descriptor("", 0);
+  private InputStream in = InputStream.nullInputStream();
+  private OutputStream out = OutputStream.nullOutputStream();
+  private OutputStream err = OutputStream.nullOutputStream();
+  private boolean orderSent;
+  private long skippedBytes;
+
+  PipeCall(Path calls, long pid) {
+    this.prefix = calls.resolve(Long.toString(pid));
+    this.process = Path.of("/proc", Long.toString(pid));
+  }
+
+  /// Opens the pipes and reads the invocation.
+  ///
+  /// @throws IOException if the stand-in is already gone
+  void connect() throws IOException {
+    InputStream alive = reader(open(".alive", READ));
+    in = reader(open(".in", READ));
+    try (var _ = FileChannel.open(file(".out"), READ, WRITE);
+        var _ = FileChannel.open(file(".err"), READ, WRITE)) {
+      out = writer(open(".out", WRITE));
+      err = writer(open(".err", WRITE));
+      if (alive.read() < 0) {
+        throw new IOException("the stand-in was killed");
+      }
+    }
+    Thread.ofPlatform().daemon().name("stand-in-exit").start(() -> awaitExit(alive));
+    words = strings("cmdline");
+    for (String variable : strings("environ")) {
+      String[] parts = variable.split("=", 2);
+      if (parts.length == 2) {
+        variables.put(parts[0], parts[1]);
+      }
+    }
+    workingDirectory = Files.readSymbolicLink(process.resolve("cwd"));
+    input = descriptor(0);
+    output = descriptor(1);
+    errorOutput = descriptor(2);
+    if (words.size() < 2) {
+      throw new IOException("the stand-in was killed");
+    }
+  }
+
+  private void awaitExit(InputStream alive) {
+    try {
+      alive.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException _) {
+      // The call was closed.
+    }
+    exited.complete(true);
+  }
+
+  private Path file(String suffix) {
+    return prefix.resolveSibling(prefix.getFileName() + suffix);
+  }
+
+  private FileChannel open(String suffix, OpenOption direction) throws IOException {
+    try (var _ = FileChannel.open(file(suffix), READ, WRITE)) {
+      channels.add(FileChannel.open(file(suffix), direction));
+      return channels.getLast();
+    }
+  }
+
+  /// The JDK's adapters for a file channel assume a regular file, and wait for a full buffer.
+  static InputStream reader(FileChannel pipe) {
+    return new BlockInput() {
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        return pipe.read(ByteBuffer.wrap(target, offset, length));
+      }
+    };
+  }
+
+  private OutputStream writer(FileChannel pipe) {
+    return new BlockOutput() {
+      @Override
+      public void write(byte[] source, int offset, int length) throws IOException {
+        sendOrder("output");
+        ByteBuffer bytes = ByteBuffer.wrap(source, offset, length);
+        while (bytes.hasRemaining()) {
+          pipe.write(bytes);
+        }
+      }
+
+      @Override
+      public void close() throws IOException {
+        pipe.close();
+      }
+    };
+  }
+
+  /// The first line on the output pipe says whether the stand-in has to send its input.
+  private void sendOrder(String order) throws IOException {
+    if (!orderSent) {
+      orderSent = true;
+      out.write((order + "\n").getBytes(UTF_8));
+    }
+  }
+
+  private List<String> strings(String name) throws IOException {
+    String[] parts = RawText.of(Files.readAllBytes(process.resolve(name))).split("\0", -1);
+    return List.of(parts).subList(0, parts.length - 1);
+  }
+
+  private Descriptor descriptor(int number) throws IOException {
+    Path link = process.resolve("fd/" + number);
+    if (!Files.isSymbolicLink(link)) {
+      return new Descriptor("/dev/null", 0);
+    }
+    String position = Files.readAllLines(process.resolve("fdinfo/" + number)).getFirst();
+    return new Descriptor(
+        Files.readSymbolicLink(link).toString(), Long.parseLong(position.replaceAll("\\D", "")));
+  }
+
+  @Override
+  public String tool() {
+    // The first word is the shell that runs the script.
+    return words.get(1).substring(words.get(1).lastIndexOf('/') + 1);
+  }
+
+  @Override
+  public List<String> arguments() {
+    return words.subList(2, words.size());
+  }
+
+  @Override
+  public Map<String, String> variables() {
+    return variables;
+  }
+
+  @Override
+  public Path workingDirectory() {
+    return workingDirectory;
+  }
+
+  @Override
+  public Descriptor input() {
+    return input;
+  }
+
+  @Override
+  public Descriptor output() {
+    return output;
+  }
+
+  @Override
+  public Descriptor errorOutput() {
+    return errorOutput;
+  }
+
+  @Override
+  public InputStream openInput() {
+    try {
+      sendOrder("input");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return in;
+  }
+
+  @Override
+  public OutputStream out() {
+    return out;
+  }
+
+  @Override
+  public OutputStream err() {
+    return err;
+  }
+
+  @Override
+  public void skipOutput(long bytes) {
+    skippedBytes += bytes;
+  }
+
+  @Override
+  public void onExit(Runnable action) {
+    var _ = exited.thenRun(action);
+  }
+
+  @Override
+  public void println(String line) {
+    try {
+      out.write((line + "\n").getBytes(UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Lets the stand-in exit with this status, and waits until it has.
+  void finish(int status) throws IOException {
+    Files.writeString(file(".status"), status + " " + skippedBytes + "\n");
+    sendOrder("output");
+    out.close();
+    err.close();
+    in.transferTo(OutputStream.nullOutputStream()); // input that a refused step left unread
+    exited.join();
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (String suffix : SUFFIXES) {
+      Files.deleteIfExists(file(suffix));
+    }
+    for (FileChannel channel : channels) {
+      channel.close();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.millrace.cli.workflow;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/// The settings of one workflow run.
+///
+/// @param id groups the run's jobs
+/// @param memoryBytes of a step that declares none
+/// @param variables for every step, unless the engine sets them
+record RunSettings(
+    String id,
+    Engine engine,
+    ClusterSize cluster,
+    Optional<String> defaultImage,
+    Optional<Long> memoryBytes,
+    Optional<Duration> timeLimit,
+    Map<String, String> variables) {
+
+  /// The engines that need their own settings.
+  enum Engine {
+    NEXTFLOW,
+    SNAKEMAKE,
+    CWLTOOL,
+    MINIWDL,
+    OTHER;
+
+    /// Recognizes an engine by the name of its program.
+    static Engine of(String program) {
+      return switch (program.substring(program.lastIndexOf('/') + 1)) {
+        case "nextflow" -> NEXTFLOW;
+        case "snakemake" -> SNAKEMAKE;
+        case "cwltool", "cwl-runner" -> CWLTOOL;
+        case "miniwdl" -> MINIWDL;
+        default -> OTHER;
+      };
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package dev.millrace.cli.workflow;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.environments.StoredImages;
+import dev.millrace.cli.workflow.ContainerRequest.Volume;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// The commands of `singularity` and `apptainer`. Engines pull an image into a file and then run
+/// that file, so `pull` writes a placeholder that contains the image's reference. Thread-safe.
+final class SingularityCommands {
+  private static final String SCHEME = "docker://";
+  private static final String PLACEHOLDER = "# A placeholder written by 'millrace workflow' for\n";
+
+  private static final ToolOptions GLOBAL =
+      new ToolOptions("--version --quiet|-q --silent|-s --verbose|-v --debug|-d --nocolor");
+  private static final ToolOptions PULL =
+      new ToolOptions("--name= --dir= --force|-F --disable-cache --no-https|--nohttps --tmpdir=");
+  private static final ToolOptions EXEC =
+      new ToolOptions(
+              """
+              --bind|-B= --cleanenv|-e --compat --contain|-c --containall|-C --cpus= --disable-cache
+              --env= --env-file= --fakeroot|-f --home|-H= --hostname= --ipc|-i --memory= --mount=
+              --net|-n --network= --no-eval --no-home --no-init --no-mount= --no-oci --no-privs
+              --no-umask --oci --pid|-p --pwd|--cwd= --scratch|-S= --userns|-u --uts --workdir|-W=
+              --writable-tmpfs
+              """)
+          .refusing("--nv --nvccli --rocm", DockerRun.NO_GPUS)
+          .refusing("--add-caps= --keep-privs --allow-setuid", DockerRun.NO_PRIVILEGES)
+          .refusing(
+              "--writable|-w --overlay|-o=", "a step's image is read-only: remove the option");
+
+  /// Variables that describe this PC, and would be wrong in a step.
+  private static final Pattern LOCAL_VARIABLE =
+      Pattern.compile(
+          "PATH|HOME|PWD|OLDPWD|SHLVL|_|LD_LIBRARY_PATH|TMPDIR|TMP|TEMP|TEMPDIR|(SINGULARITY|APPTAINER)(ENV)?_.*");
+
+  private static final List<String> PREFIXES = List.of("SINGULARITY", "APPTAINER");
+
+  private final StepRunner steps;
+  private final StoredImages images;
+  private final WorkflowFolder folder;
+  private final Map<String, String> initialVariables;
+
+  /// @param initialVariables the environment in which the engine was started
+  SingularityCommands(
+      StepRunner steps,
+      StoredImages images,
+      WorkflowFolder folder,
+      Map<String, String> initialVariables) {
+    this.steps = steps;
+    this.images = images;
+    this.folder = folder;
+    this.initialVariables = Map.copyOf(initialVariables);
+  }
+
+  /// Runs a call, and returns its exit status.
+  int run(Call call) {
+    ToolOptions.Parsed global = GLOBAL.parseLeading(call.arguments());
+    List<String> words = global.words();
+    String command = words.isEmpty() ? "" : words.getFirst();
+    List<String> rest = words.subList(Math.min(1, words.size()), words.size());
+    String version = call.tool().equals("apptainer") ? "1.3.0" : "3.11.0";
+    switch (global.flag("--version") ? "--version" : command) {
+      case "exec", "run" -> {
+        return steps.run(request(command, EXEC.parseLeading(rest), call), call);
+      }
+      case "pull" -> pull(PULL.parse(rest), call);
+      case "--version" -> call.println(call.tool() + " version " + version);
+      case "version" -> call.println(version);
+      default ->
+          throw new MillraceException(
+              ErrorCode.UNSUPPORTED,
+              "'%s' is not available in 'millrace workflow': use exec, run or pull"
+                  .formatted(Text.printable(command)));
+    }
+    return 0;
+  }
+
+  private void pull(ToolOptions.Parsed parsed, Call call) {
+    List<String> words = parsed.words();
+    if (words.isEmpty() || !words.getLast().startsWith(SCHEME)) {
+      throw notDocker(words.isEmpty() ? "" : words.getLast());
+    }
+    String source = words.getLast();
+    var _ = images.findOrPull(source);
+    String last = source.substring(source.lastIndexOf('/') + 1);
+    String usualName = (last.contains(":") ? last.replace(':', '_') : last + "_latest") + ".sif";
+    Path file =
+        call.workingDirectory()
+            .resolve(parsed.value("--dir").orElse(""))
+            .resolve(
+                parsed.value("--name").orElse(words.size() > 1 ? words.getFirst() : usualName));
+    if (!parsed.flag("--force") && folder.kind(folder.resolve(file)).isPresent()) {
+      throw DockerRun.wrong("file", file.toString(), "it already exists: add --force");
+    }
+    folder.writeText(file, PLACEHOLDER + source + "\n");
+  }
+
+  private static MillraceException notDocker(String image) {
+    return new MillraceException(
+        ErrorCode.UNSUPPORTED,
+        "image '%s': Millrace runs only Docker and OCI images, not SIF files: use a docker:// reference, or the pipeline's Docker profile"
+            .formatted(Text.printable(image)));
+  }
+
+  private String reference(String image, Path directory) {
+    if (image.startsWith(SCHEME)) {
+      return image;
+    }
+    return folder
+        .readText(directory.resolve(image))
+        .filter(text -> text.startsWith(PLACEHOLDER))
+        .map(text -> text.substring(PLACEHOLDER.length()).strip())
+        .orElseThrow(() -> notDocker(image));
+  }
+
+  private ContainerRequest request(String command, ToolOptions.Parsed parsed, Call call) {
+    List<String> words = parsed.words();
+    boolean exec = command.equals("exec");
+    if (words.size() < (exec ? 2 : 1)) {
+      throw MillraceException.invalid(command + ": too few arguments: add an image and a command");
+    }
+    Path directory = call.workingDirectory();
+    var request =
+        new ContainerRequest(
+            reference(words.getFirst(), directory), words.subList(1, words.size()));
+    request.entrypoint = exec ? Optional.of(List.of()) : Optional.empty();
+    request.readsInput = true;
+    request.removeAfterExit = true;
+    addVariables(request, parsed, call);
+    addVolumes(request, parsed, call);
+    // Snakemake passes a rule's threads only in this variable.
+    request.cores =
+        DockerRun.positive(parsed, "--cpus")
+            .or(() ->
+                Optional.ofNullable(call.variables().get("OMP_NUM_THREADS"))
+                    .filter(text -> text.matches("[1-9]\\d{0,3}"))
+                    .map(Double::valueOf));
+    request.memoryBytes = DockerRun.memory(parsed, "--memory");
+    return request;
+  }
+
+  /// Singularity passes on the whole environment. A step's variables are stored with its job, so
+  /// only those that the engine has set are passed on, and the user's tokens stay on this PC.
+  private void addVariables(ContainerRequest request, ToolOptions.Parsed parsed, Call call) {
+    if (Set.of("--cleanenv", "--containall", "--compat").stream().noneMatch(parsed::flag)) {
+      call.variables()
+          .forEach((name, value) -> {
+            if (name.matches("[A-Za-z_]\\w*")
+                && !LOCAL_VARIABLE.matcher(name).matches()
+                && (name.endsWith("_THREADS") || !value.equals(initialVariables.get(name)))) {
+              request.variables.put(name, value);
+            }
+          });
+    }
+    for (String prefix : PREFIXES) {
+      call.variables()
+          .forEach((name, value) -> {
+            if (name.startsWith(prefix + "ENV_")) {
+              request.variables.put(name.substring((prefix + "ENV_").length()), value);
+            }
+          });
+    }
+    List<String> assignments = new ArrayList<>();
+    for (String file : parsed.values("--env-file")) {
+      assignments.addAll(DockerRun.variableLines(file, call.workingDirectory(), folder::readText));
+    }
+    for (String text : parsed.values("--env")) {
+      assignments.addAll(List.of(text.split(",(?=[A-Za-z_]\\w*=)", -1)));
+    }
+    assignments.forEach(text -> DockerRun.addVariable(request, text, call.variables()));
+  }
+
+  private void addVolumes(ContainerRequest request, ToolOptions.Parsed parsed, Call call) {
+    Path directory = call.workingDirectory();
+    boolean contained =
+        Set.of("--contain", "--containall", "--compat").stream().anyMatch(parsed::flag);
+    // The workflow's folder takes the place of the home directory, which is bound by default.
+    if (!contained && !parsed.flag("--no-home")) {
+      request.volumes.add(new Volume(folder.root(), folder.root().toString(), true, true));
+    } else if (!contained && folder.contains(directory)) {
+      request.volumes.add(new Volume(directory, directory.toString(), true, true));
+    }
+    parsed
+        .value("--home")
+        .map(text -> volume(text, directory))
+        .ifPresent(home -> {
+          request.volumes.add(home);
+          request.variables.put("HOME", home.target());
+          request.workingDirectory = home.target();
+        });
+    if (!contained && folder.contains(directory)) {
+      request.workingDirectory = directory.toString();
+    }
+    parsed.value("--pwd").ifPresent(path -> request.workingDirectory = DockerRun.target(path));
+    parsed.values("--bind").stream()
+        .flatMap(text -> DockerRun.csv(text).stream())
+        .forEach(text -> request.volumes.add(volume(text, directory)));
+    parsed.values("--mount").forEach(text -> DockerRun.addMount(request, text, directory));
+    parsed.values("--scratch").stream()
+        .flatMap(text -> DockerRun.csv(text).stream())
+        .forEach(path -> request.temporaryDirectories.add(DockerRun.target(path)));
+  }
+
+  /// Parses `SOURCE[:TARGET[:OPTIONS]]`.
+  private static Volume volume(String text, Path directory) {
+    String[] parts = text.split(":", 3);
+    Path source = directory.resolve(parts[0]);
+    return new Volume(
+        source,
+        DockerRun.target(parts.length > 1 && !parts[1].isEmpty() ? parts[1] : source.toString()),
+        parts.length < 3 || DockerRun.isWritable(parts[2], text),
+        true);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.millrace.cli.workflow;
+
+import dev.millrace.base.BlockOutput;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Retry;
+import dev.millrace.base.Waits;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.Steps;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Step;
+import dev.millrace.model.TaskLimits;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/// The calls that run a step, repeated while the cluster is unreachable. An engine treats any
+/// failure as the step's own, and would give up hours of work over a restarted gateway.
+/// Thread-safe.
+final class StepClient {
+  /// The server cancels a step when this process has been unreachable for so long. After a crash,
+  /// the guard process cancels it at once.
+  static final int LEASE_SECONDS = 600;
+
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final int ATTEMPTS = (int) (LEASE_SECONDS / PAUSE.toSeconds());
+
+  private final Millrace millrace;
+  private final Steps steps;
+  private final Set<JobId> submitted = ConcurrentHashMap.newKeySet();
+  private final Retry retry =
+      new Retry(ATTEMPTS, Duration.ofMillis(100), PAUSE, time -> Waits.pause("step", time));
+
+  StepClient(Millrace millrace) {
+    this.millrace = millrace;
+    this.steps = new Steps(millrace.jobs(), millrace.files());
+  }
+
+  int submitted() {
+    return submitted.size();
+  }
+
+  /// Submits a step. If a response was lost, it first looks whether the step was accepted, so that
+  /// it doesn't run twice.
+  JobId submit(Step step, ObjectRef image, TaskLimits limits) {
+    AtomicBoolean tried = new AtomicBoolean();
+    return repeat(() -> {
+      Optional<JobId> accepted = tried.getAndSet(true) ? adopt(step) : Optional.empty();
+      JobId id = accepted.orElseGet(() -> steps.submit(step, image, limits).job().id());
+      submitted.add(id);
+      return id;
+    });
+  }
+
+  private Optional<JobId> adopt(Step step) {
+    return steps
+        .ofRun(step.run())
+        .map(JobProgress::job)
+        .filter(job -> job.step().filter(other -> isSame(step, other)).isPresent())
+        .map(JobInfo::id)
+        .filter(submitted::add)
+        .findFirst();
+  }
+
+  /// The server rewrites the keys of uploaded files, so binds in system buckets are left out.
+  private static boolean isSame(Step one, Step other) {
+    return one.name().equals(other.name())
+        && one.arguments().equals(other.arguments())
+        && one.variables().equals(other.variables())
+        && other
+            .binds()
+            .containsAll(one.binds().stream().filter(b -> !b.bucket().system()).toList());
+  }
+
+  JobInfo await(JobId id) {
+    return repeat(() -> steps.await(id));
+  }
+
+  /// Waits for a step, and copies its streams. See [Steps#follow].
+  JobInfo follow(JobId id, OutputStream out, OutputStream err, boolean liveOut) {
+    var onceOut = new WriteOnce(out);
+    var onceErr = new WriteOnce(err);
+    return repeat(() -> steps.follow(id, onceOut.rewind(), onceErr.rewind(), liveOut));
+  }
+
+  void download(ObjectRef file, OutputStream sink) {
+    var once = new WriteOnce(sink);
+    var _ = repeat(() -> millrace.files().get(file, ByteRange.whole(), once.rewind()));
+  }
+
+  void cancel(JobId id) {
+    var _ = repeat(() -> millrace.jobs().cancel(id));
+  }
+
+  private <T> T repeat(Supplier<T> call) {
+    return retry.run(e -> e.code() == ErrorCode.UNAVAILABLE, call);
+  }
+
+  /// Drops the bytes that an earlier attempt has already written.
+  private static final class WriteOnce extends BlockOutput {
+    private final OutputStream sink;
+    private long position;
+    private long written;
+
+    WriteOnce(OutputStream sink) {
+      this.sink = sink;
+    }
+
+    WriteOnce rewind() {
+      position = 0;
+      return this;
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+      int known = Math.clamp(written - position, 0, length);
+      sink.write(source, offset + known, length - known);
+      position += length;
+      written = Math.max(written, position);
+    }
+  }
+}

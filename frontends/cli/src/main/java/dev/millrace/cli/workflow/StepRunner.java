@@ -1,0 +1,300 @@
+package dev.millrace.cli.workflow;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.RawText;
+import dev.millrace.base.Text;
+import dev.millrace.cli.environments.StoredImages;
+import dev.millrace.cli.jobs.JobText;
+import dev.millrace.cli.workflow.Containers.Container;
+import dev.millrace.client.Millrace;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.task.Resources;
+import java.io.IOException;
+import java.io.PushbackInputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Runs containers as steps, and waits for them. Thread-safe.
+final class StepRunner {
+  /// Docker's exit status for a container that could not be run.
+  static final int NOT_RUN = 125;
+
+  /// Larger open files are probably still being written, and would be uploaded for every step.
+  private static final long MAX_OPEN_FILE_BYTES = 16 * ByteUnits.MIB;
+
+  /// The engines' own logs, which stay open while steps run, and which no step reads.
+  private static final Pattern ENGINE_FILE =
+      Pattern.compile(
+          "(?s)(.*/)?(\\.command\\.(begin|log|out|err)|\\.exitcode|\\.nextflow.*|\\.snakemake/(log|metadata|incomplete|locks)/.*)");
+
+  private final StepClient steps;
+  private final RunSettings run;
+  private final WorkflowFolder folder;
+  private final StandIns standIns;
+  private final StoredImages images;
+  private final Containers containers;
+  private final NextflowTasks nextflow;
+  private final LocalUploads uploads;
+  private final BindPlanner binds;
+
+  StepRunner(
+      Millrace millrace,
+      RunSettings run,
+      WorkflowFolder folder,
+      StandIns standIns,
+      StoredImages images,
+      Containers containers,
+      NextflowTasks nextflow) {
+    this.steps = new StepClient(millrace);
+    this.run = run;
+    this.folder = folder;
+    this.standIns = standIns;
+    this.images = images;
+    this.containers = containers;
+    this.nextflow = nextflow;
+    this.uploads = new LocalUploads(millrace.files(), run.id());
+    this.binds = new BindPlanner(folder, uploads, nextflow);
+  }
+
+  ClusterSize cluster() {
+    return run.cluster();
+  }
+
+  /// How many steps this run has submitted.
+  int submitted() {
+    return steps.submitted();
+  }
+
+  /// Runs a container, and returns its exit status once its changes are visible in the mount.
+  int run(ContainerRequest request, Call call) {
+    Container container = containers.create(request.name, request.image);
+    int status = NOT_RUN;
+    try {
+      call.onExit(() -> container.stop(Containers.KILLED));
+      request.idFile.ifPresent(file -> writeId(file, container));
+      ObjectRef image = image(request);
+      Step step = step(request, call);
+      status =
+          container.stopRequest().isDone()
+              ? container.stopRequest().join()
+              : await(steps.submit(step, image, limits(request)), container, call);
+      return status;
+    } finally {
+      container.exit().complete(status);
+      if (request.removeAfterExit) {
+        containers.remove(container);
+      }
+    }
+  }
+
+  private void writeId(Path file, Container container) {
+    if (folder.kind(folder.resolve(file)).isPresent()) {
+      throw DockerRun.wrong("--cidfile", file.toString(), "the file already exists: delete it");
+    }
+    folder.writeText(file, container.id());
+  }
+
+  private ObjectRef image(ContainerRequest request) {
+    if (request.mayPull) {
+      return images.findOrPull(request.image).archive();
+    }
+    return images
+        .find(request.image)
+        .orElseThrow(
+            () -> DockerRun.wrong("image", request.image, "it isn't stored: remove --pull=never"))
+        .archive();
+  }
+
+  private Step step(ContainerRequest request, Call call) {
+    Map<String, String> variables = new LinkedHashMap<>(run.variables());
+    variables.putAll(request.variables);
+    Stream.concat(request.arguments.stream(), variables.values().stream())
+        .filter(RawText::isIn)
+        .findAny()
+        .ifPresent(text -> {
+          throw MillraceException.invalid(
+              "'%s': a step's arguments and variables must be valid UTF-8: put these bytes in a file"
+                  .formatted(Text.printable(text)));
+        });
+    BindPlanner.Plan plan = binds.plan(request);
+    Optional<ObjectRef> input = request.readsInput ? input(call) : Optional.empty();
+    storeOpenFiles(plan.binds(), input);
+    Step step =
+        Step.of(request.arguments)
+            .withName(StepNames.of(request, nextflow))
+            .withRun(run.id())
+            .withVariables(variables)
+            .withWorkingDirectory(request.workingDirectory)
+            .withBinds(plan.binds())
+            .withTemporaryDirectories(plan.temporaryDirectories())
+            .withLeaseSeconds(StepClient.LEASE_SECONDS);
+    step = request.entrypoint.map(step::withEntrypoint).orElse(step);
+    return input.map(step::withStdin).orElse(step);
+  }
+
+  /// A container sees what the engine has written to files that are still open.
+  private void storeOpenFiles(List<Step.Bind> bound, Optional<ObjectRef> input) {
+    List<String> keys =
+        Stream.concat(
+                bound.stream()
+                    .filter(bind -> bind.bucket().equals(folder.stored().bucket()))
+                    .map(Step.Bind::key),
+                input.stream().map(ref -> ref.key().value()))
+            .toList();
+    folder
+        .tree()
+        .sync()
+        .storeOpenFiles(
+            MAX_OPEN_FILE_BYTES,
+            path ->
+                !ENGINE_FILE.matcher(path).matches()
+                    && keys.stream().anyMatch((folder.stored().path() + path)::startsWith));
+  }
+
+  /// A step reads its standard input from a stored file, so a pipe is read to its end first.
+  private Optional<ObjectRef> input(Call call) {
+    Call.Descriptor input = call.input();
+    if (input.isDevice() || (run.engine() != RunSettings.Engine.OTHER && isOwnInput(input))) {
+      return Optional.empty();
+    }
+    Optional<Path> stored = mountedFile(input);
+    if (stored.isPresent()) {
+      var key = new ObjectKey(folder.key(stored.get()));
+      return Optional.of(ObjectRef.current(folder.stored().bucket(), key));
+    }
+    try {
+      var stream = new PushbackInputStream(call.openInput());
+      int first = stream.read();
+      if (first < 0) {
+        return Optional.empty();
+      }
+      stream.unread(first);
+      return Optional.of(uploads.upload(stream));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Snakemake lets every rule inherit its own input, which under `ssh` or CI never ends.
+  private static boolean isOwnInput(Call.Descriptor input) {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().equals(input.target());
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// The file in the mount that a stream refers to, if the stream is at its beginning.
+  private Optional<Path> mountedFile(Call.Descriptor stream) {
+    return stream
+        .file()
+        .filter(file -> stream.offset() == 0 && folder.contains(file))
+        .filter(file -> folder.kind(file).isPresent());
+  }
+
+  private TaskLimits limits(ContainerRequest request) {
+    int milliCores = (int) Math.ceil(request.cores.orElse(1.0) * Resources.ONE_CORE);
+    long usual = run.memoryBytes().orElse(run.cluster().memoryShare(milliCores));
+    long memoryBytes =
+        request
+            .memoryBytes
+            .map(bytes -> isMemoryMinimum(request) ? Math.max(bytes, usual) : bytes)
+            .orElse(usual);
+    Resources granted = run.cluster().fit(new Resources(memoryBytes, milliCores));
+    TaskLimits limits = Step.limits(granted.milliCores(), granted.memoryBytes());
+    return new TaskLimits(
+        limits.memoryBytes(),
+        request
+            .processes
+            .map(most -> Math.min(most, limits.processes()))
+            .orElse(limits.processes()),
+        limits.milliCores(),
+        limits.scratchBytes(),
+        limits.outputBytes(),
+        run.timeLimit().map(Duration::toMillis).orElse(limits.timeMillis()));
+  }
+
+  /// CWL and WDL declare the least memory that a step needs, and normally enforce no limit. Their
+  /// engines pass the figure on only because [EngineSetup] asks them to.
+  private boolean isMemoryMinimum(ContainerRequest request) {
+    Path cwlIds = standIns.folder().resolve(EngineSetup.CWL_ID_FOLDER);
+    return request.idFile.filter(file -> file.startsWith(cwlIds)).isPresent()
+        || request.workingDirectory.equals(StepNames.MINIWDL_FOLDER);
+  }
+
+  private int await(JobId id, Container container, Call call) {
+    standIns.jobStarted(id);
+    var cancellation = container.stopRequest().thenRun(() -> steps.cancel(id));
+    Optional<Path> outputFile = mountedFile(call.output());
+    JobInfo job;
+    try {
+      job =
+          outputFile.isPresent()
+              ? steps.await(id)
+              : steps.follow(id, call.out(), call.err(), call.output().isTerminal());
+    } catch (RuntimeException e) {
+      container.stop(NOT_RUN);
+      refresh(List.of(folder.stored().path()));
+      throw e;
+    } finally {
+      cancellation.cancel(false);
+    }
+    standIns.jobEnded(id);
+    job.stepResult().ifPresent(result -> refresh(result.changed()));
+    if (outputFile.isPresent() && job.stepResult().isPresent()) {
+      deliver(id, job.stepResult().get(), outputFile.get(), call);
+    }
+    if (job.state() == JobState.SUCCEEDED) {
+      return job.stepResult().orElseThrow().exitStatus();
+    }
+    if (job.state() == JobState.CANCELLED && container.stopRequest().isDone()) {
+      return container.stopRequest().join();
+    }
+    throw JobText.failure(job);
+  }
+
+  private void refresh(List<String> changedKeys) {
+    String prefix = folder.stored().path();
+    folder
+        .tree()
+        .sync()
+        .refresh(
+            changedKeys.stream()
+                .map(key -> key.startsWith(prefix) ? key.substring(prefix.length()) : "")
+                .toList());
+  }
+
+  /// Passes on the streams of a step whose standard output is redirected to a file in the mount. If
+  /// that file is still empty, it gets the output without a transfer through this PC.
+  private void deliver(JobId id, StepResult result, Path file, Call call) {
+    if (result.stdoutBytes() > 0) {
+      // If both streams go to one file, they have to share its offset.
+      boolean shared =
+          result.stderrBytes() > 0 && call.output().target().equals(call.errorOutput().target());
+      if (!shared && folder.tree().sync().fill(folder.inner(file), StepResult.stdout(id))) {
+        call.skipOutput(result.stdoutBytes());
+      } else {
+        steps.download(StepResult.stdout(id), call.out());
+      }
+    }
+    if (result.stderrBytes() > 0) {
+      steps.download(StepResult.stderr(id), call.err());
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package dev.millrace.cli.workflow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.mount.BucketTree;
+import dev.millrace.mount.Entry;
+import dev.millrace.mount.Errno;
+import dev.millrace.mount.FileTree;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/// This PC's files as the engine sees them. Paths inside the mount are served from its tree,
+/// without going through the kernel. Thread-safe.
+///
+/// @param root the mount point, without symbolic links
+/// @param stored the folder that is mounted there
+record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
+  /// The limit of Linux on the links in one path.
+  private static final int MAX_LINKS = 40;
+
+  /// Wrapper scripts, lists of variables and image placeholders are all much smaller.
+  private static final int MAX_TEXT_BYTES = 4 << 20;
+
+  boolean contains(Path real) {
+    return real.startsWith(root);
+  }
+
+  /// The path in the tree of a path inside the mount.
+  String inner(Path real) {
+    return root.relativize(real).toString();
+  }
+
+  String key(Path real) {
+    return stored.path() + inner(real);
+  }
+
+  /// Follows all symbolic links in an absolute path, as far as it exists.
+  Path resolve(Path path) {
+    Deque<Path> rest = new ArrayDeque<>();
+    path.forEach(rest::add);
+    Path at = Path.of("/");
+    for (int links = 0; !rest.isEmpty(); ) {
+      Path next = at.resolve(rest.removeFirst()).normalize();
+      if (!kind(next).equals(Optional.of(Entry.Kind.LINK))) {
+        at = next;
+      } else if (++links > MAX_LINKS) {
+        throw MillraceException.invalid(
+            shown(path) + ": too many levels of symbolic links: remove the loop");
+      } else {
+        Path target = linkTarget(next);
+        for (int i = target.getNameCount() - 1; i >= 0; i--) {
+          rest.addFirst(target.getName(i));
+        }
+        at = target.isAbsolute() ? Path.of("/") : at;
+      }
+    }
+    return at;
+  }
+
+  /// What is at a path whose folders have no links. Devices and pipes count as pipes.
+  Optional<Entry.Kind> kind(Path real) {
+    if (contains(real)) {
+      try {
+        return Optional.of(tree.kind(inner(real)));
+      } catch (Errno.Refusal _) {
+        return Optional.empty();
+      }
+    }
+    if (Files.isSymbolicLink(real)) {
+      return Optional.of(Entry.Kind.LINK);
+    }
+    if (!Files.exists(real, LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Files.isDirectory(real)
+            ? Entry.Kind.FOLDER
+            : Files.isRegularFile(real) ? Entry.Kind.FILE : Entry.Kind.PIPE);
+  }
+
+  Path linkTarget(Path link) {
+    try {
+      return contains(link)
+          ? Path.of(new String(tree.readLink(inner(link)), UTF_8))
+          : Files.readSymbolicLink(link);
+    } catch (IOException e) {
+      throw LocalErrors.reading(link, e);
+    }
+  }
+
+  /// The symbolic links at any depth in a folder inside the mount.
+  List<Path> linksIn(Path folder) {
+    List<Path> links = new ArrayList<>();
+    tree.list(inner(folder))
+        .forEach((name, kind) -> {
+          if (kind == Entry.Kind.LINK) {
+            links.add(folder.resolve(name));
+          } else if (kind == Entry.Kind.FOLDER) {
+            links.addAll(linksIn(folder.resolve(name)));
+          }
+        });
+    return links;
+  }
+
+  boolean isEmptyFolder(Path real) {
+    if (!kind(real).equals(Optional.of(Entry.Kind.FOLDER))) {
+      return false;
+    }
+    if (contains(real)) {
+      return tree.list(inner(real)).isEmpty();
+    }
+    try (var names = Files.list(real)) {
+      return names.findAny().isEmpty();
+    } catch (IOException e) {
+      throw LocalErrors.reading(real, e);
+    }
+  }
+
+  /// Reads the beginning of a text file, if it exists.
+  Optional<String> readText(Path path) {
+    Path real = resolve(path);
+    if (!kind(real).equals(Optional.of(Entry.Kind.FILE))) {
+      return Optional.empty();
+    }
+    if (contains(real)) {
+      try (FileTree.Handle file = tree.openToRead(inner(real))) {
+        var bytes = ByteBuffer.allocate((int) Math.min(file.stat().sizeBytes(), MAX_TEXT_BYTES));
+        file.read(bytes, 0);
+        return Optional.of(UTF_8.decode(bytes.flip()).toString());
+      }
+    }
+    try (InputStream in = Files.newInputStream(real)) {
+      return Optional.of(new String(in.readNBytes(MAX_TEXT_BYTES), UTF_8));
+    } catch (IOException e) {
+      throw LocalErrors.reading(real, e);
+    }
+  }
+
+  /// Creates or replaces a small text file.
+  void writeText(Path path, String text) {
+    Path real = resolve(path);
+    if (contains(real)) {
+      try (FileTree.Handle file =
+          kind(real).isPresent()
+              ? tree.openToWrite(inner(real), true)
+              : tree.create(inner(real), 0644)) {
+        file.write(UTF_8.encode(text), 0);
+        file.sync();
+      }
+      return;
+    }
+    try {
+      Files.writeString(real, text);
+    } catch (IOException e) {
+      throw LocalErrors.writing(shown(real), e);
+    }
+  }
+
+  static String shown(Path path) {
+    return Text.printable(path.toString());
+  }
+}

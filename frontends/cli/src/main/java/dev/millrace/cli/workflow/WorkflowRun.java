@@ -1,0 +1,175 @@
+package dev.millrace.cli.workflow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.environments.StoredImages;
+import dev.millrace.cli.workflow.Containers.Container;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Runs the engine in a mounted folder, and serves the calls of its stand-ins until it exits.
+final class WorkflowRun {
+  /// Singularity's exit status for its own failures.
+  private static final int SINGULARITY_FAILED = 255;
+
+  /// The exit status after Ctrl-C.
+  private static final int INTERRUPTED = 130;
+
+  /// Further steps that run on this PC are only counted.
+  private static final int MAX_NOTICES = 3;
+
+  /// The shell changes into the mount, because this process must not touch it.
+  private static final List<String> LAUNCHER =
+      List.of("/bin/sh", "-c", "cd \"$1\" && shift && exec \"$@\"", "millrace");
+
+  private final Session session;
+  private final RunSettings run;
+  private final StandIns standIns;
+  private final Path mount;
+  private final EngineSetup setup;
+  private final Map<String, String> variables;
+  private final Containers containers = new Containers();
+  private final StepRunner steps;
+  private final DockerCommands docker;
+  private final SingularityCommands singularity;
+  private final AtomicInteger localSteps = new AtomicInteger();
+  private final Set<ProcessHandle> leftovers = ConcurrentHashMap.newKeySet();
+  private volatile int interruptedStatus;
+
+  WorkflowRun(Session session, RunSettings run, WorkflowFolder folder, StandIns standIns) {
+    this.session = session;
+    this.run = run;
+    this.standIns = standIns;
+    this.mount = folder.root();
+    this.setup = new EngineSetup(run, standIns, folder.root());
+    this.variables = setup.variables(session.terminal().context().environment());
+    var images = new StoredImages(session);
+    run.defaultImage().ifPresent(images::findOrPull);
+    var nextflow = new NextflowTasks(folder, this::noteLocalStep);
+    folder.tree().onCreate(nextflow::fileCreated);
+    this.steps =
+        new StepRunner(session.millrace(), run, folder, standIns, images, containers, nextflow);
+    this.docker = new DockerCommands(steps, containers, images, folder);
+    this.singularity = new SingularityCommands(steps, images, folder, variables);
+  }
+
+  /// Runs the engine, and returns its exit status when none of its steps is running any more.
+  int run(List<String> typed) throws IOException {
+    standIns.serve(this::handle);
+    List<String> command = new ArrayList<>(LAUNCHER);
+    command.add(mount.toString());
+    command.addAll(setup.command(typed));
+    var builder = new ProcessBuilder(command).inheritIO();
+    builder.environment().clear();
+    builder.environment().putAll(variables);
+    Process engine = builder.start();
+    standIns.engineStarted(engine.pid());
+    var interrupts = session.terminal().interrupts();
+    try (var _ = interrupts.insteadOfNext(() -> interrupt(engine, INTERRUPTED));
+        var _ = interrupts.insteadOfTermination(() -> interrupt(engine, Containers.TERMINATED));
+        var _ = interrupts.on(() -> kill(engine))) {
+      Waits.uninterrupted(engine::waitFor);
+      standIns.engineEnded();
+      stopSteps().forEach(container -> container.exit().join());
+      leftovers.forEach(ProcessHandle::destroy);
+    }
+    return interruptedStatus == 0 ? engine.exitValue() : interruptedStatus;
+  }
+
+  /// Cancels the steps, but keeps the mount until the engine has saved its state.
+  private void interrupt(Process engine, int status) {
+    interruptedStatus = status;
+    session.remark(
+        "cancelling the running steps, and waiting for the engine to exit: interrupt again to kill it");
+    engine.descendants().forEach(leftovers::add);
+    if (status != INTERRUPTED || !isInForeground()) {
+      engine.destroy();
+    }
+    stopSteps();
+  }
+
+  private void kill(Process engine) {
+    interruptedStatus = INTERRUPTED;
+    engine.descendants().forEach(leftovers::add);
+    engine.destroyForcibly();
+  }
+
+  /// Whether a terminal sends its Ctrl-C to the engine, too. See `proc_pid_stat(5)` for the fields.
+  private static boolean isInForeground() {
+    try {
+      String stat = Files.readString(Path.of("/proc/self/stat"));
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      return fields[2].equals(fields[5]);
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private List<Container> stopSteps() {
+    List<Container> running = containers.close();
+    running.forEach(container -> container.stop(Containers.TERMINATED));
+    return running;
+  }
+
+  private int handle(Call call) {
+    boolean likeDocker = call.tool().matches("docker|podman");
+    try {
+      if (call.tool().equals(StandIns.LOCAL_STEP)) {
+        noteLocalStep(StepNames.shorten(String.join(" ", call.arguments())));
+        return 0;
+      }
+      return likeDocker ? docker.run(call) : singularity.run(call);
+    } catch (UncheckedIOException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      String why =
+          e instanceof MillraceException
+              ? session.named(String.valueOf(e.getMessage()))
+              : "internal error: " + e + ": please report it";
+      try {
+        call.err().write(("millrace: " + call.tool() + ": " + why + "\n").getBytes(UTF_8));
+      } catch (IOException _) {
+        // The exit status still reports the failure.
+      }
+      if (!likeDocker) {
+        return SINGULARITY_FAILED;
+      }
+      return call.arguments().contains("run") ? StepRunner.NOT_RUN : 1;
+    }
+  }
+
+  private void noteLocalStep(String name) {
+    if (localSteps.incrementAndGet() <= MAX_NOTICES) {
+      session.remark(
+          "the step '%s' has no container image, so it runs on this PC: %s"
+              .formatted(Text.printable(name), remedy()));
+    }
+  }
+
+  private String remedy() {
+    return run.defaultImage().isPresent()
+        ? "name an image in the pipeline to run it on the cluster"
+        : "enable containers in the pipeline, or add --default-image";
+  }
+
+  int clusterSteps() {
+    return steps.submitted();
+  }
+
+  /// The steps that are known to have run on this PC.
+  int localSteps() {
+    return localSteps.get();
+  }
+}

@@ -1,0 +1,15 @@
+/// `millrace workflow`, which runs the containers of a workflow engine as jobs.
+///
+/// Start with [WorkflowCommand]. It mounts a stored folder, and runs the engine there with the
+/// settings from [EngineSetup]. [StandIns] puts scripts named `docker`, `podman`, `singularity` and
+/// `apptainer` on the engine's `PATH`, and receives their calls. [DockerCommands] and
+/// [SingularityCommands] turn a call into a [ContainerRequest], [BindPlanner] maps its paths to
+/// stored files, and [StepRunner] runs it as a step.
+///
+/// This process serves the mount, so it must never open a path inside it: if the process were
+/// killed during such a call, it could not exit. All paths from the engine go through
+/// [WorkflowFolder]. See decisions 258 and 259.
+@NullMarked
+package dev.millrace.cli.workflow;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,41 @@
+"""Makes cwltool and miniwdl see the size of the cluster during `millrace workflow`.
+
+Both start only as many steps as fit the cores and memory of the machine they run on, and neither has a setting for
+all of that. Other Python programs are left alone.
+"""
+
+import importlib
+import os
+import sys
+from pathlib import Path
+
+ENGINES = {"cwltool", "cwl-runner", "miniwdl"}
+
+
+def report_cluster(cores: int, memory_bytes: int) -> None:
+    replacements = {
+        "multiprocessing.cpu_count": lambda: cores,
+        "psutil.cpu_count": lambda *_, **__: cores,
+    }
+    psutil = importlib.import_module("psutil")
+    memory = psutil.virtual_memory()._replace(total=memory_bytes, available=memory_bytes)
+    replacements["psutil.virtual_memory"] = lambda: memory
+    for name, function in replacements.items():
+        module, attribute = name.split(".")
+        setattr(importlib.import_module(module), attribute, function)
+    psutil.Process.cpu_affinity = lambda *_: list(range(cores))
+
+
+def load_hidden_module() -> None:
+    """Loads the installation's own sitecustomize, which this file hides."""
+    sys.path[:] = [entry for entry in sys.path if Path(entry) != Path(__file__).parent]
+    this = sys.modules.pop(__name__)
+    try:
+        importlib.import_module(__name__)
+    except ImportError:
+        sys.modules[__name__] = this
+
+
+load_hidden_module()
+if Path(getattr(sys, "argv", [""])[0]).name in ENGINES:
+    report_cluster(int(os.environ["MILLRACE_WORKFLOW_CORES"]), int(os.environ["MILLRACE_WORKFLOW_MEMORY"]))

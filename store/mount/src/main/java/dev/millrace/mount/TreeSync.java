@@ -1,0 +1,72 @@
+package dev.millrace.mount;
+
+import dev.millrace.model.ObjectRef;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Keeps a [BucketTree] consistent with jobs that read and change the same folder. A job sees only
+/// what is stored, and the tree caches names for a second, so the caller runs [#storeOpenFiles]
+/// before a job and [#refresh] after it. Thread-safe.
+public final class TreeSync {
+  private final LocalNames local;
+  private final Lookups lookups;
+  private final FolderTimes times;
+
+  TreeSync(LocalNames local, Lookups lookups, FolderTimes times) {
+    this.local = local;
+    this.lookups = lookups;
+    this.times = times;
+  }
+
+  /// Gives each folder a time that depends only on its contents, and so is the same in every mount.
+  public void useStableFolderTimes() {
+    times.deriveFromContents();
+  }
+
+  /// Stores the unsaved changes of the open files whose paths are `wanted`, up to a size.
+  public void storeOpenFiles(long maxBytes, Predicate<String> wanted) {
+    local
+        .filesUnder("")
+        .forEach((path, file) -> {
+          if (file.unsaved() && file.entry().sizeBytes() <= maxBytes && wanted.test(path)) {
+            file.storeUnlessFailed();
+          }
+        });
+  }
+
+  /// Makes changes in the store visible at once, also in open files without unsaved changes.
+  ///
+  /// @param changed paths. One that is empty or ends with `/` stands for everything below it
+  public void refresh(List<String> changed) {
+    if (changed.stream().anyMatch(TreeSync::isFolder)) {
+      lookups.forgetAll();
+      times.expireAll();
+    }
+    for (String path : changed) {
+      // A folder appears with its first file, and disappears with its last.
+      for (String at = path; !at.isEmpty(); at = Names.parent(at)) {
+        lookups.forget(at);
+        times.expire(Names.parent(at));
+      }
+    }
+    local
+        .filesUnder("")
+        .forEach((path, file) -> {
+          if (changed.stream()
+              .anyMatch(one -> isFolder(one) ? path.startsWith(one) : path.equals(one))) {
+            file.showNewest();
+          }
+        });
+  }
+
+  private static boolean isFolder(String path) {
+    return path.isEmpty() || path.endsWith("/");
+  }
+
+  /// Gives an open, empty file the bytes of a stored version without transferring them.
+  ///
+  /// @return false if no such file is open at this path
+  public boolean fill(String path, ObjectRef source) {
+    return local.file(path).map(file -> file.fill(source)).orElse(false);
+  }
+}

@@ -1,0 +1,245 @@
+package dev.millrace.system.workflow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.system.process.Cli;
+import dev.millrace.system.process.UpNode;
+import dev.millrace.testkit.Await;
+import dev.millrace.testkit.TestImages;
+import java.io.BufferedReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `millrace workflow` with shell scripts in place of an engine, as an ordinary account. The issue
+/// numbers refer to the same failures in other tools.
+@Tag("full")
+@Tag("needs:busybox")
+@Tag("needs:fuse")
+@Tag("needs:sandbox")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class StandInsTest {
+  private static final String PRELUDE =
+      "set -eu; step() { docker run --rm -i -v \"$PWD:/w\" -w /w busybox sh -c \"$1\"; }\n";
+
+  private Path work;
+  private UpNode node;
+  private Cli pc;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    work = folder;
+    Cli server = Cli.of(work.resolve("home"), work);
+    node = UpNode.start(server);
+    pc = Cli.of(work.resolve("pc"), work);
+    ok(
+        server.shell(
+            "echo long-password | $MILLRACE users add anna --commands yes --password-stdin"));
+    ok(
+        pc.shell(
+            "echo long-password | $MILLRACE login http://%s --user anna --password-stdin"
+                .formatted(node.firstRunLink().getAuthority())));
+    ok(pc.run("environments", "add", "busybox", TestImages.busybox(work).toString()));
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    node.close();
+  }
+
+  private static String ok(Cli.Result result) {
+    assertThat(result.status()).as(result.out() + result.err()).isZero();
+    return result.out();
+  }
+
+  private Map<String, String> variables() {
+    return Map.of("XDG_STATE_HOME", work + "/state", "LOCAL", work.toString(), "SECRET", "hidden");
+  }
+
+  private static String[] words(String folder, String script) {
+    return new String[] {"workflow", "anna/" + folder, "--", "bash", "-c", PRELUDE + script};
+  }
+
+  private Cli.Result run(String folder, String script) throws Exception {
+    return pc.run(variables(), words(folder, script));
+  }
+
+  private Process begin(String folder, String script) throws Exception {
+    ProcessBuilder builder = pc.builder(pc.words(words(folder, script))).redirectErrorStream(true);
+    builder.environment().putAll(variables());
+    return builder.start();
+  }
+
+  /// Outputs that an engine can't see yet are snakemake/snakemake#153.
+  @Test
+  void theEngineAndItsStepsSeeEachOthersChangesAtOnce() throws Exception {
+    String script =
+        """
+        echo old > changed; echo x > deleted; cat changed deleted > /dev/null
+        exec 3> open 4< changed; echo unsaved >&3
+        step 'cat open; echo newer > changed; rm deleted; ln -s changed link; exit 3' || echo "$?"
+        cat link; cat <&4; ls
+        printf 'a\\0b' | step 'tr "\\0" -; echo err >&2' 2>&1 > piped; cat piped
+        { step 'seq 100000'; echo after; } > large; tail -2 large
+        step 'wc -l' < large
+        """;
+    assertThat(ok(run("changes", script)))
+        .isEqualTo(
+            "unsaved\n3\nnewer\nnewer\nchanged\nlink\nopen\nerr\na-b100000\nafter\n100001\n");
+  }
+
+  /// A changed time makes Nextflow repeat finished tasks (nextflow-io/nextflow#828).
+  @Test
+  void pathsAndTimesAreTheSameInTheNextRun() throws Exception {
+    String show = "pwd; stat -c '%n %s %y' out out/in out/in/a out/empty";
+    String first =
+        ok(run("times", "step 'mkdir -p out/in out/empty; touch out/in/a out/in/b'; " + show));
+    String change = "; before=$(stat -c %y out/in); step 'rm out/in/a; touch out/in/c'";
+    assertThat(ok(run("times", show + change + "; [[ $(stat -c %y out/in) != \"$before\" ]]")))
+        .isEqualTo(first);
+  }
+
+  @Test
+  void localFilesAreSentIfReadOnlyAndOtherwiseRefused() throws Exception {
+    String script =
+        """
+        mkdir "$LOCAL/bin"; echo 'echo one' > "$LOCAL/bin/tool"; chmod +x "$LOCAL/bin/tool"
+        ln -s "$LOCAL/bin" linked
+        docker run -v "$PWD/linked:/opt/bin:ro" busybox sh -c /opt/bin/tool
+        echo 'echo second' > "$LOCAL/bin/tool"
+        docker run -v "$LOCAL/bin:/opt/bin:ro" busybox sh -c /opt/bin/tool
+        docker run -v "$PWD/linked:/opt/bin" busybox true || echo "$?"
+        docker run --gpus all busybox true || echo "$?"
+        """;
+    Cli.Result result = run("local", script);
+    assertThat(ok(result)).isEqualTo("one\nsecond\n125\n125\n");
+    assertThat(result.err()).contains("outside the workflow's folder", "can't use GPUs");
+  }
+
+  /// cwltool hangs if the ID file is missing after a quick step or a refused one
+  /// (common-workflow-language/cwltool#1961, #1887 and #2001), and pulls images again if `inspect`
+  /// doesn't find them (#1884).
+  @Test
+  void containersCanBeInspectedAndRemoved() throws Exception {
+    String script =
+        """
+        docker run --rm --cidfile quick busybox true; wc -c < quick
+        docker run --cidfile refused --mount "type=bind,source=$PWD/none,target=/in" busybox true || wc -c < refused
+        docker run --name first busybox sh -c 'exit 7' || podman inspect -f '{{.State.ExitCode}}' first
+        docker run --name first busybox true || echo "$?"
+        docker rm first; docker rm first || echo "$?"
+        docker image inspect --format '{{.Os}}' docker.io/library/busybox:latest
+        docker images busybox --format '{{.Repository}}:{{.Tag}}'
+        docker inspect missing || echo "$?"
+        """;
+    assertThat(ok(run("inspect", script)))
+        .isEqualTo("64\n64\n7\n125\nfirst\n1\nlinux\nbusybox:latest\n1\n");
+  }
+
+  @Test
+  void singularityGetsOnlyTheVariablesThatTheEngineSets() throws Exception {
+    String script =
+        """
+        mkdir sub; cd sub; singularity pull --name image.simg docker://busybox
+        OWN=1 APPTAINERENV_GIVEN=2 singularity --silent exec --home "$PWD" image.simg \\
+          sh -c 'echo "$OWN $GIVEN ${SECRET:-none}" > ../seen' < /dev/null
+        cat ../seen; echo text > other.sif; apptainer exec other.sif true || echo "$?"
+        """;
+    assertThat(ok(run("singularity", script))).isEqualTo("1 2 none\n255\n");
+  }
+
+  /// Killing a wrapper leaves its container running (ReproNim/containers#52), and cwltool has to
+  /// call `docker kill` for that reason (common-workflow-language/cwltool#996).
+  @Test
+  void aStepEndsWithItsStandInOrOnRequest() throws Exception {
+    String script =
+        """
+        begin() {
+          exec 3< <(exec docker run --name "$1" busybox sh -c 'echo up >&2; sleep 600' 2>&1)
+          pid=$!; read -r _ <&3
+        }
+        begin killed; kill -KILL "$pid"; docker wait killed
+        begin stopped; docker stop stopped; wait "$pid" || echo "$?"
+        echo "$MILLRACE_WORKFLOW_RUN"
+        """;
+    List<String> lines = ok(run("stop", script)).lines().toList();
+    assertThat(lines).startsWith("137", "stopped", "143");
+    assertThat(ok(pc.run("jobs"))).containsPattern(lines.getLast() + " +cancelled +2/2 .*2 steps");
+    assertThat(ok(pc.run("jobs", "--run", lines.getLast())))
+        .containsPattern("cancelled .* killed\n.* cancelled .* stopped\n");
+  }
+
+  @Test
+  void anInterruptCancelsTheStepsAndLetsTheEngineSaveItsState() throws Exception {
+    Process workflow =
+        begin(
+            "interrupt",
+            """
+            trap 'sleep 3; echo saved > state; exit 1' TERM INT
+            step "echo up $MILLRACE_WORKFLOW_RUN >&2; sleep 600" < /dev/null &
+            sleep 600 > /dev/null 2>&1 & wait
+            """);
+    try (BufferedReader output = workflow.inputReader(UTF_8)) {
+      String run = awaitStep(output);
+      workflow.toHandle().destroy();
+      assertThat(workflow.waitFor()).isEqualTo(143);
+      assertThat(ok(pc.run("jobs", "--run", run))).contains("cancelled");
+      assertThat(ok(pc.run("cat", "anna/interrupt/state"))).isEqualTo("saved\n");
+    } finally {
+      workflow.destroyForcibly();
+    }
+  }
+
+  /// After a crash, Nextflow's lock keeps the next run from starting (nextflow-io/nextflow#309).
+  @Test
+  void aCrashLeavesNoMountNoJobAndNoLock() throws Exception {
+    Process workflow =
+        begin("crash", "step \"echo up $MILLRACE_WORKFLOW_RUN >&2; sleep 600\" < /dev/null");
+    try (BufferedReader output = workflow.inputReader(UTF_8)) {
+      String run = awaitStep(output);
+      assertThat(run("crash", "true").err()).contains("already mounted");
+      workflow.toHandle().destroyForcibly();
+      var _ = output.readAllAsString(); // ends when the engine and the stand-in are gone
+      Await.until(
+          "the step", () -> ok(pc.run("jobs", "--run", run)), it -> it.contains("cancelled"));
+      Await.until(
+          "the unmount",
+          () -> Files.readString(Path.of("/proc/self/mountinfo")),
+          table -> !table.contains(work + "/state"));
+      assertThat(ok(run("crash", "step 'echo again' < /dev/null"))).isEqualTo("again\n");
+    } finally {
+      workflow.destroyForcibly();
+    }
+  }
+
+  /// Waits until a step has printed `up RUN`, and returns the run.
+  private static String awaitStep(BufferedReader output) {
+    return output.lines().filter(it -> it.startsWith("up ")).findFirst().orElseThrow().substring(3);
+  }
+
+  @Test
+  void theDataOfStepsAndCopiesDoesNotPassThroughThePc() throws Exception {
+    String script =
+        """
+        moved() { awk '/^[rw]char/ { n += $2 } END { print n }' "/proc/$PPID/io"; }
+        step 'head -c 300000 /dev/urandom' < /dev/null > warm; cp warm warm-copy
+        before=$(moved)
+        step 'head -c 50000000 /dev/urandom | tee written' < /dev/null > redirected
+        cp redirected copied
+        step 'cmp - written && cmp copied written' < redirected
+        echo $(($(moved) - before))
+        """;
+    assertThat(Long.parseLong(ok(run("data", script)).strip())).isLessThan(1_000_000);
+  }
+}
