@@ -10,10 +10,13 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
+import dev.millrace.model.Step;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
@@ -99,6 +102,29 @@ final class TaskEnvelopeTest {
     }
     assertThat(TaskEnvelope.header(REQUEST))
         .isEqualTo(new Header.WorkerRequest(SampleTasks.JOB, 4, 9));
+  }
+
+  @Test
+  void aStepNeedsNoInput() {
+    Program step = Step.of(List.of("true")).program(Optional.empty());
+    var order =
+        new TaskOrder(
+            ATTEMPT,
+            new JobProgram(SampleTasks.JOB, step, ORDER.job().digest(), ORDER.job().options(), 0),
+            ORDER.task(),
+            ORDER.tried(),
+            0,
+            0,
+            List.of(),
+            ORDER.output(),
+            ORDER.mostBytes(),
+            true,
+            Optional.empty(),
+            ORDER.keys());
+    var request = new WorkerRequest(7, 2, -3, 4, 5, 6, List.of(new Directive.Start(NODE, order)));
+
+    assertThat(TaskEnvelope.request(TaskEnvelope.body(request, Encoding.PROTOBUF)))
+        .isEqualTo(request);
   }
 
   @ParameterizedTest

@@ -74,7 +74,7 @@ final class Changes {
     boolean isFile = kind == Entry.Kind.FILE || kind == Entry.Kind.LINK;
     if (before instanceof Snapshot.Folder folder && kind != Entry.Kind.FOLDER) {
       removeFolder(key + "/", folder);
-    } else if (before instanceof Snapshot.File && !isFile) {
+    } else if (before instanceof Snapshot.PinnedFile && !isFile) {
       removed.add(new ObjectKey(key));
     }
     if (after != null && isFile) {
@@ -95,7 +95,7 @@ final class Changes {
 
   private void compareFile(ObjectKey key, @Nullable TreeEntry before, TreeEntry after) {
     FileAttributes attributes = attributes(after.entry());
-    if (after.source().orElse(null) instanceof Snapshot.File source) {
+    if (after.source().orElse(null) instanceof Snapshot.PinnedFile source) {
       if (!source.equals(before) || !attributes.equals(attributes(source.entry()))) {
         claim(key);
         copied.add(new Copied(key, source.version(), attributes));

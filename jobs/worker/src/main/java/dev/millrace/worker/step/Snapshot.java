@@ -64,7 +64,7 @@ final class Snapshot implements AutoCloseable {
     }
     return list(ListRequest.all(bind.bucket(), bind.key()).limitedTo(1)).entries().stream()
         .filter(listed -> listed.key().value().equals(bind.key()))
-        .map(listed -> new File(bind.bucket(), listed))
+        .map(listed -> new PinnedFile(bind.bucket(), listed))
         .findFirst()
         .orElseThrow(() ->
             new MillraceException(
@@ -94,12 +94,12 @@ final class Snapshot implements AutoCloseable {
   }
 
   /// A stored file or link.
-  final class File implements TreeEntry {
+  final class PinnedFile implements TreeEntry {
     private final ObjectRef ref;
     private final Entry entry;
     private volatile @Nullable StoredFile bytes;
 
-    File(BucketName bucket, Listed listed) {
+    PinnedFile(BucketName bucket, Listed listed) {
       FileAttributes attributes = listed.file();
       boolean link =
           attributes.link() && listed.sizeBytes() > 0 && listed.sizeBytes() <= MAX_LINK_BYTES;
@@ -186,7 +186,7 @@ final class Snapshot implements AutoCloseable {
         if (listed.folderMarker()) {
           marker = Optional.of(listed);
         } else if (BucketTree.isFileName(name)) {
-          children.put(name, new File(request.bucket(), listed));
+          children.put(name, new PinnedFile(request.bucket(), listed));
         }
       }
       for (String prefix : page.commonPrefixes()) {
