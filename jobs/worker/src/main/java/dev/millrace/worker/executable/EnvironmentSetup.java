@@ -87,10 +87,8 @@ final class EnvironmentSetup {
           .formatted(ProgramFiles.PREFIXES, EnvironmentFolder.INSIDE);
 
   /// Reads the archive of an image. In the sandbox, its links can lead `tar` only to places that
-  /// are read-only or thrown away. Modes are kept, except for the set-user-ID and similar bits.
-  ///
-  /// The script prints the listing for [ImageLimits]. It deletes named pipes, because they work on
-  /// a read-only mount, and would connect the jobs of all accounts that use the image.
+  /// are read-only or thrown away. Modes are kept, except for the set-user-ID and similar bits. The
+  /// script prints the listing for [ImageLimits].
   private static final String UNPACK_IMAGE =
       """
       umask 0
@@ -98,7 +96,6 @@ final class EnvironmentSetup {
       [[ -d %1$s && ! -L %1$s ]] || refuse "it has no folder %1$s: store the image with 'millrace environments add'"
       chmod -R u+rX .
       chmod 700 . %1$s
-      find . -type p -delete
       """
           .formatted(ImageSettings.ROOT);
 
@@ -210,7 +207,7 @@ final class EnvironmentSetup {
       EnvironmentFolder ready = readOnly(name, folder, prefixes);
       Optional<Path> notRelocated = Optional.empty();
       if (relocate) {
-        var _ = sizeBytes(name, folder); // An environment that is too large isn't read.
+        var _ = cleanAndMeasure(name, folder); // An environment that is too large isn't read.
         Runnable check =
             () -> {
               context.check();
@@ -220,7 +217,7 @@ final class EnvironmentSetup {
       }
       Map<String, String> variables = activate(name, folder, root, context);
       return new Unpacked(
-          ready, variables, sizeBytes(name, folder), notRelocated, Optional.empty());
+          ready, variables, cleanAndMeasure(name, folder), notRelocated, Optional.empty());
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
       throw refused(
           name,
@@ -282,7 +279,7 @@ final class EnvironmentSetup {
     return new Unpacked(
         new EnvironmentFolder(folder, List.of(), Access.READ),
         image.variables(),
-        sizeBytes(name, folder),
+        cleanAndMeasure(name, folder),
         Optional.empty(),
         Optional.of(image));
   }
@@ -433,12 +430,20 @@ final class EnvironmentSetup {
     return variables;
   }
 
-  /// Follows no link.
-  private static long sizeBytes(ObjectRef name, Path folder) throws IOException {
+  /// Returns the size of an unpacked folder, without following links. It also deletes named pipes
+  /// and sockets, which work on a read-only mount and would connect the jobs of different accounts.
+  private static long cleanAndMeasure(ObjectRef name, Path folder) throws IOException {
     long bytes = 0;
     try (Stream<Path> all = Files.walk(folder)) {
       for (Iterator<Path> paths = all.iterator(); paths.hasNext(); ) {
-        bytes += BLOCK_BYTES + shareBytes(paths.next());
+        Path path = paths.next();
+        var found =
+            Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (found.isOther()) {
+          Files.delete(path);
+          continue;
+        }
+        bytes += BLOCK_BYTES + shareBytes(path, found);
         if (bytes > EnvironmentFolder.MAX_BYTES) {
           throw refused(
               name,
@@ -451,8 +456,7 @@ final class EnvironmentSetup {
   }
 
   /// The hard links of a file share its size. BusyBox, for example, has hundreds of them.
-  private static long shareBytes(Path path) throws IOException {
-    var found = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+  private static long shareBytes(Path path, BasicFileAttributes found) throws IOException {
     int links =
         found.isRegularFile()
             ? (int) Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS)

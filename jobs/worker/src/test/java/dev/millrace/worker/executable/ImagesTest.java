@@ -417,6 +417,13 @@ final class ImagesTest {
                     .hardLink("rootfs/opt/again", "rootfs/opt/pipe")
                     .file("rootfs/opt/file", ""));
     assertThat(run(image, "ls /opt")).isEqualTo("file");
+    ObjectRef conda =
+        store(
+            new TestTar()
+                .file("bin/file", "")
+                .folder("conda-meta")
+                .file("etc/conda/activate.d/a.sh", "mkfifo bin/pipe && touch bin/made"));
+    assertThat(run(conda, "ls /env/bin")).isEqualTo("file\nmade");
   }
 
   @Test
