@@ -34,6 +34,7 @@ final class ImageCommandsTest {
     Files.write(
         folder.resolve("renamed"), "#!/usr/bin/env run-singularity\n\0SIF_MAGIC".getBytes(UTF_8));
     shell.write("conda/bin/tool", "");
+    Files.write(folder.resolve("pax.tar"), new TestTar().header("x", 'x', 0, "", 1L << 30).bytes());
     Files.write(
         folder.resolve("export.tar"),
         new TestTar().file("bin/sh", "").file("etc/passwd", "").bytes());
@@ -136,6 +137,7 @@ final class ImageCommandsTest {
       value = {
         "1 | foreign.tar | foreign.tar: the image is for 'linux/s390x'",
         "1 | export.tar | convert it with 'docker import'",
+        "1 | pax.tar | a tar header is larger",
         "1 | tool.sif | (SIF) images are not supported",
         "1 | renamed | (SIF) images are not supported",
         "1 | library://lab/tool | (SIF) images are not supported",

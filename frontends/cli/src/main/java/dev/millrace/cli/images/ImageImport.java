@@ -106,9 +106,10 @@ public final class ImageImport {
       return true;
     }
     boolean hasManifest = false;
+    TarScanner tar = null;
     try (InputStream file = Files.newInputStream(path);
         InputStream content = Compression.decompress(file)) {
-      var tar = new TarScanner(content);
+      tar = new TarScanner(content);
       for (Entry entry; (entry = tar.next()) != null; ) {
         stop.check();
         String name = entry.name().replaceFirst("^\\./", "");
@@ -124,7 +125,8 @@ public final class ImageImport {
     } catch (IOException | MillraceException _) {
       stop.check(); // Other failures recur, with a better message, when it is read.
     }
-    return hasManifest;
+    // The reader for conda archives would load an oversized header into memory.
+    return hasManifest || (tar != null && tar.foundOversizedHeader());
   }
 
   private static boolean isSif(Path file) throws IOException {

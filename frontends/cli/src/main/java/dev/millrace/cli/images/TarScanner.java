@@ -41,6 +41,7 @@ final class TarScanner {
   private final byte[] buffer = new byte[Compression.BUFFER_BYTES];
   private long offset;
   private long unreadBytes;
+  private boolean oversized;
 
   TarScanner(InputStream in) {
     this.in = in;
@@ -49,6 +50,11 @@ final class TarScanner {
   /// The position of the current entry's content in the stream.
   long contentOffset() {
     return offset - unreadBytes;
+  }
+
+  /// Whether [#next] has failed because of an extended header's size.
+  boolean foundOversizedHeader() {
+    return oversized;
   }
 
   /// Skips to the next entry, and returns null at the end. Some image builders omit the end marker
@@ -128,6 +134,7 @@ final class TarScanner {
   private String extendedHeader(byte[] header) throws IOException {
     long size = number(header, 124, 12);
     if (size < 0 || size > MAX_EXTENDED_BYTES) {
+      oversized = true;
       throw Refusals.damaged("a tar header is larger than " + ByteUnits.format(MAX_EXTENDED_BYTES));
     }
     byte[] content = in.readNBytes((int) size);
