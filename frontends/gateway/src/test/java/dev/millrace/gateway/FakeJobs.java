@@ -29,6 +29,7 @@ import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskLog;
 import dev.millrace.plugin.Option;
@@ -289,6 +290,11 @@ final class FakeJobs implements Jobs {
       end(id, JobState.CANCELLED, Optional.of("job " + id + ": cancelled: run it again"));
     }
     return progress(id);
+  }
+
+  @Override
+  public List<Resources> capacity() {
+    return List.of(new Resources(1L << 30, Resources.ONE_CORE));
   }
 
   @Override

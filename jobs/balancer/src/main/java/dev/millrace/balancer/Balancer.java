@@ -583,8 +583,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return JobViews.recorded(job, sizeBytes);
   }
 
-  /// Stops all work. Jobs that have not ended stay unchanged in the catalog, and their finished
-  /// tasks are recorded.
+  /// Stops all work. Unfinished jobs stay in the catalog, and their finished tasks are recorded.
   @Override
   public void close() {
     live.close();

@@ -22,10 +22,10 @@ final class ContainerRequest {
   final List<Volume> volumes = new ArrayList<>();
   final List<String> temporaryDirectories = new ArrayList<>();
 
-  /// Absent for the image's own entry point.
+  /// The entry point that replaces the image's, if there is one.
   Optional<List<String>> entrypoint = Optional.empty();
 
-  /// Empty for the image's own working directory.
+  /// The working directory, or an empty string to use the image's.
   String workingDirectory = "";
 
   Optional<String> name = Optional.empty();

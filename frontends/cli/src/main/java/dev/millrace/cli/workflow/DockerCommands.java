@@ -65,6 +65,9 @@ final class DockerCommands {
       return steps.run(
           DockerRun.parse(rest, call.variables(), call.workingDirectory(), folder::readText), call);
     }
+    if (command.equals("kill") && rest.size() == 1 && isRemoved(rest.getFirst())) {
+      return 1; // cwltool kills each of its finished containers when it exits, and shows any error.
+    }
     switch (command) {
       case "pull", "image pull" ->
           PULL.parse(rest)
@@ -89,6 +92,10 @@ final class DockerCommands {
                   .formatted(Text.printable(command)));
     }
     return 0;
+  }
+
+  private boolean isRemoved(String id) {
+    return id.matches("[0-9a-f]{64}") && containers.find(id).isEmpty();
   }
 
   private Container container(String name) {
@@ -145,16 +152,14 @@ final class DockerCommands {
         parsed.value("--type").orElse(command.contains(" ") ? command.split(" ", 2)[0] : "object");
     List<Map<String, Object>> found = new ArrayList<>();
     for (String name : parsed.words()) {
-      found.add(
-          containers
-              .find(name)
-              .filter(_ -> !type.equals("image"))
-              .map(DockerCommands::fields)
-              .or(() ->
-                  type.equals("container")
-                      ? Optional.empty()
-                      : images.find(name).map(StoredImages.Image::inspect))
-              .orElseThrow(() -> missing(type, name)));
+      Optional<Map<String, Object>> fields = Optional.empty();
+      if (!type.equals("image")) {
+        fields = containers.find(name).map(DockerCommands::fields);
+      }
+      if (fields.isEmpty() && !type.equals("container")) {
+        fields = images.find(name).map(StoredImages.Image::inspect);
+      }
+      found.add(fields.orElseThrow(() -> missing(type, name)));
     }
     parsed
         .value("--format")

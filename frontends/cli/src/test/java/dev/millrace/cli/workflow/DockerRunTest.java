@@ -21,7 +21,7 @@ final class DockerRunTest {
     return DockerRun.parse(
         List.of(line.split(" ", -1)),
         Map.of("SET", "outside"),
-        Path.of("/work"),
+        Path.of("/project"),
         file ->
             Optional.of("# comment\n A=from file\nB=b\nSET\n").filter(_ -> file.endsWith("vars")));
   }
@@ -54,7 +54,7 @@ final class DockerRunTest {
                 + " --mount type=bind,src=/x,dst=/y,ro=false --tmpfs /run:size=1m -v /cache tools");
     assertThat(request.volumes)
         .containsExactly(
-            new Volume(Path.of("/work/./out"), "/out", true, false),
+            new Volume(Path.of("/project/./out"), "/out", true, false),
             new Volume(Path.of("/a,b:\"c"), "/in", false, true),
             new Volume(Path.of("/x"), "/y", true, true));
     assertThat(request.temporaryDirectories).containsExactlyInAnyOrder("/run", "/cache");
