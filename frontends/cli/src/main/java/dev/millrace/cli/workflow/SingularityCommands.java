@@ -113,7 +113,9 @@ final class SingularityCommands {
 
   private String reference(String image, Path directory) {
     if (image.startsWith(SCHEME)) {
-      return image;
+      // The default image may be the name of a stored image, which is looked up without a scheme.
+      String bare = image.substring(SCHEME.length());
+      return bare.equals(initialVariables.get("MILLRACE_DEFAULT_IMAGE")) ? bare : image;
     }
     return folder
         .readText(directory.resolve(image))
