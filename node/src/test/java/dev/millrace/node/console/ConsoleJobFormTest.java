@@ -294,6 +294,8 @@ final class ConsoleJobFormTest {
       assertThat(stored(output + "mouse-1/weights.csv")).isEqualTo("1\n2\n");
       assertThat(stored(output + "mouse-2/weights.csv")).isEqualTo("1\n2\n");
     }
+    assertThat(user.get("/jobs").text())
+        .contains("sort on mouse-1/weights.csv, mouse-2/weights.csv in mice");
   }
 
   @Test

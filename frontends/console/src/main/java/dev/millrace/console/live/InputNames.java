@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.Set;
 
 /// Names the files of jobs for the rows of a list.
 public final class InputNames {
@@ -35,13 +35,15 @@ public final class InputNames {
     return names;
   }
 
-  /// Names the inputs of a job, such as `bed1.csv, bed2.csv and 7 more in Recordings`.
+  /// Names the inputs of a job, such as `bed1.csv, bed2.csv and 7 more in Recordings`. Files with
+  /// the same name keep the folders that tell them apart.
   public static String describe(Explanation from) {
     int more = from.inputCount() - Math.min(NAMED_INPUTS, from.inputs().size());
-    return from.inputs().stream()
-            .limit(NAMED_INPUTS)
-            .map(input -> KeyPaths.name(input.label()))
-            .collect(Collectors.joining(", "))
+    List<String> labels =
+        from.inputs().stream().limit(NAMED_INPUTS).map(Explanation.Input::label).toList();
+    List<String> names = labels.stream().map(KeyPaths::name).toList();
+    boolean ambiguous = Set.copyOf(names).size() < Set.copyOf(labels).size();
+    return String.join(", ", ambiguous ? KeyPaths.distinctNames(labels) : names)
         + (more > 0 ? " and " + more + " more" : "")
         + from.inputFolder().map(folder -> " in " + KeyPaths.name(folder)).orElse("");
   }
