@@ -127,7 +127,7 @@ final class PipelinesTest {
         String.join(
             ":",
             WORKFLOWS.toString(),
-            System.getenv("PATH"),
+            OutsideTools.offlinePath(),
             OutsideTools.folder("snakemake") + "/venv/bin",
             OutsideTools.folder("cwl-wdl") + "/conda/bin");
     variables =

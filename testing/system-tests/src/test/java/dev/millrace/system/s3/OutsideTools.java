@@ -75,4 +75,9 @@ public final class OutsideTools {
       process.destroyForcibly();
     }
   }
+
+  /// Returns a `PATH` whose skopeo refuses to pull images.
+  public static String offlinePath() {
+    return Path.of("../workflows/offline").toAbsolutePath() + ":" + System.getenv("PATH");
+  }
 }

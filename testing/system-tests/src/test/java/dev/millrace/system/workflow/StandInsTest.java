@@ -1,5 +1,6 @@
 package dev.millrace.system.workflow;
 
+import dev.millrace.system.s3.OutsideTools;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,7 +65,11 @@ final class StandInsTest {
   }
 
   private Map<String, String> variables() {
-    return Map.of("XDG_STATE_HOME", work + "/state", "LOCAL", work.toString(), "SECRET", "hidden");
+    return Map.of(
+        "PATH", OutsideTools.offlinePath(),
+        "XDG_STATE_HOME", work + "/state",
+        "LOCAL", work.toString(),
+        "SECRET", "hidden");
   }
 
   private static String[] words(String folder, String script) {
