@@ -39,9 +39,8 @@
           <details class="status__detail job-text"><summary>Technical details</summary>${formats.text(job.failure().orElse(""))}</details>
         @endif
       @elseif(summary.waiting().isPresent())
-        <p class="status-line">Waiting <span>· No machine is available for this job</span></p>
-        <p class="status__detail">The job will resume automatically. You can close this page.</p>
-        <details class="status__detail"><summary>Technical details</summary>The job is waiting because ${summary.waiting().get()}.</details>
+        <p class="status-line">Waiting <span>· It will resume automatically</span></p>
+        <p class="status__detail">The job is waiting because ${summary.waiting().get()}. You can close this page.</p>
       @elseif(summary.remaining().isPresent())
         <p class="status-line">Running <span>· ${summary.timeLeft()}${summary.range().map(range -> " (" + range + ")").orElse("")}</span></p>
         <p class="status__detail">Expected to finish at about ${formats.clock(request.clock().currentMillis() + summary.remaining().get().millis())}. The job keeps running if you close this page.</p>

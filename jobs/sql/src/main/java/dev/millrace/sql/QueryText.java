@@ -197,9 +197,7 @@ public final class QueryText {
     if (!(last ? QUERIES : PREPARATIONS).contains(first.keyword())) {
       String start = "begins with '" + Text.printable(first.value()) + "'";
       throw last
-          ? invalid(
-              "its last statement " + start,
-              "end the query with a SELECT, and use -o to store its result")
+          ? invalid("its last statement " + start, "end the query with a SELECT")
           : invalid(
               "a statement before the last " + start,
               "earlier statements can only CREATE tables or macros, or SET the time zone");

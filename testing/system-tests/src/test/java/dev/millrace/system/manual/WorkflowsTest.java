@@ -54,7 +54,8 @@ final class WorkflowsTest {
   void theTutorialRunsAnUnchangedPipeline() throws Exception {
     Map<String, String> variables =
         Map.of(
-            "PATH", OutsideTools.offlinePath() + ":" + OutsideTools.folder("snakemake") + "/venv/bin",
+            "PATH",
+                OutsideTools.offlinePath() + ":" + OutsideTools.folder("snakemake") + "/venv/bin",
             "XDG_CACHE_HOME", folder + "/cache",
             "XDG_STATE_HOME", folder + "/state",
             "MAKE_IMAGE", Path.of("../workflows/make-image").toAbsolutePath().toString());

@@ -1,11 +1,11 @@
 package dev.millrace.system.workflow;
 
-import dev.millrace.system.s3.OutsideTools;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
+import dev.millrace.system.s3.OutsideTools;
 import dev.millrace.testkit.Await;
 import dev.millrace.testkit.TestImages;
 import java.io.BufferedReader;
@@ -66,10 +66,14 @@ final class StandInsTest {
 
   private Map<String, String> variables() {
     return Map.of(
-        "PATH", OutsideTools.offlinePath(),
-        "XDG_STATE_HOME", work + "/state",
-        "LOCAL", work.toString(),
-        "SECRET", "hidden");
+        "PATH",
+        OutsideTools.offlinePath(),
+        "XDG_STATE_HOME",
+        work + "/state",
+        "LOCAL",
+        work.toString(),
+        "SECRET",
+        "hidden");
   }
 
   private static String[] words(String folder, String script) {
