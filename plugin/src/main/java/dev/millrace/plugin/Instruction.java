@@ -54,11 +54,11 @@ public interface Instruction {
     return "";
   }
 
-  /// Makes a call from the given options. Millrace uses this method when a job is submitted, and
-  /// again when a node resumes the job after a restart. The same options must always give the same
-  /// call. The method must return within ten seconds.
+  /// Creates a call from the given options. Millrace calls this method when a job is submitted, and
+  /// again when a node resumes the job after a restart. The same options must always produce the
+  /// same call. The method must return within ten seconds.
   ///
-  /// @throws InstructionException when the options contradict each other, or a text is invalid. The
-  ///   user reads the message, followed by the usage
+  /// @throws InstructionException if the options contradict each other, or a text value is invalid.
+  ///   The user sees the message, followed by the usage
   Call call(Options options);
 }

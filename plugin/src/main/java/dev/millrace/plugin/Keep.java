@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Holds the objects that the runs of a rehearsal use again, one for each type.
+/// Holds the objects that are reused between the runs of a rehearsal, one per type.
 final class Keep implements AutoCloseable {
   private final Map<Class<?>, AutoCloseable> things = new HashMap<>();
 

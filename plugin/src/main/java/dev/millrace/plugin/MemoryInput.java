@@ -6,7 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/// An input of a rehearsal.
+/// One in-memory input of a `Rehearsal`.
 final class MemoryInput {
   private final int number;
   private final String label;
@@ -33,8 +33,8 @@ final class MemoryInput {
     return start + content.length;
   }
 
-  /// The part that belongs to the piece between two positions. Both ends move to the end of their
-  /// line or record, as in a node.
+  /// Returns this input's segment of the piece between two positions. Both boundaries move forward
+  /// to the end of their line or record, as they do on a node.
   Segment segment(long pieceStart, long pieceEnd, Split split) {
     int from = edge((int) (Math.max(start, pieceStart) - start), split);
     int to = edge((int) (Math.min(end(), pieceEnd) - start), split);
@@ -49,7 +49,8 @@ final class MemoryInput {
     };
   }
 
-  /// The first place at or after `position` before which a line ends that begins with `lastLine`.
+  /// Returns the first position at or after `position` that directly follows a line starting with
+  /// `lastLine`.
   private int edge(int position, byte[] lastLine) {
     int line = 0;
     for (int at = 0; at < content.length && position > 0; at++) {

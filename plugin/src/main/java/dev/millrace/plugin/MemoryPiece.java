@@ -3,7 +3,7 @@ package dev.millrace.plugin;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// A piece of a rehearsal.
+/// One in-memory piece of a `Rehearsal`.
 record MemoryPiece(List<Segment> segments, int inputs, Keep keep) implements Piece {
   @Override
   public void check() {}

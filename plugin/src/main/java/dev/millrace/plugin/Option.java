@@ -52,14 +52,14 @@ public record Option(
 
   /// How often the option may be given.
   public enum Use {
-    /// The option may be left out. If it is given more often, the last value counts.
+    /// The option may be omitted. If it is given several times, the last value is used.
     OPTIONAL,
     /// The option must be given.
     REQUIRED,
-    /// The option may be given any number of times. All values count.
+    /// The option may be given any number of times, and all values are used.
     REPEATED,
-    /// The option is a word before the inputs, without hyphens. It must be given unless it has a
-    /// default.
+    /// The option is a positional argument before the inputs, without hyphens. It is required
+    /// unless it has a default.
     WORD
   }
 
@@ -109,32 +109,32 @@ public record Option(
     return new Option(name, "", called, new Value.Text(), Use.OPTIONAL, "", description);
   }
 
-  /// A copy with this short name.
+  /// Returns a copy with this short name.
   public Option letter(String newLetter) {
     return new Option(name, newLetter, called, value, use, usual, description);
   }
 
-  /// A copy with this name of the value in help texts.
+  /// Returns a copy that uses this placeholder for its value in help texts.
   public Option called(String newCalled) {
     return new Option(name, letter, newCalled, value, use, usual, description);
   }
 
-  /// A copy with this default.
+  /// Returns a copy with this default value.
   public Option usual(String newUsual) {
     return new Option(name, letter, called, value, use, newUsual, description);
   }
 
-  /// A copy that must be given.
+  /// Returns a copy that is required.
   public Option required() {
     return new Option(name, letter, called, value, Use.REQUIRED, usual, description);
   }
 
-  /// A copy that may be given several times.
+  /// Returns a copy that may be given several times.
   public Option repeated() {
     return new Option(name, letter, called, value, Use.REPEATED, usual, description);
   }
 
-  /// A copy that is a word before the inputs, without hyphens.
+  /// Returns a copy that is a positional argument before the inputs, without hyphens.
   public Option word() {
     return new Option(name, letter, called, value, Use.WORD, usual, description);
   }

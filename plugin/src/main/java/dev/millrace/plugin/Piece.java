@@ -13,20 +13,22 @@ public interface Piece {
   /// The number of inputs of the whole job.
   int inputs();
 
-  /// Lets Millrace pause or stop the run. On the thread of the run, it waits while other jobs use
-  /// the processor, and throws when the job was cancelled. Reading and writing do the same. So call
-  /// this method only in work that neither reads nor writes for longer than 100 ms. A run that does
-  /// not stop within a second is abandoned: it keeps running, but can no longer read or write.
+  /// Lets Millrace pause or stop the run. On the run's thread, this method blocks while other jobs
+  /// use the CPU, and throws if the job has been cancelled. Reading and writing do the same, so you
+  /// only need to call it during work that neither reads nor writes for more than 100 ms. A run
+  /// that doesn't stop within a second is abandoned: it keeps running, but can no longer read or
+  /// write.
   ///
-  /// @throws RuntimeException when the run must stop. Don't catch it
+  /// @throws RuntimeException if the run must stop. Don't catch it
   void check();
 
-  /// Adds a line to the log of the job. `millrace logs` shows the last 64 KiB of each run.
+  /// Adds a line to the job log. `millrace logs` shows the last 64 KiB of each run.
   void log(String line);
 
-  /// An object that is expensive to make, for example a compression context or a large buffer. The
-  /// first run makes it, and later runs use it again, also those of other jobs. There is one object
-  /// for each type. Its content is what the last run left, so the answer must not depend on it.
-  /// Millrace closes the object when it is no longer needed.
+  /// Returns a cached object that is expensive to create, such as a compression context or a large
+  /// buffer. The first run creates it, and later runs reuse it, including those of other jobs.
+  /// There is one object per type. It still contains whatever the previous run left in it, so the
+  /// result must not depend on its contents. Millrace closes the object when it is no longer
+  /// needed.
   <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make);
 }

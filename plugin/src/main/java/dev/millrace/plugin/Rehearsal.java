@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs a call over inputs in memory, without a node. Use it in tests. A node can cut the inputs at
-/// many positions. Here the test chooses the positions, and checks that the answer is always the
-/// same.
+/// A test harness that runs a call on in-memory inputs, without a node. A node may cut the inputs
+/// at many different positions. With this class, your test chooses the positions, and checks that
+/// the result is always the same.
 ///
 /// ```java
 /// Rehearsal tally = Rehearsal.of(new TallyCall(1, ',')).with("a", "x,1\ny,2\nx,3\n");
@@ -30,14 +30,14 @@ public final class Rehearsal {
     this.inputs = List.copyOf(inputs);
   }
 
-  /// Makes a rehearsal that has no inputs yet.
+  /// Creates a rehearsal that has no inputs yet.
   public static Rehearsal of(Call call) {
     return new Rehearsal(call, List.of());
   }
 
-  /// A copy of this rehearsal with one more input at the end.
+  /// Returns a copy of this rehearsal with one more input at the end.
   ///
-  /// @param label the name of the input to use in answers
+  /// @param label the name to use for the input in the result
   public Rehearsal with(String label, byte[] content) {
     long start = totalBytes();
     List<MemoryInput> more = new ArrayList<>(inputs);
@@ -45,21 +45,22 @@ public final class Rehearsal {
     return new Rehearsal(call, more);
   }
 
-  /// A copy of this rehearsal with one more input at the end, which is text in UTF-8.
+  /// Returns a copy of this rehearsal with one more input at the end, encoded in UTF-8.
   public Rehearsal with(String label, String text) {
     return with(label, text.getBytes(UTF_8));
   }
 
-  /// The answer when all inputs are one piece.
+  /// Runs the call with all inputs as one piece, and returns the result.
   ///
-  /// @throws InstructionException from the call
-  /// @throws IOException from the call
+  /// @throws InstructionException if the call throws it
+  /// @throws IOException if the call throws it
   public byte[] answer() throws IOException {
     return answerCutAt(List.of());
   }
 
-  /// The answer when the concatenated inputs are cut into pieces of this size. When the call does
-  /// not allow a cut at a place, the cut moves to the next place where it does.
+  /// Runs the call with the concatenated inputs cut into pieces of this size, and returns the
+  /// result. If the call doesn't allow a cut at some position, the cut moves to the next position
+  /// where it does.
   public byte[] answer(int pieceBytes) throws IOException {
     if (pieceBytes < 1) {
       throw new IllegalArgumentException("pieces of " + pieceBytes + " bytes");
@@ -71,10 +72,10 @@ public final class Rehearsal {
     return answerCutAt(cuts);
   }
 
-  /// The answer when the concatenated inputs are cut at these positions. Cuts move as in
-  /// [#answer(int)].
+  /// Runs the call with the concatenated inputs cut at these positions, and returns the result.
+  /// Cuts move as in [#answer(int)].
   ///
-  /// @param cuts in ascending order
+  /// @param cuts the positions, in ascending order
   public byte[] answerCutAt(List<Long> cuts) throws IOException {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     List<byte[]> states = new ArrayList<>();
@@ -117,7 +118,7 @@ public final class Rehearsal {
     return inputs.isEmpty() ? 0 : inputs.getLast().end();
   }
 
-  /// The place of a cut. When the call needs whole inputs, it is the end of an input.
+  /// Moves a cut to the end of an input if the call needs whole inputs.
   private long moved(long cut) {
     return call.split() instanceof Split.WholeFile
         ? inputs.stream()

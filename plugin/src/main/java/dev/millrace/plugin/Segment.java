@@ -2,12 +2,12 @@ package dev.millrace.plugin;
 
 import java.io.InputStream;
 
-/// The part of one input that belongs to a piece. The rules for threads are those of [Piece].
+/// The part of one input that belongs to a piece. The threading rules of [Piece] apply.
 public interface Segment {
-  /// The position of the input in the job, from 0.
+  /// The 0-based index of the input in the job.
   int input();
 
-  /// The name of the input to use in answers; may be empty.
+  /// The name to use for the input in the result; may be empty.
   String label();
 
   /// The position of the first byte of the segment within the input, from 0.

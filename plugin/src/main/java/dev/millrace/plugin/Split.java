@@ -1,9 +1,9 @@
 package dev.millrace.plugin;
 
-/// Where Millrace may cut the concatenated inputs of a job into pieces. Within these rules, the
-/// positions of the cuts depend on the size of the inputs, the machine and its load. The answer
-/// must not depend on them. Later versions may add cases, so plug-ins must not use this type in a
-/// `switch`.
+/// Specifies where Millrace may cut a job's concatenated inputs into pieces. Within these rules,
+/// the positions of the cuts depend on the size of the inputs, the machine and its load, so the
+/// result must not depend on them. Later releases may add cases, so plug-ins must not use this type
+/// in a `switch`.
 public sealed interface Split {
   /// The inputs may be cut anywhere. A piece may contain the end of one input and the beginning of
   /// the next one.
