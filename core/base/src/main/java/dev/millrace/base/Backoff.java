@@ -2,8 +2,8 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
-/// The pause before another attempt at something that failed. It doubles with each failure, up to a
-/// limit. Times are monotonic nanoseconds. Not thread-safe.
+/// Tracks the exponential backoff between attempts at a failing operation. The delay doubles with
+/// each failure, up to a limit. Times are monotonic nanoseconds. Not thread-safe.
 public final class Backoff {
   private final long firstNanos;
   private final long longestNanos;
@@ -16,7 +16,7 @@ public final class Backoff {
     this.longestNanos = longest.toNanos();
   }
 
-  /// Begins the pause after another failure.
+  /// Records a failure, and starts the next delay.
   public void begin(long now) {
     pauseNanos = Math.clamp(pauseNanos * 2, firstNanos, longestNanos);
     fromNanos = now;

@@ -13,17 +13,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Puts the items of many callers together. While a batch is on its way to a destination, the items
-/// for this destination wait, and together they make the next batch, which may [Linger].
-/// Thread-safe. See decision 128.
+/// Combines the items of many callers into batches. While one batch is in flight to a destination,
+/// further items for that destination accumulate in the next batch, which may also wait briefly for
+/// more (see [Linger]). Thread-safe. See decision 128.
 ///
-/// @param <D> a destination
-/// @param <T> an item
+/// @param <D> the type of a destination
+/// @param <T> the type of an item
 /// @param <R> the outcome of a batch
 public final class Batcher<D, T, R> {
-  /// The bounds of a batch.
+  /// The limits on a batch's size and delay.
   ///
-  /// @param longestWait for an earlier batch, which may hang until its deadline
+  /// @param longestWait how long to wait for the previous batch, which may hang until its deadline
   public record Bounds(int items, int bytes, Duration longestWait) {}
 
   /// The outcome of an item's batch, and the item's position in it.
@@ -32,7 +32,7 @@ public final class Batcher<D, T, R> {
   private final Bounds bounds;
   private final BiFunction<D, List<T>, R> sender;
 
-  /// The lanes of the destinations that have a batch that has not ended.
+  /// The state of each destination that has an unfinished batch.
   @GuardedBy("this")
   private final Map<D, Lane> lanes = new HashMap<>();
 
@@ -40,13 +40,13 @@ public final class Batcher<D, T, R> {
   private Linger linger = Linger.NONE;
 
   private final class Lane {
-    /// Batches that have not ended, with the open one.
+    /// The number of unfinished batches, including the open one.
     int batches;
 
-    /// The items of these batches.
+    /// The number of items in those batches.
     int items;
 
-    /// The batch that still takes items.
+    /// The batch that still accepts items.
     @Nullable Batch open;
   }
 
@@ -64,7 +64,7 @@ public final class Batcher<D, T, R> {
     }
   }
 
-  /// @param sender is called on a thread of its own for each batch
+  /// @param sender sends a batch; called on a new thread for each
   public Batcher(Bounds bounds, BiFunction<D, List<T>, R> sender) {
     this.bounds = bounds;
     this.sender = sender;

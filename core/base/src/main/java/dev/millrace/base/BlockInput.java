@@ -3,7 +3,8 @@ package dev.millrace.base;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// An input stream that is read in blocks: a single byte is a block of one.
+/// A base class for input streams that implement only bulk reads. Single-byte reads delegate to
+/// them.
 public abstract class BlockInput extends InputStream {
   @Override
   public final int read() throws IOException {

@@ -3,7 +3,8 @@ package dev.millrace.base;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// An output stream that is written in blocks: a single byte is a block of one.
+/// A base class for output streams that implement only bulk writes. Single-byte writes delegate to
+/// them.
 public abstract class BlockOutput extends OutputStream {
   @Override
   public final void write(int value) throws IOException {

@@ -4,8 +4,8 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/// An immutable byte string with value equality. It copies its bytes when it is made and when they
-/// are read, so use it for small values (keys, tags, inline objects) and not for bulk data.
+/// An immutable byte string with value equality. The bytes are copied on the way in and out, so use
+/// it for small values (keys, tags, inline objects) rather than bulk data.
 public final class Bytes {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
@@ -27,7 +27,7 @@ public final class Bytes {
     return value.clone();
   }
 
-  /// Reads the bytes without a copy of them.
+  /// Returns a stream over the bytes, without copying them.
   public InputStream stream() {
     return new ByteArrayInputStream(value);
   }

@@ -5,11 +5,11 @@ import java.time.Duration;
 /// The source of time. Code that makes decisions takes a clock, so that tests and simulations can
 /// use their own.
 public interface Clock {
-  /// Clocks that differ by no more than this agree.
+  /// Two clocks are considered to agree if they differ by no more than this.
   Duration TOLERANCE = Duration.ofSeconds(30);
 
-  /// The beginning of 2026, before the first release. A clock with a dead battery shows an earlier
-  /// time, and stays wrong however long it runs and however many others agree.
+  /// The start of 2026, before the first release. An earlier time, as shown by a clock with a dead
+  /// battery, is treated as wrong no matter how long it persists or how many other clocks agree.
   long FIRST_PLAUSIBLE_MILLIS = 1_767_225_600_000L;
 
   /// Wall-clock milliseconds since 1970-01-01T00:00:00Z. They may jump.
@@ -18,19 +18,19 @@ public interface Clock {
   /// Monotonic nanoseconds since an arbitrary origin.
   long nanoTime();
 
-  /// The earliest that the true time can be, when [#currentMillis] is in doubt after a jump. Locks
-  /// end and data is destroyed by this time. See decision 191.
+  /// A lower bound on the true time, for when [#currentMillis] is in doubt after a clock jump. Lock
+  /// expiry and data destruction use this time. See decision 191.
   default long earliestMillis() {
     return currentMillis();
   }
 
-  /// The latest that the true time can be. New data is dated by this time, so that it neither
-  /// expires early nor gets too short a lock.
+  /// An upper bound on the true time. New data is dated with it, so that the data neither expires
+  /// early nor gets too short a lock.
   default long latestMillis() {
     return currentMillis();
   }
 
-  /// What this machine's own clock shows, also when [#currentMillis] corrects it.
+  /// The machine's uncorrected wall-clock time, even if [#currentMillis] applies a correction.
   default long machineMillis() {
     return currentMillis();
   }
@@ -40,14 +40,14 @@ public interface Clock {
     return Uptime.ofProcess(nanoTime());
   }
 
-  /// A time-out, made longer as far as this machine is overloaded now ([MachineLoad]).
+  /// Lengthens a timeout according to how overloaded this machine currently is ([MachineLoad]).
   default Duration stretch(Duration time) {
     return time;
   }
 
-  /// This clock with a monotonic time that runs slower by the factor of [#stretch]. It is for
-  /// deciding that another node is too late, never for a guarantee. Its [#nanoTime] can't be
-  /// compared with that of this clock, and may step back by a moment when the factor rises.
+  /// Returns a view of this clock whose monotonic time is slowed down by the factor of [#stretch].
+  /// Use it to decide that another node is late, but never for a safety guarantee. Its [#nanoTime]
+  /// isn't comparable with this clock's, and may step back slightly when the factor rises.
   default Clock paced() {
     return this;
   }

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /// Recognises the folders in which any Millrace node keeps its data: homes, disks and catalogs.
-/// Users' files are never read from them or written to them. Thread-safe.
+/// Users' files must never be read from or written to such a folder. Thread-safe.
 ///
-/// An instance remembers what it found for the folders that it saw last. So a download may create a
-/// copy of such a folder, and is not stopped by the first files of that copy.
+/// An instance caches its results for recently seen folders. A download can therefore create a copy
+/// of a data folder without being blocked by the first files of that copy.
 public final class DataFolders {
-  /// The number of folders that are remembered, which is more than lie above any path.
+  /// The cache size, which exceeds the depth of any path.
   private static final int CACHED_FOLDERS = 4096;
 
-  /// A file by which a data folder is known, and how that file begins.
+  /// A marker file that identifies a data folder, and the text that it starts with.
   private record Marker(String file, String begin, String kind) {}
 
   private static final List<Marker> MARKERS =
@@ -41,7 +41,7 @@ public final class DataFolders {
     }
   }
 
-  /// Whether this very folder is a data folder. The folders above it are not looked at.
+  /// Checks whether this folder itself is a data folder, ignoring its ancestors.
   public static Optional<Found> at(Path folder) {
     for (Marker marker : MARKERS) {
       if (isMarked(folder, marker)) {
@@ -64,12 +64,12 @@ public final class DataFolders {
     try (InputStream in = Files.newInputStream(file)) {
       return Arrays.equals(in.readNBytes(begin.length), begin);
     } catch (IOException e) {
-      return Files.exists(folder.resolve("lock")); // It belongs to another user's node.
+      return Files.exists(folder.resolve("lock")); // Another user's node owns it.
     }
   }
 
-  /// The folder that is this path or contains it, as it is written or after following its symbolic
-  /// links. The path need not exist.
+  /// Finds a data folder that is or contains this path, either as written or after resolving
+  /// symbolic links. The path need not exist.
   public Optional<Found> around(Path path) {
     Path absolute = path.toAbsolutePath();
     return above(real(absolute)).or(() -> above(absolute.normalize()));
@@ -95,7 +95,7 @@ public final class DataFolders {
         });
   }
 
-  /// Follows the links in that part of an absolute path which exists.
+  /// Resolves the symbolic links in the existing part of an absolute path.
   private static Path real(Path path) {
     try {
       return path.toRealPath();

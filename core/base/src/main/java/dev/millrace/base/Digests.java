@@ -6,8 +6,8 @@ import java.security.NoSuchAlgorithmException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Makes the digests and HMACs that every JDK has. Each call returns a new instance, which is not
-/// thread-safe.
+/// Creates the digests and HMACs that every JDK provides. Each call returns a new instance, which
+/// isn't thread-safe.
 public final class Digests {
   private Digests() {}
 

@@ -10,16 +10,15 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Reads and writes local files at any offset, encrypted with AES-256-GCM under a key that only
-/// this object has. A file reads as zeros wherever it was not written, so the caller keeps its
-/// size. Not thread-safe.
+/// Random-access encryption for local files, using AES-256-GCM with a key that only this object
+/// has. Unwritten regions read as zeros, so the caller must track a file's size. Not thread-safe.
 ///
 /// ```
 /// record:  counter (8) | encrypted block (4096) | tag (16)
 /// ```
 ///
-/// The counter is the nonce, and is new for each write. A record of zeros is a hole in its file,
-/// and stands for a block of zeros.
+/// The counter is the nonce, and changes with every write. An all-zero record is a hole in the
+/// file, and represents a block of zeros.
 public final class EncryptedBlocks {
   public static final int BLOCK_BYTES = 4096;
 
@@ -36,9 +35,10 @@ public final class EncryptedBlocks {
   private final byte[] records;
   private long counter;
 
-  /// Makes a new key.
+  /// Generates a new key.
   ///
-  /// @param batchBlocks how many blocks one system call moves. It holds twice as many in memory
+  /// @param batchBlocks how many blocks one system call transfers. Twice that many are held in
+  ///   memory
   public EncryptedBlocks(SecureRandom random, int batchBlocks) {
     byte[] bytes = new byte[KEY_BYTES];
     random.nextBytes(bytes);
@@ -88,7 +88,7 @@ public final class EncryptedBlocks {
     }
   }
 
-  /// Drops the bytes from `sizeBytes` on, or adds a hole up to there.
+  /// Truncates the file to `sizeBytes`, or extends it with a hole.
   public void resize(RandomAccessFile file, long sizeBytes) throws IOException {
     file.setLength(Math.ceilDiv(sizeBytes, BLOCK_BYTES) * RECORD_BYTES);
     write(file, ByteBuffer.allocate(Math.floorMod(-sizeBytes, BLOCK_BYTES)), sizeBytes);

@@ -12,11 +12,11 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/// A temporary file that can be read and written at any offset. It has no name, and its key is only
-/// in memory, so the blocks that it leaves on the disk can't be read. Thread-safe; an interrupt
-/// does not close it.
+/// An encrypted, random-access temporary file. It is unlinked and its key exists only in memory, so
+/// the blocks that it leaves on the disk are unreadable. Thread-safe; an interrupt doesn't close
+/// it.
 ///
-/// Each access encrypts or decrypts whole blocks of 4 KiB, so buffer small ones.
+/// Every access encrypts or decrypts whole 4 KiB blocks, so buffer small reads and writes.
 public final class EncryptedTempFile implements Closeable {
   private static final int BATCH_BLOCKS = 8;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -59,7 +59,7 @@ public final class EncryptedTempFile implements Closeable {
     return sizeBytes;
   }
 
-  /// Fills `target`, unless the file ends before, and returns the number of bytes.
+  /// Reads until `target` is full or the file ends, and returns the number of bytes read.
   public synchronized int read(ByteBuffer target, long offset) throws IOException {
     int count = Math.clamp(sizeBytes - offset, 0, target.remaining());
     blocks.read(file, target.slice(target.position(), count), offset);
@@ -85,7 +85,7 @@ public final class EncryptedTempFile implements Closeable {
     sizeBytes = Math.max(sizeBytes, end);
   }
 
-  /// Cuts bytes off, or adds zeros.
+  /// Truncates the file, or extends it with zeros.
   public synchronized void resize(long newSizeBytes) throws IOException {
     blocks.resize(file, newSizeBytes);
     sizeBytes = newSizeBytes;

@@ -157,12 +157,13 @@ public enum ErrorCode {
     return kind;
   }
 
-  /// Whether other processes could not serve a call for now, as opposed to its caller giving up.
+  /// Whether the error means that another process was temporarily unable to serve a call, as
+  /// opposed to the caller giving up.
   public boolean isOutage() {
     return kind == Kind.RETRYABLE && this != INTERRUPTED;
   }
 
-  /// The code with this number, or [#BUG] for a number of a newer version.
+  /// Returns the code with this number, or [#BUG] for an unknown number from a newer release.
   public static ErrorCode ofNumber(int number) {
     for (ErrorCode code : values()) {
       if (code.number == number) {

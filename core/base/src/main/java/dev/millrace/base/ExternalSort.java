@@ -39,7 +39,8 @@ public final class ExternalSort<T> implements AutoCloseable {
     T read(DataInput in) throws IOException;
   }
 
-  /// @param level how often its items were merged
+  /// A sorted run in a temporary file, whose `level` is the number of times that its items have
+  /// been merged.
   private record Run(EncryptedTempFile file, long items, int level) {}
 
   /// The next item of a source.
@@ -90,8 +91,8 @@ public final class ExternalSort<T> implements AutoCloseable {
     }
   }
 
-  /// The items in order. They can be read any number of times, also at once, as long as none is
-  /// added.
+  /// Returns the items in sorted order. They can be streamed any number of times, even
+  /// concurrently, as long as no item is added.
   public Stream<T> sorted() {
     if (!batchSorted) {
       batch.sort(order);

@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs a step for which the caller expects certain failures. Every other failure is thrown on.
+/// Helpers that run a step and absorb the error codes that the caller expects. All other failures
+/// are rethrown.
 public final class Failures {
   /// The codes of the kind [ErrorCode.Kind#USER].
   public static final Set<ErrorCode> USER_ERRORS =

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// A local folder with everything below it.
+/// Operations on a local folder and everything in it.
 public final class FolderTree {
   private FolderTree() {}
 

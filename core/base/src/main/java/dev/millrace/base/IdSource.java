@@ -3,8 +3,8 @@ package dev.millrace.base;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/// Makes identifiers from a clock and a source of randomness. Thread-safe when both are
-/// (`SecureRandom` is). See decision 18.
+/// Generates identifiers from a clock and a source of randomness. Thread-safe if both are, as
+/// `SecureRandom` is. See decision 18.
 public final class IdSource {
   private static final int BITS_BESIDE_TIME = 16;
 
@@ -23,17 +23,17 @@ public final class IdSource {
     lastHigh.accumulateAndGet(last.high(), Math::max);
   }
 
-  /// The last identifier that could be made in a millisecond.
+  /// Returns the greatest identifier that could be generated in a given millisecond.
   ///
   /// @param millis since 1970
   public static Id128 lastOf(long millis) {
     return new Id128(((millis + 1) << BITS_BESIDE_TIME) - 1, -1);
   }
 
-  /// An identifier that sorts after all identifiers that this source has made: 48 bits of
-  /// milliseconds since 1970, then 80 random bits (the layout of RFC 9562 version 7, without its
-  /// fixed bits). While the clock stands still or is behind the last identifier, the upper 64 bits
-  /// of that identifier are counted up instead.
+  /// Generates an identifier that sorts after all earlier ones from this source. It consists of 48
+  /// bits of milliseconds since 1970 and 80 random bits (the layout of RFC 9562 version 7, without
+  /// its fixed bits). While the clock hasn't advanced past the previous identifier, that
+  /// identifier's upper 64 bits are incremented instead.
   public Id128 timeOrdered() {
     long now = (clock.currentMillis() << BITS_BESIDE_TIME) | (random.nextInt() & 0xffffL);
     long high = lastHigh.updateAndGet(last -> Math.max(last + 1, now));

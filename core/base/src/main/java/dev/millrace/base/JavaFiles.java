@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /// The files that a sandboxed JVM needs from this process's Java installation and class path.
 public final class JavaFiles {
-  /// They are named one by one, because distributions replace some by links to folders that the
-  /// sandbox hides.
+  /// The runtime's files are listed individually, because distributions replace some of them with
+  /// links to folders that the sandbox hides.
   private static final List<String> RUNTIME =
       List.of(
           "bin/java",
@@ -31,14 +31,15 @@ public final class JavaFiles {
           "lib/server/libjvm.so",
           "lib/tzdb.dat");
 
-  /// A JDK from conda finds these in the folder above its home.
+  /// The libraries that a conda JDK loads from the folder above its home.
   private static final String CONDA_LIBRARIES = "lib{z,jpeg,lcms2,stdc++,gcc_s}.so.?";
 
   private JavaFiles() {}
 
-  /// The real files of a minimal runtime by their relative paths, such as `java/bin/java`.
+  /// Returns the real paths of a minimal runtime's files, keyed by relative paths such as
+  /// `java/bin/java`.
   ///
-  /// @param more further files, relative to the Java home. Those that don't exist are left out
+  /// @param more additional files, relative to the Java home. Missing ones are skipped
   public static SortedMap<String, Path> runtime(List<String> more) throws IOException {
     SortedMap<String, Path> files = new TreeMap<>();
     Path home = Path.of(System.getProperty("java.home"));

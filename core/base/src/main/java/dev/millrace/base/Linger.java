@@ -2,23 +2,24 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
-/// How long a batch waits for more items before it is sent. A batch costs much more than an item,
-/// and writers that were busy a moment ago are likely to come again. A writer that was alone never
-/// waits, and no batch waits longer than the one before it took.
+/// Decides how long a batch waits for more items before it is sent. A batch costs much more than an
+/// item, and writers that were just active are likely to write again. A lone writer never waits,
+/// and no batch waits longer than the previous batch took.
 ///
-/// @param items a batch with this many does not wait
+/// @param items a batch with at least this many items doesn't wait
 public record Linger(int items, long atMostNanos, long sinceNanos) {
   public static final Linger NONE = new Linger(0, 0, 0);
 
-  /// Larger batches save little, and the processors would idle while the disks sync them.
+  /// Larger batches save little, and the CPUs would be idle while the disks sync them.
   private static final int MAX_ITEMS = 14;
 
   private static final Duration MAX_WAIT = Duration.ofMillis(20);
   private static final Duration HISTORY_LIFETIME = Duration.ofMillis(200);
 
-  /// The linger after a batch.
+  /// Computes the setting for the next batch from the batch that has just finished.
   ///
-  /// @param writers its items, and those that came while it was under way
+  /// @param writers the number of items in that batch, plus those that arrived while it was in
+  ///   flight
   public static Linger after(int writers, long sentNanos, long endedNanos) {
     return new Linger(
         Math.min(writers, MAX_ITEMS),

@@ -2,26 +2,26 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
-/// How much more time an overloaded machine gets for its work, and a time that runs slower by as
-/// much.
+/// A snapshot of the machine's load. It gives the factor by which timeouts are stretched, and a
+/// *paced* time that runs slower by that factor.
 ///
-/// @param runnable the recent average of threads that run or wait to run, for each processor
+/// @param runnable the moving average of running and runnable threads per core
 /// @param realNanos the monotonic time of the last sample
-/// @param pacedNanos the slower time at that moment
+/// @param pacedNanos the paced time at that moment
 record LoadFactor(double runnable, long realNanos, long pacedNanos) {
-  /// The time-outs leave room for this many threads on each processor.
+  /// Normal timeouts allow for this many runnable threads per core.
   private static final double TOLERATED = 4;
 
   private static final double MAX_SLOWDOWN = 16;
 
-  /// The share of a new sample in the average.
+  /// The weight of a new sample in the moving average.
   private static final double WEIGHT = 0.25;
 
   static LoadFactor idle(long nowNanos) {
     return new LoadFactor(0, nowNanos, nowNanos);
   }
 
-  /// The pace after a further sample.
+  /// Returns the state after another sample.
   LoadFactor after(long nowNanos, double sample) {
     return new LoadFactor(runnable + WEIGHT * (sample - runnable), nowNanos, paced(nowNanos));
   }

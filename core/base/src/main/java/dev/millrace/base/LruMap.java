@@ -4,8 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 
-/// A map that forgets the entry that was not used for the longest time when it is full.
-/// Thread-safe.
+/// A bounded map that evicts its least recently used entry. Thread-safe.
 public final class LruMap<K, V> {
   private final int capacity;
 

@@ -16,10 +16,11 @@ public final class MachineLoad {
 
   private MachineLoad() {}
 
-  /// Begins to sample, for the rest of the life of this process.
+  /// Starts sampling, which continues for the lifetime of the process.
   public static void watch() {
     if (!WATCHED.getAndSet(true)) {
-      // A virtual thread would wait for those that the load holds up.
+      // Use a platform thread, because a virtual one would queue behind the threads that the load
+      // delays.
       Thread.ofPlatform().daemon().name("machine-load").start(MachineLoad::run);
     }
   }
@@ -38,12 +39,14 @@ public final class MachineLoad {
     }
   }
 
-  /// The run queue is that of all processors, also of those that this process may not use.
+  /// Counts all the machine's cores, including those that this process may not use, because the run
+  /// queue covers all of them.
   private static long processors() {
     return read("/proc/stat").lines().filter(line -> line.matches("cpu[0-9]+ .*")).count();
   }
 
-  /// The 47 of `45.10 20.03 8.77 47/512 9001`; 0 for any other text.
+  /// Extracts the number of runnable threads, such as 47 from `45.10 20.03 8.77 47/512 9001`.
+  /// Returns 0 for malformed text.
   static int runnable(String loadavg) {
     String[] fields = loadavg.split("[ /]", -1);
     try {

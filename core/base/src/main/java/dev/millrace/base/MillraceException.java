@@ -29,8 +29,8 @@ public final class MillraceException extends RuntimeException {
     this.problem = problem;
   }
 
-  /// Makes a failure that keeps its problem and its remedy apart, so that a caller can give another
-  /// remedy.
+  /// Creates an exception that keeps its problem and its remedy separate, so that a caller can
+  /// substitute another remedy.
   ///
   /// @param problem `what: why`
   /// @param remedy `what to do`
@@ -78,8 +78,8 @@ public final class MillraceException extends RuntimeException {
     return new MillraceException(code, message, this).withDetails(details);
   }
 
-  /// Returns the message without its remedy. It is absent unless [#of] made this failure: one that
-  /// comes from another process has only its code, its message and its details.
+  /// Returns the message without its remedy. It is present only if [#of] created this exception,
+  /// because an exception from another process carries only its code, message and details.
   public Optional<String> problem() {
     return Optional.ofNullable(problem);
   }

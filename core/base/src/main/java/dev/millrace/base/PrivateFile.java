@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// A small file that only its owner can read, and that is replaced completely or not at all.
+/// Writes small files that only their owner can read, and replaces them atomically.
 public final class PrivateFile {
   private PrivateFile() {}
 
-  /// Replaces or creates the file, durably. One thread at a time may do so.
+  /// Durably replaces or creates the file. Only one thread at a time may replace a given file.
   public static void replace(Path file, byte[] content) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
@@ -27,8 +27,8 @@ public final class PrivateFile {
     syncName(file);
   }
 
-  /// Whether the file system of a folder gives other users access to a file that was created for
-  /// its owner alone, as exFAT does. False when no file can be created there.
+  /// Whether a folder's file system gives other users access to a file that was created as
+  /// owner-only, as exFAT does. Returns false if no file can be created there.
   public static boolean ignoresModes(Path folder) {
     try {
       // house: it stays empty
@@ -44,7 +44,7 @@ public final class PrivateFile {
     }
   }
 
-  /// Makes the name of a file or folder durable in the folder above it.
+  /// Syncs the parent folder, so that the directory entry of a file or folder is durable.
   public static void syncName(Path path) throws IOException {
     Platform.of(path).syncFolder(path.toAbsolutePath().resolveSibling("."));
   }

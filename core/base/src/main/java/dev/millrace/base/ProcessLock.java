@@ -16,10 +16,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A lock on a file that only one holder among all processes can have. The kernel releases it when
-/// the process ends for any reason.
+/// An exclusive file lock across all processes. The kernel releases it when the process exits for
+/// any reason.
 public final class ProcessLock implements Closeable {
-  /// The interval at which `goOn` is asked.
+  /// The interval at which `goOn` is polled.
   private static final long TICK_MILLIS = 20;
 
   /// The files that this process has locked or waits for. Closing any descriptor of such a file
@@ -34,18 +34,18 @@ public final class ProcessLock implements Closeable {
     this.channel = channel;
   }
 
-  /// Takes the lock. Creates the file when it is missing.
+  /// Tries to take the lock without waiting, and creates the file if it is missing.
   ///
-  /// @return empty when another process, or this one, has it
+  /// @return empty if this or another process holds the lock
   public static Optional<ProcessLock> take(Path file) throws IOException {
     return open(file, FileChannel::tryLock);
   }
 
-  /// Waits for the lock. When the lock is free, it goes at once to the next waiting process in the
-  /// kernel's queue.
+  /// Waits for the lock. A released lock passes immediately to the next process in the kernel's
+  /// queue.
   ///
-  /// @param goOn asked again and again whether to continue waiting
-  /// @return empty when `goOn` said to stop waiting
+  /// @param goOn polled to decide whether to keep waiting
+  /// @return empty if `goOn` returned false
   public static Optional<ProcessLock> await(Path file, BooleanSupplier goOn)
       throws IOException, InterruptedException {
     while (goOn.getAsBoolean()) {
@@ -84,8 +84,8 @@ public final class ProcessLock implements Closeable {
     }
   }
 
-  /// The kernel's wait has no time limit. So another thread waits, and closing the channel ends its
-  /// wait.
+  /// Waits for the lock on another thread, because the kernel's wait has no timeout. Closing the
+  /// channel ends that wait.
   private static @Nullable FileLock lock(FileChannel channel, BooleanSupplier goOn)
       throws IOException, InterruptedException {
     FutureTask<FileLock> lock = new FutureTask<>(channel::lock);

@@ -11,7 +11,7 @@ public final class ProcessUser {
 
   private ProcessUser() {}
 
-  /// The number of the user; absent on systems other than Linux.
+  /// The numeric user id, or empty on systems other than Linux.
   public static OptionalInt id() {
     try {
       return OptionalInt.of((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid"));

@@ -9,10 +9,9 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.util.HexFormat;
 
-/// Converts bytes that should be UTF-8 but may not be, such as names of files, to text without
-/// loss. A byte that does not belong to a character becomes a lone surrogate, U+DC80 to U+DCFF, as
-/// in Python's PEP 383. Such a text is not valid Unicode, so it can't be a key. Different bytes
-/// always become different texts.
+/// Losslessly converts bytes that may not be valid UTF-8, such as file names, to text. Each invalid
+/// byte becomes a lone surrogate from U+DC80 to U+DCFF, as in Python's PEP 383. Such text isn't
+/// valid Unicode, so it can't be used as a key. Different bytes always produce different text.
 public final class RawText {
   private static final int FIRST = 0xdc80;
   private static final int LAST = 0xdcff;
@@ -52,7 +51,7 @@ public final class RawText {
     return out.toByteArray();
   }
 
-  /// Whether `text` contains a byte that does not belong to a character.
+  /// Whether `text` contains an escaped byte that wasn't valid UTF-8.
   public static boolean isIn(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (isByte(text, i)) {
@@ -62,7 +61,7 @@ public final class RawText {
     return false;
   }
 
-  /// The text for people, with such bytes as `\xNN`.
+  /// Returns the text for display, with invalid bytes written as `\xNN`.
   public static String shown(String text) {
     if (!isIn(text)) {
       return text;

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// replica. The barrier begins after the request has arrived, so every query sees all writes that
 /// were acknowledged before the request.
 ///
-/// A query must also see any newer write that its request has heard of. So the barrier expires:
+/// A query must also see any newer write that its request has learned of. The barrier therefore
+/// expires:
 ///
-/// - when this thread may have heard of one ([#expire]): it has executed a command, called another
-///   process, paused, or taken a value from a background task;
-/// - when another thread may pass on such news ([#expireAll]): it has executed a command, cleared a
-///   cache, or got an answer from another replica;
+/// - when this thread may have learned of a write ([#expire]), because it has executed a command,
+///   called another process, paused, or taken a value from a background task;
+/// - when another thread may pass on such knowledge ([#expireAll]), because it has executed a
+///   command, cleared a cache, or got a response from a different replica;
 /// - after [#MAX_AGE].
 ///
 /// A scope belongs to one thread, and other threads don't inherit it. Outside a scope, every query

@@ -3,7 +3,8 @@ package dev.millrace.base;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 
-/// The largest of the recent durations. A duration counts for one to two periods. Thread-safe.
+/// Tracks the maximum of recently observed durations. Each observation counts for between one and
+/// two periods. Thread-safe.
 public final class RecentMaximum {
   private final long periodNanos;
 

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
 
-/// A file that only reserves space on a disk. When other programs fill the disk, this space can be
-/// released, in parts, for work that must continue. Later it is reserved again. Thread-safe.
+/// A ballast file that reserves space on a disk. If other programs fill the disk, some or all of
+/// this space can be released for work that must continue, and reserved again later. Thread-safe.
 ///
-/// Its content is meaningless and can't be compressed. Otherwise a file system that compresses
-/// files or leaves out zeros would reserve no space for it. The file is not synced. When it is
-/// missing or too short after a crash, it is created again.
+/// The content is meaningless but incompressible, because otherwise a file system with compression
+/// or sparse files would reserve no space. The file isn't synced. If it is missing or too short
+/// after a crash, it is recreated.
 public final class ReserveFile {
   private static final int BLOCK_BYTES = (int) ByteUnits.MIB;
 
@@ -40,8 +40,8 @@ public final class ReserveFile {
     }
   }
 
-  /// Reserves space again, up to the wanted size. Adds at most `mostBytes`, and less when the disk
-  /// has less.
+  /// Grows the file towards its wanted size, by at most `mostBytes`. It grows by less if the disk
+  /// runs out of space.
   public synchronized void take(long mostBytes) throws IOException {
     if (mostBytes <= 0) {
       return;

@@ -6,25 +6,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Runs a step again after a failure that may pass. The pause doubles up to a limit. Each one is
-/// changed at random by up to a half, so that callers who fail together come back apart.
+/// Retries a step after a transient failure, with exponential backoff up to a limit. Each delay
+/// varies randomly by up to 50%, so that callers that fail together don't retry together.
 ///
-/// @param attempts includes the first one
-/// @param pause waits, and may throw to give up
+/// @param attempts the maximum number of attempts, including the first
+/// @param pause waits for a delay, and may throw to give up
 public record Retry(int attempts, Duration first, Duration longest, Consumer<Duration> pause) {
-  /// Each conflict means that another caller has made progress, so it gets many short pauses.
+  /// The policy for conflicts uses many short delays, because each conflict means that another
+  /// caller has made progress.
   private static final Retry CONFLICTS =
       new Retry(
           100, Duration.ofNanos(50_000), Duration.ofMillis(8), time -> Waits.pause("change", time));
 
-  /// Runs a step that reads and then changes on a condition. Runs it again when it fails with
-  /// PRECONDITION_FAILED, because another change came between.
+  /// Runs a step that reads and then makes a conditional change. Retries it if it fails with
+  /// PRECONDITION_FAILED, which means that another change intervened.
   public static <R> R onConflict(Supplier<R> step) {
     return CONFLICTS.run(failure -> failure.code() == ErrorCode.PRECONDITION_FAILED, step);
   }
 
-  /// Returns the policy for a process or server that is away or busy. The pauses grow from 200 ms
-  /// to 5 s.
+  /// Returns the policy for a process or server that is unavailable or busy. The delays grow from
+  /// 200 ms to 5 s.
   public static Retry forOutage(int attempts, Consumer<Duration> pause) {
     return new Retry(attempts, Duration.ofMillis(200), Duration.ofSeconds(5), pause);
   }

@@ -1,14 +1,14 @@
 package dev.millrace.base;
 
-/// How many tasks a process can compute at the same time.
+/// Computes how many task slots a process can support.
 ///
-/// A task needs up to 32 MiB of heap for the longest lines, and its part of the buffers that tasks
-/// share. A compressor needs up to 128 MiB outside the heap. The launcher asks for 128 MiB of heap
-/// for each processor, and leaves half of the machine's memory outside the heap.
+/// A task needs up to 32 MiB of heap for the longest lines, plus its share of the common buffers. A
+/// compressor needs up to 128 MiB outside the heap. The launcher requests 128 MiB of heap per core,
+/// and leaves half of the machine's memory outside the heap.
 ///
-/// @param heapBytes the heap that objects can use, which is up to a twelfth less than `-Xmx`
+/// @param heapBytes the heap available for objects, which is up to a twelfth less than `-Xmx`
 public record Slots(int processors, long heapBytes) {
-  /// The heap that a slot has unless a setting asks for more slots.
+  /// The heap per slot, unless a setting asks for more slots.
   private static final long USUAL_HEAP_BYTES = 112 * ByteUnits.MIB;
 
   private static final long MIN_HEAP_BYTES = 56 * ByteUnits.MIB;
@@ -24,7 +24,7 @@ public record Slots(int processors, long heapBytes) {
     return new Slots(runtime.availableProcessors(), runtime.maxMemory());
   }
 
-  /// Returns one slot for each processor, or fewer when the heap is small.
+  /// The default number of slots: one per core, or fewer if the heap is small.
   public int usual() {
     return Math.min(processors, fitting(USUAL_HEAP_BYTES));
   }

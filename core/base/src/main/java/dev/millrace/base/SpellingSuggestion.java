@@ -4,23 +4,23 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Finds the word that was meant when someone mistyped it. It compares words by edit distance
-/// (Damerau's, as optimal string alignment: two swapped neighbouring letters count as one change)
-/// and ignores case.
+/// Suggests the intended word for a typo. Words are compared case-insensitively by Damerau edit
+/// distance (optimal string alignment), in which swapping two adjacent letters counts as one edit.
 public final class SpellingSuggestion {
   private static final int LONGEST_WORD = 64;
 
-  /// In words of at least this length two letters may be wrong.
+  /// Words of at least this length may have two wrong letters.
   private static final int SHORT_WORD = 5;
 
-  /// Shorter words are the beginning of too many other words.
+  /// The minimum length of a word that is suggested because the input starts with it. Shorter words
+  /// are prefixes of too many others.
   private static final int MIN_BEGINNING = 4;
 
   private SpellingSuggestion() {}
 
-  /// The word at the smallest distance, when that is at most a third of the length (at least 1, or
-  /// 2 from five letters on), or else the first one that begins with `typed`, or that `typed`
-  /// begins with.
+  /// Returns the closest word, if its distance is small enough: 1 for input of up to four letters,
+  /// and otherwise a third of the length but at least 2. Failing that, returns the first word that
+  /// starts with `typed`, or that `typed` starts with.
   public static Optional<String> of(String typed, Collection<String> words) {
     if (typed.isEmpty() || typed.length() > LONGEST_WORD) {
       return Optional.empty();
@@ -41,7 +41,7 @@ public final class SpellingSuggestion {
         : words.stream().filter(word -> begins(wanted, lower(word))).findFirst();
   }
 
-  /// Returns `: did you mean 'X'?`, or nothing.
+  /// Returns `: did you mean 'X'?`, or an empty string if there is no suggestion.
   public static String suggestion(String typed, Collection<String> words) {
     return of(typed, words).map(word -> ": did you mean '" + word + "'?").orElse("");
   }

@@ -23,10 +23,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The error number of an I/O failure.
+/// The operating system error (`errno`) behind an I/O failure.
 ///
-/// The JDK and RocksDB pass on only the C library's text for the number, in the language of the
-/// locale. This class turns that text back into a value, so that no other code compares texts.
+/// The JDK and RocksDB report only the C library's message for the error number, in the locale's
+/// language. This enum maps that message back to a value, so that no other code has to compare
+/// messages.
 public enum SystemError {
   NO_SUCH_FILE(Map.of(2, "No such file or directory")),
   PERMISSION_DENIED(Map.of(13, "Permission denied")),
@@ -34,7 +35,7 @@ public enum SystemError {
   INVALID_ARGUMENT(Map.of(22, "Invalid argument")),
   TOO_MANY_OPEN_FILES(Map.of(23, "Too many open files in system", 24, "Too many open files")),
   FILE_TOO_LARGE(Map.of(27, "File too large")),
-  /// The disk is full, or the user's quota on it.
+  /// The disk is full, or the user's quota on it is used up.
   NO_SPACE(Map.of(28, "No space left on device", 122, "Disk quota exceeded")),
   READ_ONLY(Map.of(30, "Read-only file system")),
   BROKEN_PIPE(Map.of(32, "Broken pipe")),
@@ -43,12 +44,12 @@ public enum SystemError {
   NOT_SUPPORTED(Map.of(95, "Operation not supported")),
   /// Another program has opened or locked the file. Only Windows reports this.
   IN_USE(Map.of()),
-  /// Another number, such as EIO, or a failure without one.
+  /// Any other error, such as EIO, or a failure without an error number.
   OTHER(Map.of());
 
   private static final int MAX_TEXT_BYTES = 256;
 
-  /// The English texts of the error, by its numbers on Linux.
+  /// The error's English messages, keyed by their Linux error numbers.
   @SuppressWarnings("ImmutableEnumChecker") // Map.of is immutable
   private final Map<Integer, String> english;
 
@@ -76,7 +77,8 @@ public enum SystemError {
             .orElse(OTHER);
   }
 
-  /// The error whose text comes last, because a message may begin with the name of a file.
+  /// Finds the error whose text appears last in the message, because the message may start with a
+  /// file name that contains another error's text.
   private static Optional<SystemError> last(
       String message, Function<SystemError, Collection<String>> texts) {
     ToIntFunction<SystemError> position =

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/// The time that has really passed since an origin. Setting the clock does not change it.
+/// The real time elapsed since an origin, which is unaffected by changes to the wall clock.
 ///
-/// @param origin one word that names the boot of a machine, or else a process
+/// @param origin a word that identifies the machine's current boot, or failing that, the process
 public record Uptime(String origin, long millis) {
   private static final String PROCESS = "process-" + System.nanoTime();
 
-  /// The kernel is asked again after this time. A reading may be wrong by less.
+  /// How long a reading from the kernel is cached. A reading's error is smaller than this.
   private static final long FRESH_MILLIS = 1000;
 
   private record Reading(Optional<Uptime> uptime, long atNanos) {}
@@ -49,7 +49,8 @@ public record Uptime(String origin, long millis) {
     return String.join(" ", Files.readAllLines(Path.of(file))).split(" ", -1)[0];
   }
 
-  /// The milliseconds since an earlier reading. They are unknown after a reboot.
+  /// Returns the milliseconds since an earlier reading, or empty if they are unknown, as after a
+  /// reboot.
   public OptionalLong since(Uptime earlier) {
     return origin.equals(earlier.origin) && millis > earlier.millis - FRESH_MILLIS
         ? OptionalLong.of(millis - earlier.millis)

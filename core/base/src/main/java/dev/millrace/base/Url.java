@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The URL of a server, as a user gives it. Unlike [URI], it finds the host in a name with `_`,
-/// which containers often have. It never has a user or a password.
+/// A server URL as entered by a user. Unlike [URI], it accepts host names that contain `_`, as
+/// those of containers often do. It never contains a user name or password.
 ///
 /// @param scheme in lower case
-/// @param host as it was written; an IPv6 address has no brackets
-/// @param port the usual one of the scheme, unless another was written
-/// @param rest the path, the query and the fragment as they were written. It may hold a secret
+/// @param host as written, except that an IPv6 address has no brackets
+/// @param port the explicit port, or else the scheme's default
+/// @param rest the path, query and fragment as written, which may contain a secret
 public record Url(String scheme, String host, int port, String rest) {
   private static final Map<String, Integer> USUAL_PORTS =
       Map.of("http", 80, "https", 443, "ldap", 389, "ldaps", 636);
@@ -30,7 +30,7 @@ public record Url(String scheme, String host, int port, String rest) {
     return parse(text, "http");
   }
 
-  /// Reads a URL with this scheme, or with the scheme and `s`.
+  /// Parses a URL with this scheme or its TLS variant, which ends in `s`.
   ///
   /// @param plainScheme `http` or `ldap`
   public static Optional<Url> parse(String text, String plainScheme) {
@@ -80,7 +80,7 @@ public record Url(String scheme, String host, int port, String rest) {
     return rest.matches("(/[\\w~-][\\w.~-]*+)*+");
   }
 
-  /// The scheme and the host, and the port unless it is the usual one.
+  /// The scheme and host, plus the port unless it is the default.
   public String origin() {
     return scheme
         + "://"
@@ -97,12 +97,13 @@ public record Url(String scheme, String host, int port, String rest) {
     }
   }
 
-  /// Whether the host is an IP address or a name as RFC 1123 has it. Some libraries take no other.
+  /// Whether the host is an IP address or a valid RFC 1123 name. Some libraries accept nothing
+  /// else.
   public boolean hasStandardHost() {
     return new Url(scheme, host, port, "").uri().filter(it -> it.getHost() != null).isPresent();
   }
 
-  /// Returns a copy with the IP address of its host, which is looked up.
+  /// Resolves the host name, and returns a copy that has the IP address instead.
   public Url byAddress() throws UnknownHostException {
     return new Url(scheme, InetAddress.getByName(host).getHostAddress(), port, rest);
   }

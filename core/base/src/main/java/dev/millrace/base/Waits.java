@@ -2,18 +2,19 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
-/// Ways to wait, and what an interrupt does to each. The interrupt stays pending for the caller.
+/// Helpers for waiting and for handling interrupts. All of them leave the thread's interrupt flag
+/// set after an interrupt.
 public final class Waits {
   private Waits() {}
 
-  /// Something that waits.
+  /// An interruptible blocking operation.
   @FunctionalInterface
   public interface Wait {
     void await() throws InterruptedException;
   }
 
-  /// Calls `wait` until it returns without being interrupted. This is for work that still uses
-  /// something that the caller must not take away.
+  /// Calls `wait` until it returns without being interrupted. Use this to wait for work that still
+  /// uses a resource which the caller is about to release.
   public static void uninterrupted(Wait wait) {
     boolean interrupted = false;
     try {
@@ -32,9 +33,9 @@ public final class Waits {
     }
   }
 
-  /// Pauses before something is tried again.
+  /// Sleeps before a retry.
   ///
-  /// @param what begins the message of a failure
+  /// @param what the subject with which the error message starts
   /// @throws MillraceException INTERRUPTED
   public static void pause(String what, Duration time) {
     try {

@@ -1,4 +1,11 @@
-/// What all other modules use: clocks, ids, units, error codes and limits. It needs only the JDK.
+/// The utilities that all other modules use: clocks, ids, units, error codes and limits. This
+/// package needs only the JDK.
+///
+/// Start with `MillraceException` and `ErrorCode`, through which every failure travels from the
+/// code that detects it to a frontend. Code that makes decisions takes a `Clock` and an `IdSource`,
+/// so that tests can control time and randomness. `ReadScope` lets the catalog queries of one
+/// request share a read barrier, and `Platform` hides the differences between operating systems.
+/// Error code numbers are stable, because scripts and other nodes depend on them.
 @NullMarked
 package dev.millrace.base;
 

@@ -4,16 +4,17 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
 
-/// Authenticates callers for a front door, such as the HTTP API or the console, and gives it a
-/// [Millrace] with their rights. Thread-safe.
+/// Authenticates callers for a frontend, such as the HTTP API or the console, and provides a
+/// [Millrace] that is limited to their permissions. Thread-safe.
 public interface Access {
   /// The cookie in which a browser keeps the token of its session.
   String SESSION_COOKIE = "millrace-session";
 
-  /// Finds the account of a session or of a personal token. The answer is at most a second old.
+  /// Finds the account that a session token or personal token belongs to. The result may be up to a
+  /// second old.
   ///
-  /// @param address of the client's machine
-  /// @throws MillraceException UNAUTHENTICATED when the token is unknown or has ended, or its
+  /// @param address the address of the client's machine
+  /// @throws MillraceException UNAUTHENTICATED if the token is unknown, expired or revoked, or its
   ///   account is disabled
   Caller authenticate(String token, String address);
 
@@ -23,14 +24,14 @@ public interface Access {
     return authenticate(token, address);
   }
 
-  /// Authenticates a request that a page makes by itself, as [#authenticate] or
-  /// [#authenticateConfidential] does. It does not keep an idle session alive.
+  /// Like [#authenticate] or [#authenticateConfidential], but for a request that a web page makes
+  /// without user action. Such a request doesn't keep an idle session alive.
   default Caller authenticateInBackground(String token, String address, boolean confidential) {
     return confidential ? authenticateConfidential(token, address) : authenticate(token, address);
   }
 
-  /// Returns a [Millrace] that has the rights of this caller. It is cheap, so make one for each
-  /// request. It need not be closed.
+  /// Returns a [Millrace] with this caller's permissions. It is cheap to create, so get one for
+  /// each request. It need not be closed.
   Millrace as(Caller caller);
 
   /// Returns the caller's jobs, for a submission that may be a retry. If this gateway has recently

@@ -11,47 +11,48 @@ import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 import java.util.Optional;
 
-/// The administration of a node: its disks, keys and checks. It is for the owner of the home.
+/// Administers a node's disks, keys and integrity checks. It is intended for the owner of the home.
 public interface Admin {
-  /// Describes the node that answers. [ClusterAdmin#status] has all nodes of a cluster.
+  /// Describes the node that handles this call. For all nodes of a cluster, use
+  /// [ClusterAdmin#status].
   List<NodeInfo> nodes();
 
   default ClusterAdmin cluster() {
     return new NoCluster();
   }
 
-  /// Takes another folder into service, which should be on a disk of its own. It is made when it
-  /// isn't there. A folder of another home is refused.
+  /// Adds a folder as another storage disk, creating it if necessary. The folder should be on its
+  /// own disk. A folder that belongs to another home is rejected.
   DiskInfo addDisk(String path);
 
-  /// Gives up an absent disk, so that the node stops waiting for it. Nothing is deleted, and
-  /// [#addDisk] takes the disk in again. The home's own disk is replaced by an empty one. Fails
-  /// with PRECONDITION_FAILED for a disk that is there.
+  /// Removes a missing disk, so that the node stops waiting for it. No data is deleted, and
+  /// [#addDisk] can add the disk again. The home's own disk is replaced with an empty one. Fails
+  /// with PRECONDITION_FAILED if the disk is present.
   default void removeDisk(String path) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "disks: this node doesn't support removing disks: upgrade the node");
   }
 
-  /// The count of the versions by their copies, on one machine or in a cluster, with the problems
-  /// of volumes and disks. Fails with UNSUPPORTED at a node of release 0.2.
+  /// Returns the ledger of a standalone node or a cluster: the counts of versions by their number
+  /// of copies, and any volume or disk problems. Fails with UNSUPPORTED on a node of release 0.2.
   ///
-  /// @param current whether to look at the disks first, and to wait for the count
+  /// @param current whether to check the disks first and wait for a fresh count
   default LedgerReport ledger(boolean current) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED,
         "ledger: this node does not offer it: upgrade the node, and restart it");
   }
 
-  /// Makes a new master key and wraps every data key with it.
+  /// Creates a new master key and rewraps every data key with it.
   KeyRotation rotateKey();
 
-  /// What a rotation did.
+  /// The result of a key rotation.
   ///
-  /// @param masterKeyNumber the new key
-  /// @param rewrapped data keys that were wrapped again; file bytes are not touched
+  /// @param masterKeyNumber the number of the new key
+  /// @param rewrapped how many data keys were rewrapped. File contents are not rewritten
   record KeyRotation(int masterKeyNumber, long rewrapped) {}
 
-  /// Reads every chunk of the node that answers, and verifies its CRC32C.
+  /// Reads every chunk on the node that handles this call, and verifies its CRC32C.
   ScrubSummary scrub();
 
   /// Scrubs all storage nodes at the same time.
@@ -64,8 +65,8 @@ public interface Admin {
   /// @param failure why it could not be scrubbed
   record NodeScrub(NodeId node, ScrubSummary summary, Optional<String> failure) {}
 
-  /// Tests whether this node can run foreign programs without letting them reach anything else on
-  /// its machine. Takes about a second the first time.
+  /// Tests whether this node's sandbox can run users' programs without giving them access to the
+  /// rest of the machine. The first call takes about a second.
   Checkup doctor();
 
   /// The sandbox level of this node, or nothing if its sandbox can't be used. Like [#doctor], it
@@ -81,9 +82,9 @@ public interface Admin {
         ErrorCode.UNSUPPORTED, "sandbox: this node doesn't support sandbox levels: upgrade it");
   }
 
-  /// What the test found.
+  /// The result of the sandbox self-test.
   ///
-  /// @param sandbox one row for each property of the sandbox
+  /// @param sandbox one finding for each property of the sandbox
   /// @param level the level that was tested, which is the best that the machine offers
   record Checkup(List<Finding> sandbox, SandboxLevel level) {
     /// Creates the result of a test of the full level.
@@ -95,16 +96,16 @@ public interface Admin {
       sandbox = List.copyOf(sandbox);
     }
 
-    /// Whether foreign programs can be run.
+    /// Whether all required properties hold, so that users' programs can run.
     public boolean complete() {
       return sandbox.stream().allMatch(finding -> finding.holds() || !finding.needed());
     }
   }
 
-  /// One property.
+  /// The test result for one sandbox property.
   ///
-  /// @param needed whether programs are refused where it doesn't hold
-  /// @param detail what was tried and seen, one line
-  /// @param remedy what to do when it doesn't hold, possibly several lines; empty when it holds
+  /// @param needed whether programs are refused if the property doesn't hold
+  /// @param detail one line that describes what was tried and observed
+  /// @param remedy how to fix the property, possibly in several lines, or empty if it holds
   record Finding(String name, boolean holds, boolean needed, String detail, String remedy) {}
 }

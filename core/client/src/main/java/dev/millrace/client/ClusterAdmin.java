@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The administration of a cluster, for its owner. The leading master answers. On a home that is
-/// not a part of a cluster, all calls but [#status] fail with PRECONDITION_FAILED. A node that is
-/// not a member is INVALID_ARGUMENT.
+/// Administers a cluster on behalf of its owner. The leader handles all calls. On a home that is
+/// not part of a cluster, every call except [#status] fails with PRECONDITION_FAILED. Passing a
+/// node that is not a member fails with INVALID_ARGUMENT.
 public interface ClusterAdmin {
   /// Returns the state of the cluster, or nothing on a home that is not a part of a cluster.
   Optional<ClusterStatus> status();
 
-  /// Makes a token with which nodes join.
+  /// Creates a join token for new nodes.
   ///
-  /// @return the text for `millrace up --join`. It can't be asked for again
+  /// @return the text to pass to `millrace up --join`. It can't be retrieved later
   String createToken(Set<Role> roles, int uses, Duration lifetime);
 
   /// The tokens that can still be used.
@@ -34,36 +34,36 @@ public interface ClusterAdmin {
 
   void revokeToken(String id);
 
-  /// Makes a key with which programs connect to gateways by ZeroMQ. Its secret can't be asked for
-  /// again.
+  /// Creates a client key, with which programs connect to gateways over ZeroMQ. Its secret can't be
+  /// retrieved later.
   IssuedKey issueClientKey(String name, Set<ClientRight> rights);
 
   List<ClientKey> clientKeys();
 
-  /// Makes a key useless, also on the connections that it has.
+  /// Revokes a client key, including for connections that are already open.
   ///
-  /// @param id whole or brief
+  /// @param id the key's full or short id
   void revokeClientKey(String id);
 
-  /// Gives nodes the role of a master. They join the masters one after the other, which [#status]
-  /// shows. The call fails with PRECONDITION_FAILED, and changes nothing, when one of them is lost
-  /// or leaving.
+  /// Gives nodes the master role. They join the masters one at a time, and [#status] shows the
+  /// progress. If any of them is lost or leaving, the call fails with PRECONDITION_FAILED and
+  /// changes nothing.
   void addMasters(List<NodeId> nodes);
 
-  /// Removes a node from the masters, and takes the role away from it. Fails with
-  /// PRECONDITION_FAILED for the last master, when no majority would be left, and when another
-  /// change does not end in time.
+  /// Removes a node from the masters, and takes away its master role. Fails with
+  /// PRECONDITION_FAILED if it is the last master, if no quorum would remain, or if another
+  /// membership change doesn't finish in time.
   void removeMaster(NodeId node);
 
-  /// Begins to move all volumes off a node. Fails with PRECONDITION_FAILED when its data fit
-  /// nowhere else.
+  /// Starts moving all volumes off a node. Fails with PRECONDITION_FAILED if its data doesn't fit
+  /// on the other nodes.
   void drain(NodeId node);
 
   /// Takes a node out of the cluster for good. Fails with PRECONDITION_FAILED for a master, for the
   /// last gateway, and for a node whose copies are needed.
   void remove(NodeId node, Removal removal);
 
-  /// What a removal demands of the node's copies.
+  /// The condition that a node's copies must meet before the node can be removed.
   enum Removal {
     /// The copies were moved to other nodes.
     DRAINED,
@@ -71,13 +71,15 @@ public interface ClusterAdmin {
     /// The node is down and will not come back, and none of its copies is the last one.
     LOST,
 
-    /// The removal demands nothing. The node may be running, and files may be lost.
+    /// No condition applies. The node may still be running, and files may be lost.
     FORCED
   }
 
-  /// Changes how many copies a bucket keeps. The copies of its files follow in the background.
+  /// Changes a bucket's storage policy. Existing files are brought in line with it in the
+  /// background.
   ///
-  /// @param fullWrites whether a put is refused when it can't have all copies
+  /// @param fullWrites whether to reject a put that can't store all the copies that the policy
+  ///   requires
   Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites);
 
   BalancerStatus balancers();
@@ -85,8 +87,8 @@ public interface ClusterAdmin {
   /// The monitors that have reported, by machine.
   List<MonitorStatus> monitors();
 
-  /// Lets the cluster write the newest formats. Fails with PRECONDITION_FAILED until all members
-  /// know them.
+  /// Finishes an upgrade, allowing the cluster to write the newest formats. Fails with
+  /// PRECONDITION_FAILED until all members support them.
   ///
   /// @return the feature format
   int finishUpgrade();

@@ -6,16 +6,17 @@ import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 
-/// Where a job's answer comes from.
+/// Explains how a job's result was produced.
 ///
-/// @param job as it is recorded
-/// @param computed the job that computed the answer: the same job, or the one from whose record it
-///   was answered
-/// @param inputCount how many inputs that job had
-/// @param inputs the first of them, in order
-/// @param ancestors the jobs that the answer goes back to, nearest first, as far as they are known
-/// @param inputFolder the deepest folder that holds all inputs, as `bucket/prefix/`. It is absent
-///   when they are in several buckets or are copies of local files, and from a node of release 0.2
+/// @param job the job, as recorded
+/// @param computed the job that computed the result: either the same job, or the one whose recorded
+///   result it reused
+/// @param inputCount the number of inputs of the computing job
+/// @param inputs the first of those inputs, in order
+/// @param ancestors the known earlier jobs from which the result derives, nearest first
+/// @param inputFolder the deepest folder that contains all inputs, as `bucket/prefix/`. It is
+///   absent if the inputs are in several buckets or are copies of local files, or if the node runs
+///   release 0.2
 public record Explanation(
     JobInfo job,
     JobInfo computed,
@@ -31,21 +32,22 @@ public record Explanation(
     ancestors = List.copyOf(ancestors);
   }
 
-  /// Makes an explanation that names no folder of the inputs.
+  /// Creates an explanation without an input folder.
   public Explanation(
       JobInfo job, JobInfo computed, int inputCount, List<Input> inputs, List<Ancestor> ancestors) {
     this(job, computed, inputCount, inputs, ancestors, Optional.empty());
   }
 
-  /// One input of the job that computed the answer.
+  /// One input of the job that computed the result.
   ///
-  /// @param ref its exact version
-  /// @param label how the answer names it
-  /// @param sizeBytes absent when the version was destroyed since
+  /// @param ref the input's exact version
+  /// @param label the name under which it appears in the result
+  /// @param sizeBytes absent if the version has since been destroyed
   public record Input(ObjectRef ref, String label, Optional<Long> sizeBytes) {}
 
-  /// An earlier job whose answer was reused by the job before it in the list.
+  /// An earlier job whose result was reused by the preceding job in the list.
   ///
-  /// @param whole whether all of its answer was taken, or only the part for unchanged inputs
+  /// @param whole whether the entire result was reused, rather than only the parts for unchanged
+  ///   inputs
   public record Ancestor(JobId job, boolean whole) {}
 }

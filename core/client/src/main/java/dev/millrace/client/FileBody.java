@@ -4,22 +4,23 @@ import dev.millrace.base.BlockInput;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A body that is a file of this machine. A node on this machine may read the file itself. Then
-/// nothing is read from this stream, and the stream is told how far the node is.
+/// An upload body that is backed by a local file. A node on the same machine may read the file
+/// directly. In that case, nothing is read from this stream, and its callbacks report the node's
+/// progress instead.
 public abstract class FileBody extends BlockInput {
-  /// The file, in absolute form.
+  /// The file's absolute path.
   public abstract Path path();
 
-  /// This is called when the node has read some bytes, and will read more.
+  /// Called while the node is reading the file directly and has more to read.
   ///
-  /// @throws IOException to stop the reading; nothing is stored then
+  /// @throws IOException to abort the upload, in which case nothing is stored
   public abstract void readElsewhere() throws IOException;
 
-  /// This is called when the node has read the file to its end.
+  /// Called when the node has read to the end of the file.
   ///
-  /// @param bytes the number of bytes that it has read
-  /// @throws IOException when that is not the whole of the file that was meant; nothing is stored
-  ///   then
+  /// @param bytes the number of bytes that the node read
+  /// @throws IOException if the node didn't read all of the intended file, in which case nothing is
+  ///   stored
   public abstract void endedElsewhere(long bytes) throws IOException;
 
   /// Goes back to the first byte, so that the body can be sent to another gateway.

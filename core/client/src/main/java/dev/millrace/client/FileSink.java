@@ -5,18 +5,19 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A sink that may be a file of this machine. A node on this machine may write to the file itself.
-/// Then nothing is written to this stream, and the stream is told how far the node is.
+/// A download destination that may be backed by a local file. A node on the same machine may write
+/// to the file directly. In that case, nothing is written to this stream, and its callbacks report
+/// the node's progress instead.
 public abstract class FileSink extends OutputStream {
-  /// The file, in absolute form, when there is one and nothing was written to it yet.
+  /// The file's absolute path, if there is a file and nothing has been written to it yet.
   public abstract Optional<Path> path();
 
-  /// This is called when the node has written bytes, from the file's beginning.
+  /// Called as the node writes directly to the file, starting from its beginning.
   ///
-  /// @param bytes the number of bytes that it has written so far
-  /// @throws IOException when writing is to stop
+  /// @param bytes the total number of bytes written so far
+  /// @throws IOException to stop the download
   public abstract void writtenElsewhere(long bytes) throws IOException;
 
-  /// This is called when the node could not write to the file.
+  /// Called if the node could not write to the file.
   public abstract void failedElsewhere(IOException why);
 }

@@ -36,7 +36,7 @@ public interface Files {
   /// Creates a bucket. Fails with BUCKET_EXISTS, or with INVALID_BUCKET_NAME for the name of a
   /// system bucket.
   ///
-  /// @param policy absent for the default, which follows the failure domains at hand
+  /// @param policy absent for the default, which depends on the number of failure domains
   Bucket createBucket(BucketName name, Optional<StoragePolicy> policy);
 
   /// Deletes an empty bucket. Fails with NO_SUCH_BUCKET or BUCKET_NOT_EMPTY.
@@ -45,30 +45,30 @@ public interface Files {
   /// Lists the buckets in the order of their names. System buckets are left out.
   List<Bucket> buckets();
 
-  /// Returns these buckets and objects with the operations of S3. Fails with UNSUPPORTED for a
-  /// remote node, and for an instance that checks a caller's rights.
+  /// Returns an S3-style interface to the same buckets and objects. Fails with UNSUPPORTED for a
+  /// remote node, and for an instance that checks a caller's permissions.
   default ObjectStore objects() {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "objects: not offered here: use an S3 client");
   }
 
-  /// Stores all of `body` as the key's new current version, which is durable on return. Nothing is
-  /// stored when `body` fails or has another length than announced. A node on this machine may read
-  /// a [FileBody] itself.
+  /// Stores all of `body` as the key's new current version, which is durable when this returns.
+  /// Nothing is stored if reading `body` fails or its length differs from the expected length. A
+  /// node on this machine may read a [FileBody] directly.
   ObjectInfo put(PutRequest request, InputStream body);
 
   /// A request to store a file.
   ///
-  /// @param expectedBytes the length of the body when it is known: another length is
+  /// @param expectedBytes the body's length, if known. A different length fails with
   ///   INCOMPLETE_BODY
-  /// @param expectedMd5 the put fails with DIGEST_MISMATCH when the body has another MD5
-  /// @param progress receives the number of bytes stored so far, from any thread
-  /// @param file the file attributes. The holes of a [FileBody] are found while it is read
-  /// @param version the id of the new version, at most a day ahead in time. The same put again is
-  ///   then answered with the first one's version. Fails with PRECONDITION_FAILED when that has
-  ///   other bytes
+  /// @param expectedMd5 the put fails with DIGEST_MISMATCH if the body has a different MD5
+  /// @param progress receives the number of bytes stored so far, and may be called from any thread
+  /// @param file the file attributes. Holes in a [FileBody] are detected while it is read
+  /// @param version the id for the new version, whose timestamp may be at most a day in the future.
+  ///   Repeating a put with the same id returns the original version, or fails with
+  ///   PRECONDITION_FAILED if the content differs
   /// @param requireFull whether to fail with TOO_FEW_COPIES rather than store fewer copies than the
-  ///   policy asks for
+  ///   policy requires
   record PutRequest(
       BucketName bucket,
       ObjectKey key,
@@ -82,7 +82,7 @@ public interface Files {
       boolean requireFull,
       S3Attributes s3) {
 
-    /// Makes a request that has no content headers and no tags.
+    /// Creates a request without content headers or tags.
     public PutRequest(
         BucketName bucket,
         ObjectKey key,
@@ -108,8 +108,8 @@ public interface Files {
           S3Attributes.NONE);
     }
 
-    /// Makes a request that has no file attributes, content headers or tags. It chooses no version
-    /// id, and does not require all copies.
+    /// Creates a request without file attributes, content headers, tags or a preset version id. It
+    /// does not require all copies.
     public PutRequest(
         BucketName bucket,
         ObjectKey key,
@@ -184,12 +184,12 @@ public interface Files {
   /// marker.
   ObjectInfo stat(ObjectRef ref);
 
-  /// Selects the versions whose bytes are known to be unreadable, because chunks are missing or
-  /// damaged, or their disks or nodes are absent. No bytes are read. Ask this before you skip a
-  /// file because it is stored already. Versions that do not exist, or that the caller may not
-  /// read, are left out. A node of release 0.2 knows of no loss.
+  /// Returns the versions that are known to be unreadable, because chunks are missing or damaged,
+  /// or their disks or nodes are absent. No content is read. Call this before skipping a file on
+  /// the grounds that it is already stored. Versions that don't exist, or that the caller may not
+  /// read, are omitted. A node of release 0.2 never reports a loss.
   ///
-  /// @param versions as [#stat] or [#list] named them
+  /// @param versions references as returned by [#stat] or [#list]
   default List<ObjectRef> lost(List<ObjectRef> versions) {
     return List.of();
   }
@@ -199,25 +199,26 @@ public interface Files {
     return !lost(List.of(version)).isEmpty();
   }
 
-  /// Opens a part of an object for reading. The catalog is asked once, here. Fails as [#stat] does,
-  /// and with INVALID_RANGE.
+  /// Opens a byte range of an object for reading. This call makes the only catalog lookup. Fails as
+  /// [#stat] does, or with INVALID_RANGE.
   OpenObject open(ObjectRef ref, ByteRange range);
 
-  /// Opens the part that `choice` picks when it sees the version. A node asks its catalog once.
+  /// Opens the range that `choice` selects after seeing the version's metadata. A node needs only
+  /// one catalog lookup for this.
   default OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
     ObjectInfo version = stat(ref);
     return open(version.ref(), choice.apply(version));
   }
 
-  /// Opens a range as [#open] does, for a reader that takes one exact version in several parts.
-  /// While each part follows the last within ten minutes, the version stays readable in this way,
-  /// even when it is destroyed or replaced meanwhile. Only the node that gave the earlier parts
-  /// knows of them.
+  /// Like [#open], but for a reader that fetches one exact version as several ranges. As long as
+  /// each range is requested within ten minutes of the last, the version stays readable through
+  /// this method even if it is destroyed or replaced. This works only on the node that served the
+  /// earlier ranges.
   default OpenObject openPart(ObjectRef version, ByteRange range) {
     return open(version, range);
   }
 
-  /// Opens a range as [#open] does, in a way that gives [OpenObject#stats] where that is possible.
+  /// Like [#open], but makes [OpenObject#stats] available where possible.
   default OpenObject openWithStats(ObjectRef ref, ByteRange range) {
     return open(ref, range);
   }
@@ -235,15 +236,15 @@ public interface Files {
   /// Returns one page of a bucket's contents, ordered by key.
   ListPage list(ListRequest request);
 
-  /// All versions of exactly one key, newest first. Fails with NO_SUCH_KEY when there is none. The
-  /// list holds them all in memory, and [#streamVersions] does not.
+  /// Returns all versions of one key, newest first. Fails with NO_SUCH_KEY if there are none. To
+  /// avoid holding them all in memory, use [#streamVersions].
   List<VersionInfo> versions(BucketName bucket, ObjectKey key);
 
-  /// A page of the versions of one key, newest first. Fails with NO_SUCH_KEY when a first page
+  /// Returns a page of one key's versions, newest first. Fails with NO_SUCH_KEY if the first page
   /// would be empty.
   ///
-  /// @param after the last version of the page before. When it was destroyed meanwhile, the page
-  ///   begins with the newest version again
+  /// @param after the last version of the previous page. If it has since been destroyed, the
+  ///   listing restarts from the newest version
   /// @param limit 1 to 1,000
   default Page<VersionInfo> versions(
       BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
@@ -282,43 +283,46 @@ public interface Files {
   /// `current` is given and is not the current version.
   DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current);
 
-  /// Removes for good the one version that `ref` names.
+  /// Permanently removes the version that `ref` specifies.
   void destroy(ObjectRef ref);
 
-  /// Makes a new version with the bytes of `source`, by reference. Copying an older version onto
-  /// its own key restores it.
+  /// Creates a new version that shares the content of `source`, without copying data. Copying an
+  /// older version onto its own key restores it.
   default ObjectInfo copy(ObjectRef source, BucketName bucket, ObjectKey key) {
     return copy(source, bucket, key, Optional.empty());
   }
 
-  /// Makes a new version with the bytes of `source`, by reference. It gets the attributes `file` if
+  /// Creates a new version that shares the content of `source`. It gets the attributes in `file` if
   /// they are given, and otherwise the source's.
   ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file);
 
-  /// Copies the current version of a file and deletes its key, so earlier versions stay at the old
-  /// name. The copy replaces a file of the new name, as a put does. A node does both in one step.
-  /// The default takes two, and so does a node that must write the bytes again, or whose cluster
-  /// has not finished its upgrade.
+  /// Copies a file's current version and deletes the original key, so earlier versions stay under
+  /// the old name. As with a put, the copy replaces any file at the destination. A node normally
+  /// does both atomically. It takes two steps in the default implementation, if the node must
+  /// rewrite the data, or if the cluster has not finished its upgrade.
   ///
-  /// @param current names its version; INPUT_CHANGED when that is not the newest
+  /// @param current the file's exact version. The call fails with INPUT_CHANGED if it is not the
+  ///   newest
   default ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
     ObjectInfo copy = copy(current, bucket, key);
     var _ = delete(current.bucket(), current.key(), current.version());
     return copy;
   }
 
-  /// Makes a new version with the same bytes and other attributes. Fails with INPUT_CHANGED when
-  /// `current` does not name the newest version. The default, like a node of release 0.2, does not
-  /// check that.
+  /// Creates a new version with the same content and different attributes. Fails with INPUT_CHANGED
+  /// if `current` is not the newest version, except that the default implementation and nodes of
+  /// release 0.2 don't check this.
   default ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     return copy(current, current.bucket(), current.key(), Optional.of(file));
   }
 
-  /// Copies an earlier version onto its own key, without hiding a version that the caller has not
-  /// seen. A node decides this in one step; the default looks first, and then copies.
+  /// Restores an earlier version by copying it onto its own key, unless that would hide a version
+  /// that the caller hasn't seen. A node checks and copies atomically, while the default
+  /// implementation takes two steps.
   ///
-  /// @param current the newest version or delete marker of the key; INPUT_CHANGED when it is not
+  /// @param current the key's newest version or delete marker. Otherwise, the call fails with
+  ///   INPUT_CHANGED
   default ObjectInfo restore(ObjectRef earlier, VersionId current) {
     if (!versions(earlier.bucket(), earlier.key()).getFirst().id().equals(current)) {
       throw Missing.changed(earlier.bucket(), earlier.key());

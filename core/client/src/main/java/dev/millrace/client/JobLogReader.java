@@ -49,7 +49,7 @@ public final class JobLogReader {
   /// The runs of a cancelled job have five seconds to exit. This many polls take twice as long.
   private static final int STOPPING_POLLS = 20;
 
-  /// Listing the stored logs of a large job takes at most one part in this many of the time.
+  /// Listing a large job's stored logs may take at most `1 / LISTING_SHARE` of the elapsed time.
   private static final int LISTING_SHARE = 10;
 
   /// Attempt ids start again when a single node restarts, so the id alone is not unique.
@@ -102,7 +102,8 @@ public final class JobLogReader {
     read(sink);
   }
 
-  /// A worker lists an attempt until its log is stored, so asking in this order misses none.
+  /// Delivers new output. A worker lists an attempt as running until its log is stored, so fetching
+  /// the running tasks before the stored logs misses no attempt.
   ///
   /// @return whether any task is running
   private boolean poll(boolean last, Consumer<LogLine> sink) {

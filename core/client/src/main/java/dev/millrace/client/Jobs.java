@@ -33,26 +33,27 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Runs programs over stored files. Pass a [JobRequest] to [#submit], which returns without waiting
-/// for the job. Then call [#output] to wait for its result (called its answer below), or follow it
-/// with [#progress] or [#await].
+/// for the job. Then call [#output] to wait for its result, or follow it with [#progress] or
+/// [#await].
 public interface Jobs {
-  /// Accepts a job and begins it. When its answer is known already, it has succeeded on return
-  /// ([JobRequest.Reuse]). Fails with NO_SUCH_PROGRAM (names the nearest), INVALID_ARGUMENT,
-  /// PLUGIN_FAILED, SANDBOX_INCOMPLETE, NO_SUCH_KEY for an input, NO_SUCH_BUCKET for the output.
+  /// Accepts a job and starts it. If a recorded result can be reused ([JobRequest.Reuse]), the job
+  /// has already succeeded when this returns. Fails with NO_SUCH_PROGRAM (suggesting the closest
+  /// name), INVALID_ARGUMENT, PLUGIN_FAILED, SANDBOX_INCOMPLETE, NO_SUCH_KEY for an input, or
+  /// NO_SUCH_BUCKET for the output.
   JobProgress submit(JobRequest request);
 
   /// A request to run a program over some inputs.
   ///
-  /// @param inputs in order; without a version the current one is meant, and fixed now
-  /// @param labels how answers name each input; as many as inputs
-  /// @param outputBucket with `outputKey`, where the answer is published; absent to keep it 7 days
-  ///   among the results
-  /// @param outputKey for an answer that is files the prefix of their keys, with or without a `/`
-  ///   at its end
-  /// @param reuse whether an earlier answer will do
-  /// @param prefixes inputs that are named by what their keys begin with, in order
-  /// @param owner the account to which the job belongs. A gateway replaces it by the caller
-  /// @param orphans what a program with `each` does about outputs whose inputs are gone
+  /// @param inputs the inputs in order. An input without a version is pinned to its current version
+  /// @param labels the name under which each input appears in the result, one per input
+  /// @param outputBucket the bucket in which to publish the result. If it is absent, the result is
+  ///   kept in `.results` for 7 days
+  /// @param outputKey the result's key. If the result consists of files, this is their prefix, with
+  ///   or without a trailing `/`
+  /// @param reuse whether an earlier job's result may be reused
+  /// @param prefixes inputs that are selected by key prefix, in order
+  /// @param owner the account that owns the job. A gateway replaces this with the caller
+  /// @param orphans how an `each` job treats outputs whose inputs no longer exist
   record JobRequest(
       Program program,
       List<ObjectRef> inputs,
@@ -64,13 +65,13 @@ public interface Jobs {
       List<PrefixInput> prefixes,
       Optional<JobOwner> owner,
       Orphans orphans) {
-    /// What a job may take over from earlier ones.
+    /// Whether a job may reuse earlier results, and whether later jobs may reuse its result.
     public enum Reuse {
-      /// When the same job was run before, its answer is given again without computing it.
+      /// If the same job has run before, its result is returned without recomputing it.
       ALLOWED,
-      /// Everything is computed again, and later jobs are given this answer.
+      /// Everything is recomputed, and later jobs reuse the new result.
       FRESH,
-      /// Everything is computed again, and no later job is given this answer.
+      /// Everything is recomputed, and later jobs don't reuse the new result.
       APART
     }
 
@@ -80,7 +81,7 @@ public interface Jobs {
       prefixes = List.copyOf(prefixes);
     }
 
-    /// Makes a request that keeps the outputs whose inputs are gone.
+    /// Creates a request that keeps outputs whose inputs no longer exist.
     public JobRequest(
         Program program,
         List<ObjectRef> inputs,
@@ -104,7 +105,7 @@ public interface Jobs {
           Orphans.KEEP);
     }
 
-    /// Makes a request that names no owner, and keeps the outputs whose inputs are gone.
+    /// Creates a request without an owner, which keeps outputs whose inputs no longer exist.
     public JobRequest(
         Program program,
         List<ObjectRef> inputs,
@@ -152,7 +153,7 @@ public interface Jobs {
       return with(program, reuse, owner, other);
     }
 
-    /// Returns a copy with another program and another rule for earlier answers.
+    /// Returns a copy with a different program and reuse policy.
     public JobRequest with(Program otherProgram, Reuse otherReuse) {
       return with(otherProgram, otherReuse, owner, orphans);
     }
@@ -172,7 +173,7 @@ public interface Jobs {
           rule);
     }
 
-    /// Makes a request with the default options, whose inputs are named one by one.
+    /// Creates a request with the default options and individually listed inputs.
     public JobRequest(
         Program program,
         List<ObjectRef> inputs,
@@ -183,7 +184,7 @@ public interface Jobs {
       this(program, inputs, labels, outputBucket, outputKey, JobOptions.USUAL, reuse, List.of());
     }
 
-    /// Makes a request with the default options, which may reuse an earlier answer.
+    /// Creates a request with the default options, which may reuse an earlier result.
     public JobRequest(
         Program program,
         List<ObjectRef> inputs,
@@ -194,13 +195,13 @@ public interface Jobs {
     }
   }
 
-  /// What a job with `each` does about its owner's earlier outputs whose inputs are gone. An input
-  /// is gone when the request would select it, by a prefix or a local folder, and does not have it.
-  /// The notes that [#submit] returns name such outputs.
+  /// How an `each` job treats its owner's earlier outputs whose inputs no longer exist. An input
+  /// counts as missing if one of the request's prefixes or local folders would select it, but it is
+  /// not among the inputs. The notes that [#submit] returns list these outputs.
   ///
-  /// @param prune whether they are deleted before the job begins
+  /// @param prune whether to delete these outputs before the job starts
   /// @param localFolders the real paths of the local folders whose files are inputs, each with a
-  ///   `/` at its end
+  ///   trailing `/`
   record Orphans(boolean prune, List<KeySelection> localFolders) {
     public static final Orphans KEEP = new Orphans(false, List.of());
 
@@ -209,15 +210,15 @@ public interface Jobs {
     }
   }
 
-  /// All objects whose keys begin with `prefix`, in the order of their keys, as they are when the
-  /// job is accepted. So a request stays small, however many objects there are.
+  /// Selects as inputs all objects whose keys start with `prefix` at the time the job is accepted,
+  /// in key order. This keeps a request small however many objects there are.
   ///
-  /// @param before how many of the inputs that are named one by one come first
-  /// @param labelHead answers name each input by this and its key after it
-  /// @param only a filter that the keys must also pass
+  /// @param before how many of the individually listed inputs come before these objects
+  /// @param labelHead the text that is prepended to each key to form the input's label
+  /// @param only an additional filter that the keys must pass
   record PrefixInput(
       int before, BucketName bucket, String prefix, String labelHead, Optional<KeySelection> only) {
-    /// Makes an input of all objects under the prefix.
+    /// Creates an input that selects all objects under the prefix.
     public PrefixInput(int before, BucketName bucket, String prefix, String labelHead) {
       this(before, bucket, prefix, labelHead, Optional.empty());
     }
@@ -236,15 +237,15 @@ public interface Jobs {
   /// Waits until the job's revision is later than `revision`, or until `atMost` has passed.
   JobProgress await(JobId id, long revision, Duration atMost);
 
-  /// Writes the answer to `sink` in order, each part as soon as it is there, and returns when the
-  /// job has succeeded and all was written. Fails with JOB_FAILED, which has the job's failure, or
-  /// with CANCELLED. When the answer consists of files, it fails with INVALID_ARGUMENT and says
-  /// where they are.
+  /// Streams the job's result to `sink` in order, as its parts become available. Returns once the
+  /// job has succeeded and everything is written. Fails with JOB_FAILED, which includes the job's
+  /// error, or with CANCELLED. If the result consists of files, fails with INVALID_ARGUMENT and
+  /// says where they are stored.
   void output(JobId id, OutputStream sink);
 
-  /// A page of the attempts of a job's tasks, also after the job has ended. Fails with NO_SUCH_JOB.
+  /// Returns a page of a job's task attempts, even after the job has ended. Fails with NO_SUCH_JOB.
   ///
-  /// @param from 0, or [JobHistory#next] of the page before
+  /// @param from 0, or [JobHistory#next] of the previous page
   JobHistory pieces(JobId id, int from);
 
   /// Lists the tasks that are running now, with their CPU and memory use. To read logs line by
@@ -278,13 +279,13 @@ public interface Jobs {
     return pieces(id, Integer.MAX_VALUE).usage();
   }
 
-  /// Explains where a job's answer comes from. Fails with NO_SUCH_JOB.
+  /// Explains how a job's result was produced. Fails with NO_SUCH_JOB.
   ///
-  /// @param mostInputs how many inputs to name; each costs a look-up
+  /// @param mostInputs the maximum number of inputs to list. Each costs a lookup
   Explanation explain(JobId id, int mostInputs);
 
-  /// Explains where a job's answer comes from, and leaves out the inputs before `firstInput`, which
-  /// counts from 0.
+  /// Explains how a job's result was produced, listing its inputs from the zero-based index
+  /// `firstInput` on.
   default Explanation explain(JobId id, int firstInput, int mostInputs) {
     Explanation all = explain(id, Math.clamp((long) firstInput + mostInputs, 0, Integer.MAX_VALUE));
     return new Explanation(
@@ -296,12 +297,12 @@ public interface Jobs {
         all.inputFolder());
   }
 
-  /// Runs the same job over the same versions once more, by itself ([JobRequest.Reuse#APART]); the
-  /// answer is kept 7 days among the results. Fails with NO_SUCH_JOB, NO_SUCH_VERSION when an input
-  /// was destroyed, NO_SUCH_PROGRAM when the program is gone.
+  /// Reruns a job over the same input versions, without reuse ([JobRequest.Reuse#APART]). The
+  /// result is kept in `.results` for 7 days. Fails with NO_SUCH_JOB, with NO_SUCH_VERSION if an
+  /// input has been destroyed, or with NO_SUCH_PROGRAM if the program no longer exists.
   JobProgress again(JobId id);
 
-  /// All jobs, newest first. The list holds them all in memory, and [#stream] does not.
+  /// Returns all jobs, newest first. To avoid holding them all in memory, use [#stream].
   List<JobProgress> list();
 
   /// A page of the selected jobs, newest first.
@@ -328,11 +329,12 @@ public interface Jobs {
     return JobCounts.count(stream(JobFilter.ofOwner(owner)).map(one -> one.job().state()));
   }
 
-  /// Runs the tasks again that a failed job set aside; the others are kept. Fails with NO_SUCH_JOB;
-  /// with PRECONDITION_FAILED when it has none, or has not failed.
+  /// Reruns the failed tasks of a failed job, and keeps the results of its other tasks. Fails with
+  /// NO_SUCH_JOB, or with PRECONDITION_FAILED if the job has not failed or has no such tasks.
   JobProgress retryFailed(JobId id);
 
-  /// Stops a job: nothing of it is published. Does nothing when it has ended.
+  /// Cancels a job, so that none of its output is published. Does nothing if the job has already
+  /// ended.
   JobProgress cancel(JobId id);
 
   /// The cores and memory that each running worker offers to commands.
@@ -340,7 +342,7 @@ public interface Jobs {
     return List.of();
   }
 
-  /// All programs that are not commands, as they are shown to people.
+  /// Describes all available instructions, which are the programs other than shell commands.
   List<InstructionInfo> instructions();
 
   /// Returns the instruction with this name. Fails with NO_SUCH_PROGRAM, whose message suggests the

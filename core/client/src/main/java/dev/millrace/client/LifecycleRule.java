@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One lifecycle rule of a bucket, as in S3. It is stored with these names.
+/// One of a bucket's lifecycle rules, as in S3. The component names are part of the stored format.
 ///
-/// @param uploadDays after which an unfinished upload is aborted
+/// @param uploadDays the number of days after which an unfinished upload is aborted
 public record LifecycleRule(
     String id,
     boolean enabled,
@@ -45,7 +45,7 @@ public record LifecycleRule(
   /// @param keep the number of newest versions that stay
   public record Noncurrent(long days, Optional<Long> keep) {}
 
-  /// Whether the rule applies to a version, if that has the tags of the filter.
+  /// Whether the rule applies to a version with this key and size. Tags must be checked separately.
   public boolean covers(String key, long sizeBytes) {
     return enabled
         && key.startsWith(filter.prefix().orElse(""))
@@ -59,17 +59,17 @@ public record LifecycleRule(
         it -> it.days().map(days -> after(createdMillis, days, dayMillis)).or(it::dateMillis));
   }
 
-  /// Returns the time at which a replaced version is removed, if it is.
+  /// Returns when a noncurrent version will be removed, or empty if this rule keeps it.
   ///
-  /// @param newer how many replaced versions and delete markers are above it
+  /// @param newer the number of newer noncurrent versions and delete markers
   public Optional<Long> removedMillis(long replacedMillis, long newer, long dayMillis) {
     return noncurrent
         .filter(it -> newer >= it.keep().orElse(0L))
         .map(it -> after(replacedMillis, it.days(), dayMillis));
   }
 
-  /// Adds days to a time, and rounds it up to the next midnight UTC. The short days of tests have
-  /// no midnight.
+  /// Adds days to a time, and rounds up to the next midnight UTC. There is no rounding if a test
+  /// has shortened the day.
   public static long after(long millis, long days, long dayMillis) {
     long later = millis + days * dayMillis;
     return dayMillis == DAY_MILLIS ? Math.ceilDiv(later, DAY_MILLIS) * DAY_MILLIS : later;

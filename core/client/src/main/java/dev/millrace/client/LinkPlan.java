@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// What the visitor of a link is told before a download. It names no bucket and no key.
+/// Tells a share link's visitor how to download a file directly from the storage nodes. It reveals
+/// neither the bucket nor the key.
 ///
-/// @param name of the file; of the ZIP archive for a folder
-/// @param etag empty for a folder, whose size is not known either
-/// @param requests the downloads that the leading master has counted lately
-/// @param cachedBytes the sealed bytes of the file in the cache of each node
-/// @param offset of the first chunk in the file
-/// @param chunks the next ones. It is empty when the gateway must send the bytes
+/// @param name the name of the file, or of the ZIP archive for a folder
+/// @param etag empty for a folder, whose size is also unknown
+/// @param requests the number of recent downloads, as counted by the leader
+/// @param cachedBytes how many encrypted bytes of the file each node has in its cache
+/// @param offset the position of the first chunk in the file
+/// @param chunks the next chunks to read, or empty if the gateway must relay the data
 public record LinkPlan(
     String name,
     long sizeBytes,
@@ -25,7 +26,7 @@ public record LinkPlan(
     Map<NodeId, Long> cachedBytes,
     long offset,
     List<Chunk> chunks) {
-  /// One chunk. Its key and its passes open nothing else.
+  /// One chunk of the file. Its key and passes give access to this chunk only.
   ///
   /// @param members the passes for the nodes that have the whole chunk
   public record Chunk(Extent extent, Bytes key, List<Plans.Pass> members, List<Cache> caches) {}
@@ -38,15 +39,15 @@ public record LinkPlan(
   /// Reads by a plan from the storage nodes.
   @FunctionalInterface
   public interface Reader {
-    /// Writes verified bytes from a position in the file up to [#end]. It stops early, and without
-    /// a failure, when the nodes don't deliver.
+    /// Writes verified bytes from a position in the file up to [#end]. If the nodes don't deliver,
+    /// it stops early without throwing.
     ///
-    /// @param renewal gives the plan again, with new passes. Any thread may call it
-    /// @throws dev.millrace.base.MillraceException IO_ERROR when the sink fails
+    /// @param renewal fetches the plan again with fresh passes, and may be called from any thread
+    /// @throws dev.millrace.base.MillraceException IO_ERROR if the sink fails
     ReadStats read(LinkPlan plan, Supplier<LinkPlan> renewal, long from, OutputStream sink);
   }
 
-  /// A plan without chunks.
+  /// Returns a plan without chunks, for a download that the gateway relays.
   public static LinkPlan relayed(String name, long sizeBytes, String etag) {
     return new LinkPlan(name, sizeBytes, etag, 0, Map.of(), 0, List.of());
   }

@@ -25,8 +25,8 @@ final class LogCursor {
   private long position;
   private int unfinishedReads;
 
-  /// Whether the last line ended with a line feed. Otherwise a terminator that follows belongs to
-  /// it.
+  /// Whether the previous line ended with a line feed. If it didn't, a terminator that follows
+  /// immediately belongs to that line.
   private boolean afterLineFeed = true;
 
   LogCursor(TaskId task, int attempt) {

@@ -37,9 +37,10 @@ public interface Millrace extends AutoCloseable {
         operation.name() + ": this node does not support it: upgrade the node");
   }
 
-  /// Calls [EraseOperations#ERASE] until the erasure has ended.
+  /// Calls [EraseOperations#ERASE] repeatedly until the erasure has finished.
   ///
-  /// @param meanwhile runs every few seconds. It can end the wait by throwing, but not the erasure
+  /// @param meanwhile called every few seconds. Throwing from it stops the wait, but not the
+  ///   erasure
   default EraseOperations.Erasure erase(EraseOperations.Erase request, Runnable meanwhile) {
     EraseOperations.Answer answer = call(EraseOperations.ERASE, request);
     while (answer.erasure().isEmpty()) {
@@ -49,9 +50,9 @@ public interface Millrace extends AutoCloseable {
     return answer.erasure().get();
   }
 
-  /// Begins a move, and waits for its end.
+  /// Starts a move and waits for it to finish.
   ///
-  /// @param meanwhile runs about once a second. It can end the wait by throwing, but not the move
+  /// @param meanwhile called about once a second. Throwing from it stops the wait, but not the move
   default MoveOperations.Progress move(
       MoveOperations.Request request, Consumer<MoveOperations.Progress> meanwhile) {
     MoveOperations.Progress progress = call(MoveOperations.START, request);
@@ -62,14 +63,14 @@ public interface Millrace extends AutoCloseable {
     return progress;
   }
 
-  /// Returns false when a file or a folder has no link and no analysis, or the node can't tell.
-  /// Unlike [#call], it adds nothing to the time that a command takes to start.
+  /// Whether share links or analyses may refer to a file or folder. Returns false if there are
+  /// none, or the node can't tell. Unlike [#call], this adds nothing to a command's startup time.
   default boolean mayHaveUses(KeyScope scope) {
     return false;
   }
 
-  /// Resumable uploads. Fails with UNSUPPORTED where the API is the way to them, as for a remote
-  /// node.
+  /// Returns the API for resumable uploads. Fails with UNSUPPORTED where they are available only
+  /// through the HTTP API, as for a remote node.
   default Uploads uploads() {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "upload: not offered here: use a tus client, or put the file");
@@ -82,12 +83,13 @@ public interface Millrace extends AutoCloseable {
         ErrorCode.UNSUPPORTED, "lifecycle: not offered here: use an S3 client");
   }
 
-  /// Whether the node is another process, so that its jobs go on after this one has ended.
+  /// Whether the node runs in another process, so that its jobs continue after this process exits.
   default boolean remote() {
     return false;
   }
 
-  /// Plans for direct transfers. Fails with UNSUPPORTED outside of a cluster.
+  /// Returns the API for direct transfers to and from storage nodes. Fails with UNSUPPORTED outside
+  /// a cluster.
   default Plans plans() {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "plan: only a cluster makes plans: do without one");

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// An unfinished multipart upload. Its parts can come in any order, and at any gateway. After its
-/// end each change fails with NO_SUCH_RECORD. Thread-safe.
+/// An unfinished multipart upload. Its parts can arrive in any order and through any gateway. Once
+/// the upload is completed or aborted, every change fails with NO_SUCH_RECORD. Thread-safe.
 public interface MultipartUpload {
   /// The highest number of a part.
   int PARTS = 10_000;
@@ -35,11 +35,11 @@ public interface MultipartUpload {
   /// The ETag and the checksum of the joined parts.
   record Whole(String etag, Optional<Checksum> checksum) {}
 
-  /// Commits the concatenation of these parts as a version, and frees the others. No bytes are
-  /// copied. The upload goes on when this fails.
+  /// Commits the concatenation of the given parts as a version, and frees the other parts. No data
+  /// is copied. If this fails, the upload remains open.
   ///
-  /// @param check gets those of the parts that exist, in the order of `numbers`. It must throw when
-  ///   one is missing
+  /// @param check receives the requested parts that exist, in the order of `numbers`. It must throw
+  ///   if any is missing
   ObjectInfo complete(
       List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition);
 

@@ -23,11 +23,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// Buckets and objects as S3 has them: with settings, details, conditions and multipart uploads.
-/// They are the same that [Files] shows. Thread-safe.
+/// An S3-style interface to the same buckets and objects as [Files], with bucket settings, object
+/// details, preconditions and multipart uploads. Thread-safe.
 ///
-/// A `customerKey` is a key of 32 bytes that is never stored (SSE-C). Bytes that were written with
-/// one open only with it; a call with another key, or without one, is ACCESS_DENIED.
+/// A `customerKey` is a 32-byte SSE-C key, which is never stored. Content that was written with
+/// such a key can be read only with the same key. A call with a wrong or missing key fails with
+/// ACCESS_DENIED.
 public interface ObjectStore {
   /// Creates a bucket with these settings. Fails with BUCKET_EXISTS or INVALID_BUCKET_NAME.
   Bucket createBucket(BucketName name, BucketSettings settings);
@@ -35,12 +36,12 @@ public interface ObjectStore {
   /// Returns the bucket with this name. Fails with NO_SUCH_BUCKET.
   Bucket bucket(BucketName name);
 
-  /// Changes the settings of a bucket. `change` is called again when another change came between.
+  /// Changes a bucket's settings. `change` is called again if a concurrent change intervenes.
   Bucket configure(BucketName name, UnaryOperator<BucketSettings> change);
 
-  /// A version that is to be stored.
+  /// A version to be stored.
   ///
-  /// @param details with a customer's key, their encryption is set by the store
+  /// @param details if a customer key is given, the store sets their encryption
   record NewObject(
       BucketName bucket,
       ObjectKey key,
@@ -88,8 +89,8 @@ public interface ObjectStore {
     /// Opens a range of the version for reading. Fails as [Files#open] does.
     OpenObject open(ByteRange range, Optional<Bytes> customerKey);
 
-    /// Opens a range as a stream, which can be the body of another version. Close it: only a few
-    /// are read at a time.
+    /// Opens a range as a stream, which can serve as the body of another version. Always close it,
+    /// because only a few such streams can be read at a time.
     InputStream stream(ByteRange range, Optional<Bytes> customerKey);
   }
 

@@ -6,23 +6,24 @@ import dev.millrace.model.ReadStats;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// A part of one version, opened for reading: what is known of it, and its bytes. Belongs to one
-/// thread.
+/// A byte range of one version, opened for reading, together with the version's metadata. Not
+/// thread-safe.
 public interface OpenObject extends AutoCloseable {
   ObjectInfo info();
 
   /// The range of the bytes that are read.
   ByteRange.Resolved part();
 
-  /// Writes the bytes to `sink`, which is not closed. Call it only once. Only verified bytes reach
-  /// the sink; some may have reached it before a failure. A node on this machine may write to the
-  /// file of a [FileSink] itself.
+  /// Writes the bytes to `sink`, without closing it. Call this only once. Only verified bytes reach
+  /// the sink, but some may have been written before a failure. A node on this machine may write
+  /// directly to the file of a [FileSink].
   ///
-  /// @throws dev.millrace.base.MillraceException CORRUPT_DATA when no good copy of them is left;
-  ///   IO_ERROR when the sink fails
+  /// @throws dev.millrace.base.MillraceException CORRUPT_DATA if no good copy remains, or IO_ERROR
+  ///   if the sink fails
   void writeTo(OutputStream sink);
 
-  /// Where the bytes came from, after [#writeTo]; absent when a gateway has fetched them.
+  /// Returns which nodes supplied the bytes, once [#writeTo] has finished. It is empty if a gateway
+  /// relayed them.
   default Optional<ReadStats> stats() {
     return Optional.empty();
   }

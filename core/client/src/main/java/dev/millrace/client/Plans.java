@@ -17,18 +17,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Lets a caller exchange chunks with the storage nodes itself, so that the bytes do not pass
-/// through a gateway. The caller gets the data key of one version, and no master key. Thread-safe.
-/// See decision 28.
+/// Lets a caller transfer chunks directly to and from the storage nodes, bypassing the gateway. The
+/// caller receives the data key of one version, but never a master key. Thread-safe. See decision
+/// 28.
 ///
-/// [#read] and [#write] fail with UNSUPPORTED where storage nodes serve only members of the
-/// cluster. A write plan is known only to the gateway that made it: elsewhere its calls fail with
-/// UNAVAILABLE.
+/// [#read] and [#write] fail with UNSUPPORTED if the storage nodes serve only cluster members. A
+/// write plan is known only to the gateway that created it, and using it on another gateway fails
+/// with UNAVAILABLE.
 public interface Plans {
-  /// Permission to use one storage node: for five minutes, or in a [LinkPlan] for five seconds.
+  /// Permission to use one storage node. It is valid for five minutes, or five seconds in a
+  /// [LinkPlan].
   ///
-  /// @param silent whether the leading master does not hear the node
-  /// @param proof the key that proves requests under the token
+  /// @param silent whether the leader is currently not hearing from the node
+  /// @param proof the key that authenticates requests made with the token
   record Pass(NodeId node, Endpoint address, boolean silent, Bytes token, Bytes proof) {}
 
   /// The members of a volume.
@@ -37,7 +38,7 @@ public interface Plans {
   /// All that is needed to read a version.
   record ReadPlan(ObjectInfo version, Bytes dataKey, List<Extent> extents, List<Holders> volumes) {}
 
-  /// How a get has begun.
+  /// The result of starting a download: either a plan or a relayed stream.
   sealed interface Opened {
     /// The caller reads from the storage nodes.
     record Planned(ReadPlan plan) implements Opened {}
@@ -51,35 +52,36 @@ public interface Plans {
   /// @param nodes some of the storage nodes, so that the caller can check that it reaches them
   record WritePlan(Id128 id, Bytes dataKey, List<Endpoint> nodes) {}
 
-  /// Where one chunk goes. Its passes permit this chunk only.
+  /// The placement of one chunk. Its passes are valid for this chunk only.
   ///
-  /// @param recovery its header, sealed under the master key
+  /// @param recovery the chunk's recovery header, encrypted with the master key
   record Placed(ChunkId chunk, Bytes recovery, Holders holders) {}
 
-  /// Makes a plan for reading a version. Fails as [Files#stat] does, and with UNSUPPORTED for a
-  /// version that has no chunks.
+  /// Creates a plan for reading a version. Fails as [Files#stat] does, or with UNSUPPORTED if the
+  /// version has no chunks.
   ReadPlan read(ObjectRef ref);
 
-  /// Begins a get, and asks the catalog once. Fails as [Files#open].
+  /// Starts a download with a single catalog lookup. Fails as [Files#open] does.
   ///
-  /// @param leastBytes positive. A shorter part is relayed, and so is one that can't have a plan
+  /// @param leastBytes the smallest range for which to create a plan, which must be positive.
+  ///   Shorter ranges are relayed, as are those for which no plan is possible
   Opened open(ObjectRef ref, ByteRange range, long leastBytes);
 
   /// Begins a put.
   WritePlan write(PutRequest request);
 
-  /// Finds a place for a chunk. The caller stores it at all members, or calls [#failed].
+  /// Chooses where to store a chunk. The caller must store it on all members, or call [#failed].
   Placed place(Id128 plan, ChunkPosition position, Set<NodeId> avoid);
 
-  /// Gives a place up.
+  /// Abandons a chunk's placement.
   ///
-  /// @param reasons why members did not take the chunk
+  /// @param reasons the error from each member that didn't accept the chunk
   void failed(Id128 plan, ChunkId chunk, Map<NodeId, ErrorCode> reasons);
 
-  /// Makes a version of all chunks whose places were not given up, and ends the plan. Fails as
-  /// [Files#put].
+  /// Commits a version that consists of all chunks whose placements were not abandoned, and ends
+  /// the plan. Fails as [Files#put] does.
   ///
-  /// @param md5 of the plaintext, in hexadecimal
+  /// @param md5 the MD5 of the plaintext, in hexadecimal
   ObjectInfo commit(Id128 plan, String md5);
 
   /// Ends the plan, and frees its chunks.

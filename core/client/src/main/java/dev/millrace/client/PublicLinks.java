@@ -14,21 +14,21 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Share links, for anyone who has one. No failure names a bucket or a key. Thread-safe.
+/// Serves share links to anyone who has one. Errors never reveal a bucket or a key. Thread-safe.
 public interface PublicLinks {
   /// The path of a link is this, followed by its token.
   String PATH = "/s/";
 
   /// The person who uses a link.
   ///
-  /// @param pass an earlier [OpenLink#pass], which stands for the password
+  /// @param pass a token from an earlier [OpenLink#pass], which is accepted instead of the password
   record Visitor(String address, Optional<String> password, Optional<String> pass) {}
 
-  /// Checks a link, the present rights of its maker, and its password.
+  /// Checks a link, its creator's current permissions, and its password.
   ///
-  /// @throws dev.millrace.base.MillraceException NO_SUCH_RECORD when it is unknown, revoked or
-  ///   suspended; LINK_ENDED when it has expired, or is used up and this address has no download to
-  ///   resume; UNAUTHENTICATED without the right password; TOO_MANY_REQUESTS
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_RECORD if the link is unknown, revoked or
+  ///   suspended; LINK_ENDED if it has expired, or has reached its download limit and this address
+  ///   has no download to resume; UNAUTHENTICATED without the right password; TOO_MANY_REQUESTS
   OpenLink open(String token, Visitor visitor);
 
   /// Opens what was shared with the caller's account. Fails with NO_SUCH_RECORD for any other link.
@@ -38,37 +38,40 @@ public interface PublicLinks {
 
   /// The folder of an upload link.
   interface Inbox {
-    /// The metadata in which a file has the name that its sender gave, URL-encoded.
+    /// The metadata field that stores the sender's name, URL-encoded.
     String SENDER = "millrace-sender";
 
     /// The limits of the link, or those of a quota where these are lower.
     LinkOperations.Allowance allowance();
 
-    /// Fails as [#add] would for lack of room, and tells the link's owner.
+    /// Fails as [#add] would if there is not enough space, and notifies the link's owner.
     default void requireRoom(long sizeBytes) {}
 
-    /// Stores a new file. A name that is taken gets a number, and the visitor is not told.
+    /// Stores a new file. If the name is taken, a number is added to it without telling the
+    /// visitor.
     ///
-    /// @throws MillraceException INVALID_KEY for a name with a folder, TOO_LARGE beyond the
-    ///   allowance
+    /// @throws MillraceException INVALID_KEY if the name includes a folder, or TOO_LARGE if the
+    ///   allowance is exceeded
     void add(String name, long sizeBytes, InputStream body);
 
-    /// Stores a new file, also in a folder. A folder that this sender has not made gets a number.
+    /// Stores a new file, optionally in a subfolder. If the folder exists and this sender didn't
+    /// create it, a number is added to its name.
     ///
-    /// @param folder empty, or its names, each with a `/` after it
-    /// @param sender the name that the visitor gives, or empty
-    /// @param batch any text that the files of one upload share, or empty. It keeps apart the
-    ///   folders of senders who give the same name, or none
+    /// @param folder a folder path with a trailing `/`, or empty
+    /// @param sender the name that the visitor entered, or empty
+    /// @param batch any text that the files of one upload share, or empty. It separates the folders
+    ///   of senders who give the same name or no name
     default void add(
         String folder, String name, String sender, String batch, long sizeBytes, InputStream body) {
       add(folder + name, sizeBytes, body);
     }
   }
 
-  /// What a link tells its visitors.
+  /// The information that a link shows to visitors.
   ///
-  /// @param sharedBy the name of its maker's account; absent for the home's token
-  /// @param name of the file or folder, without the folders above it
+  /// @param sharedBy the creator's account name, or absent if the link was created with the home's
+  ///   administrator token
+  /// @param name the name of the file or folder, without its parent folders
   record About(
       Optional<String> sharedBy,
       String name,
@@ -89,9 +92,9 @@ public interface PublicLinks {
   /// @param next where the next page begins
   record Listing(List<String> folders, List<Entry> files, Optional<String> next) {}
 
-  /// A link that was checked for one request. A path is the part of a key after the shared folder,
-  /// and is empty for the shared file or folder itself. Calls fail with NO_SUCH_KEY for anything
-  /// that is not there.
+  /// A link that has been validated for one request. Paths are relative to the shared folder, and
+  /// the empty path is the shared file or folder itself. Calls fail with NO_SUCH_KEY if a path
+  /// doesn't exist.
   interface OpenLink {
     About about();
 
@@ -112,14 +115,14 @@ public interface PublicLinks {
       return Optional.empty();
     }
 
-    /// Returns the folder of an upload link, or nothing for another link. An upload link shows and
-    /// gives no files.
+    /// Returns the destination folder of an upload link, or empty for other links. An upload link
+    /// can't list or download files.
     default Optional<Inbox> inbox() {
       return Optional.empty();
     }
 
-    /// Returns a token that stands for the password for some hours, at every gateway, until the
-    /// password is changed.
+    /// Returns a token that every gateway accepts instead of the password for a few hours, or until
+    /// the password is changed.
     String pass();
 
     /// Fails with LINK_ENDED when no new download can begin.
@@ -133,12 +136,12 @@ public interface PublicLinks {
     /// written, which can fail with LINK_ENDED before the first byte.
     OpenObject open(String path, Function<ObjectInfo, ByteRange> choice);
 
-    /// Tells how to read a file from a position on. It counts no download. A link with a limit, or
-    /// with less time left than a plan lasts, gives no chunks.
+    /// Returns a plan for reading a file from a position on. This doesn't count as a download. The
+    /// plan has no chunks if the link has a download limit, or would expire before the plan does.
     LinkPlan plan(String path, String name, long from);
 
-    /// Lists a folder, and gives `sender` a writer of its ZIP archive, which counts as one download
-    /// when it is called.
+    /// Lists a folder, and passes `sender` a function that writes the folder's ZIP archive. Calling
+    /// that function counts as one download.
     void zip(String path, Consumer<Consumer<OutputStream>> sender);
   }
 }

@@ -13,22 +13,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The content headers and tags of a new version, which the S3 endpoint shows. Invalid ones are
-/// INVALID_ARGUMENT.
+/// A new version's content headers and tags, which the S3 endpoint returns. The constructor rejects
+/// invalid values with INVALID_ARGUMENT.
 ///
-/// @param headers the values for names in [#HEADERS]. Each character of a value is one byte, as in
+/// @param headers values for the names in [#HEADERS]. Each character represents one byte, as in
 ///   HTTP
-/// @param imported what a version keeps from another server. Only administrators may give it
+/// @param imported attributes that are preserved from another server. Only administrators may set
+///   them
 public record S3Attributes(
     Map<String, String> headers, Map<String, String> tags, Optional<Imported> imported) {
-  /// What an imported version keeps.
+  /// The attributes that an imported version keeps from its source.
   ///
-  /// @param etag the ETag of a multipart upload; absent for the MD5 of the bytes
-  /// @param partBytes the sizes of its parts, if they are known. The node then verifies the ETag
-  /// @param lock absent for the default retention of the bucket
+  /// @param etag the multipart ETag, or absent to use the MD5 of the content
+  /// @param partBytes the part sizes, if known, in which case the node verifies the ETag
+  /// @param lock absent to use the bucket's default retention
   public record Imported(
       ImportOrder order, Optional<String> etag, List<Long> partBytes, Optional<ObjectLock> lock) {
-    /// The most parts of a version.
+    /// The maximum number of parts in a version.
     public static final int MOST_PARTS = 10_000;
 
     public Imported {
@@ -58,7 +59,7 @@ public record S3Attributes(
   private static final int TAG_KEY_CHARS = 128;
   private static final int TAG_VALUE_CHARS = 256;
 
-  /// Makes the attributes of a version that is not imported.
+  /// Creates the attributes of a version that is not imported.
   public S3Attributes(Map<String, String> headers, Map<String, String> tags) {
     this(headers, tags, Optional.empty());
   }

@@ -16,11 +16,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Files with holes: zeros that take no room on the disk.
+/// Detects and writes sparse files, whose holes are runs of zeros that take no disk space.
 ///
-/// Whether a file has some is asked only after a block of zeros was read from it, since the
-/// question goes to the C library and the first one costs tens of milliseconds: an ordinary file
-/// never pays for it. Holes are made by leaving blocks of zeros out.
+/// Checking for holes calls the C library, and the first call takes tens of milliseconds. A file is
+/// therefore checked only after a block of zeros has been read from it, so ordinary files never pay
+/// that cost. When writing, holes are created by skipping blocks of zeros.
 public final class SparseFiles {
   /// The unit in which file systems have holes, or a divisor of it.
   private static final int BLOCK_BYTES = 4096;
@@ -29,12 +29,13 @@ public final class SparseFiles {
 
   private SparseFiles() {}
 
-  /// Whether the file takes less room than it has bytes; false where that can't be known.
+  /// Whether the file occupies less disk space than its length. Returns false if that can't be
+  /// determined.
   public static boolean hasHoles(Path file) {
     return Statx.LINUX.isPresent() && Statx.LINUX.get().hasHoles(file);
   }
 
-  /// A stream that notices blocks of zeros in what is read through it. Belongs to one thread.
+  /// A stream that detects blocks of zeros in the data read through it. Not thread-safe.
   public static final class ZeroWatch extends FilterInputStream {
     private boolean zerosSeen;
 
@@ -42,8 +43,8 @@ public final class SparseFiles {
       super(source);
     }
 
-    /// Whether a block of zeros was among what was read. Blocks are looked for where a read begins,
-    /// and every 4 KiB from there: long runs of zeros are always found.
+    /// Whether a block of zeros has been read. Blocks are checked at the start of each read and
+    /// every 4 KiB after it, so long runs of zeros are always found.
     public boolean zerosSeen() {
       return zerosSeen;
     }
@@ -74,12 +75,12 @@ public final class SparseFiles {
   }
 
   private static boolean zeros(byte[] bytes, int from, int length) {
-    // The first byte decides for almost every block of almost every file.
+    // Checking the first byte rules out almost every block.
     return bytes[from] == 0 && Arrays.equals(bytes, from, from + length, ZEROS, 0, length);
   }
 
-  /// Writes a new, empty file and leaves zeros out. [#end] gives it its length. Belongs to one
-  /// thread.
+  /// Writes to a new, empty file, and skips blocks of zeros. Call [#end] to set the final length.
+  /// Not thread-safe.
   public static final class Writer extends OutputStream {
     private final FileChannel channel;
     private long position;
@@ -128,7 +129,7 @@ public final class SparseFiles {
     }
   }
 
-  /// `statx(2)`, whose result is laid out alike on every processor.
+  /// A binding for `statx(2)`, whose result has the same layout on every CPU architecture.
   @SuppressWarnings(
       "restricted") // calling the C library is the purpose; the signature is from its manual page
   private static final class Statx {

@@ -8,11 +8,11 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Uploads that can be interrupted, and continued later at any gateway. The file appears with its
-/// last byte. Thread-safe.
+/// Resumable uploads, which can be interrupted and then continued through any gateway. The file
+/// becomes visible when its last byte arrives. Thread-safe.
 ///
-/// Every call needs the right to write the key, or fails with ACCESS_DENIED. An upload that is
-/// unknown, has expired or belongs to another caller is NO_SUCH_RECORD.
+/// Every call requires permission to write the key, or fails with ACCESS_DENIED. It fails with
+/// NO_SUCH_RECORD if the upload is unknown, has expired or belongs to another caller.
 public interface Uploads {
   /// The largest file.
   long MAX_BYTES = 5 * ByteUnits.TIB;
@@ -20,12 +20,13 @@ public interface Uploads {
   /// The longest [NewUpload#metadata].
   int METADATA_CHARS = 4096;
 
-  /// What will be uploaded.
+  /// Describes the file to upload.
   ///
   /// @param modified when the file was last written
-  /// @param metadata any text by which the caller knows the upload again; the file does not get it
-  /// @param cutoff of a preview. The upload fails with PRECONDITION_FAILED instead of replacing a
-  ///   different file that was stored after it
+  /// @param metadata any text that helps the caller recognise the upload later. It is not stored
+  ///   with the file
+  /// @param cutoff the cutoff from a preview of the upload. The upload fails with
+  ///   PRECONDITION_FAILED instead of replacing a different file that was stored after it
   record NewUpload(
       BucketName bucket,
       ObjectKey key,
@@ -48,7 +49,7 @@ public interface Uploads {
   /// or TOO_LARGE.
   Upload create(NewUpload upload);
 
-  /// The state of an upload, also for a day after it has finished.
+  /// Returns an upload's state, which remains available for a day after the upload has finished.
   Upload status(String id);
 
   /// Stores the next bytes. After any failure, [#status] says where to continue.
@@ -60,6 +61,6 @@ public interface Uploads {
   /// @param bodyBytes the length of the body when it is known, so that a long one is refused early
   Upload append(String id, long offsetBytes, Optional<Long> bodyBytes, InputStream body);
 
-  /// Forgets an upload, and frees its bytes. A file that is finished stays.
+  /// Discards an upload and frees its data. If the upload has finished, the file is kept.
   void cancel(String id);
 }

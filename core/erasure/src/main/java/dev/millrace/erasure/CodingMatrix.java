@@ -41,7 +41,7 @@ final class CodingMatrix {
     return rows[row][column];
   }
 
-  /// These rows, in this order.
+  /// Returns the matrix that consists of the given rows, in the given order.
   CodingMatrix select(int[] indices) {
     int[][] selected = new int[indices.length][];
     for (int i = 0; i < indices.length; i++) {

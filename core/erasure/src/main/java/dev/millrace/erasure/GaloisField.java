@@ -2,8 +2,8 @@ package dev.millrace.erasure;
 
 import dev.millrace.base.Check;
 
-/// The field of 256 elements, as polynomials over GF(2) modulo x⁸ + x⁴ + x³ + x² + 1 (0x11d), in
-/// which 2 generates all elements but 0. Adding and subtracting are `^`.
+/// Arithmetic in GF(256), the field of polynomials over GF(2) modulo x⁸ + x⁴ + x³ + x² + 1 (0x11d).
+/// The element 2 generates all non-zero elements. Addition and subtraction are both XOR (`^`).
 ///
 /// Elements are `int`s from 0 to 255.
 final class GaloisField {

@@ -36,11 +36,11 @@ public final class ReedSolomon {
     return VectorModule.USABLE;
   }
 
-  /// Computes the parity of a part of the data shards.
+  /// Computes the parity for a byte range of the data shards.
   ///
-  /// @param data k arrays
-  /// @param parity m other arrays, overwritten in the same part
-  /// @param offset of the part's first byte in every array
+  /// @param data the k data shards
+  /// @param parity the m parity shards, in which the same range is overwritten
+  /// @param offset the start of the range in every array
   public void encode(byte[][] data, byte[][] parity, int offset, int length) {
     Check.that(data.length == this.data, "%d data shards, not %d", data.length, this.data);
     Check.that(parity.length == this.parity, "%d parity, not %d", parity.length, this.parity);
@@ -49,10 +49,10 @@ public final class ReedSolomon {
     encoding.apply(data, parity, offset, length);
   }
 
-  /// Restores the first `length` bytes of one shard.
+  /// Reconstructs the first `length` bytes of the shard numbered `wanted` into `output`.
   ///
-  /// @param sources the numbers of k different shards, the data shards being 0 to k − 1
-  /// @param inputs the bytes of these shards, in the same order
+  /// @param sources the numbers of k different shards. The data shards are numbered 0 to k − 1
+  /// @param inputs the bytes of those shards, in the same order
   public void restore(int[] sources, byte[][] inputs, int wanted, byte[] output, int length) {
     Check.that(sources.length == data && inputs.length == data, "%d shards", sources.length);
     byte[][] outputs = {output};

@@ -21,13 +21,13 @@ final class VectorCoding implements Coding {
   private final int rows;
   private final int columns;
 
-  /// Each entry of the matrix has a vector with the products of the low halves, then one for the
-  /// high halves.
+  /// The lookup tables. Each matrix entry has one vector of products for the low four bits,
+  /// followed by one for the high four bits.
   private final byte[] tables;
 
   private final ScalarCoding rest;
 
-  /// Whether a register holds a table.
+  /// Whether a vector register is wide enough to hold a lookup table.
   static boolean suitsProcessor() {
     return LANES >= HALF_VALUES;
   }
@@ -103,7 +103,8 @@ final class VectorCoding implements Coding {
     }
   }
 
-  /// `deploy/jvm.sh` names this method, so that it is always inlined.
+  /// Multiplies a vector by one matrix entry. `deploy/jvm.sh` refers to this method by name to
+  /// force its inlining.
   private ByteVector product(ByteVector low, ByteVector high, int table) {
     ByteVector ofLow = low.selectFrom(ByteVector.fromArray(SPECIES, tables, table));
     ByteVector ofHigh = high.selectFrom(ByteVector.fromArray(SPECIES, tables, table + LANES));

@@ -1,10 +1,10 @@
 package dev.millrace.erasure;
 
-/// Loads the Vector API when the first code is made.
+/// Loads the Vector API on demand, when erasure coding is first used.
 ///
-/// It is an incubator module. A JVM that is started with it prints a warning, and can't use the
-/// linked classes of its AOT cache. So the launcher only exports the JDK's own loader of modules.
-/// Where that fails, the scalar code is used.
+/// The API is an incubator module. A JVM that is started with it prints a warning, and can't use
+/// the pre-linked classes in its AOT cache. The launcher therefore only exports the JDK's internal
+/// module loader, which this class calls. If that fails, the scalar code is used.
 final class VectorModule {
   private static final String NAME = "jdk.incubator.vector";
 

@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.IO;
 
-/// The open connections of a connector. They are closed when the connector stops, also those that
-/// Jetty's selector does not know yet. Otherwise the clients of these would wait for an answer as
-/// long as the process lives. Thread-safe.
+/// Tracks a connector's open connections, so that all are closed when it stops, including those
+/// that Jetty's selector doesn't know about yet. Otherwise their clients would wait for a response
+/// for as long as the process lives. Thread-safe.
 final class AcceptedChannels {
   private final Set<Object> open = ConcurrentHashMap.newKeySet();
   private volatile boolean ended;

@@ -1,7 +1,7 @@
 package dev.millrace.http;
 
-/// Decides whether a request may continue. The router first checks only the few open routes, and
-/// then calls this. So an unknown caller learns nothing, not even which routes exist.
+/// Decides whether a request may proceed. The router calls it for every request except those to the
+/// few open routes, so an unauthenticated caller can't even learn which routes exist.
 @FunctionalInterface
 public interface Authenticator {
   /// Lets the request pass, or throws.

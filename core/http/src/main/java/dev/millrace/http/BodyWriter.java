@@ -3,7 +3,7 @@ package dev.millrace.http;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Writes the body of an answer while it is being produced.
+/// Streams a response body as it is produced.
 @FunctionalInterface
 public interface BodyWriter {
   void writeTo(OutputStream body) throws IOException;

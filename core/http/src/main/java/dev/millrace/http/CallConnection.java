@@ -17,8 +17,9 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The server's end of a connection for a [CallHandler]. One virtual thread reads its calls and
-/// answers them. Each call counts as a request of the server.
+/// The server side of a connection that has been upgraded to the [CallHandler] protocol. One
+/// virtual thread reads its calls and responds to them. Each call counts towards the server's
+/// request limit.
 final class CallConnection extends AbstractConnection {
   private static final Logger LOG = LoggerFactory.getLogger(CallConnection.class);
   private static final int INPUT_BYTES = 4096;
@@ -30,7 +31,7 @@ final class CallConnection extends AbstractConnection {
   private final CallHandler handler;
   private final ByteBuffer input = BufferUtil.allocate(INPUT_BYTES);
 
-  /// What has not been read of the present call.
+  /// The number of bytes of the current call that haven't been read yet.
   private int unreadBytes;
 
   CallConnection(
@@ -102,7 +103,7 @@ final class CallConnection extends AbstractConnection {
     return word.toString();
   }
 
-  /// The rest of the present call.
+  /// The unread part of the current call, as a stream.
   private final class Unread extends BlockInput {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
@@ -116,7 +117,8 @@ final class CallConnection extends AbstractConnection {
     }
   }
 
-  /// The input, with at least one byte. The wait ends with the server's idle timeout.
+  /// Returns the input buffer once it contains at least one byte. The wait is limited by the
+  /// server's idle timeout.
   private ByteBuffer filled() throws IOException {
     while (!input.hasRemaining()) {
       BufferUtil.clear(input);
@@ -134,7 +136,8 @@ final class CallConnection extends AbstractConnection {
     return input;
   }
 
-  /// A caller reads only when it has sent all, so the rest of a refused call is dropped first.
+  /// Sends a response. The rest of a rejected call is discarded first, because the client reads
+  /// only after it has sent everything.
   private void send(Response answer, InputStream body) throws IOException {
     body.skipNBytes(unreadBytes);
     byte[] line = (answer.status() + " " + answer.body().length + "\n").getBytes(ISO_8859_1);

@@ -1,14 +1,16 @@
 package dev.millrace.http;
 
-/// Answers the calls of one connection that has left HTTP. What it throws is the answer, too.
+/// Handles the calls on a connection that has been upgraded from HTTP to a minimal RPC protocol. An
+/// exception is sent as an error response.
 ///
-/// A call is the line `NAME LENGTH` and that many bytes. Its answer is the line `STATUS LENGTH` and
-/// that many bytes, with a status of HTTP. The next call follows the answer.
+/// A call is the line `NAME LENGTH`, followed by that many bytes. Its response is the line `STATUS
+/// LENGTH`, with an HTTP status, followed by that many bytes. The next call is sent only after the
+/// response.
 public interface CallHandler {
   /// The name of this protocol in the header `Upgrade`.
   String PROTOCOL = "millrace-calls/1";
 
-  /// Returns if the call is allowed, before its bytes take memory.
+  /// Throws unless the call is allowed. It runs before any memory is allocated for the call's body.
   void admit(String name);
 
   byte[] answer(String name, byte[] request);

@@ -17,15 +17,16 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/// Keeps one client from using up the connections of a port. Thread-safe. See
+/// Prevents one client from exhausting a port's connections. Thread-safe. See
 /// `docs/design/internals.md`.
 ///
-/// - A connection is closed when it does not finish the head of a request in time.
-/// - When most connections are taken, each further one closes one that runs no request. That is the
-///   oldest of the address that has the most, which may be the new one itself.
-/// - A named proxy speaks for many clients, so its connections are not counted together.
+/// - A connection is closed if it doesn't send a complete request head in time.
+/// - When the port is nearly full, each new connection evicts one that has no request in progress.
+///   The victim is the oldest such connection from the address with the most connections, and may
+///   be the new connection itself.
+/// - A configured proxy serves many clients, so its connections aren't counted as one client's.
 final class ConnectionLimits implements HttpConfiguration.Customizer {
-  /// An address may keep this part of the connections: one in so many.
+  /// An address's fair share is the connection limit divided by this number.
   private static final int SHARE = 16;
 
   private static final Duration FIRST_REQUEST = Duration.ofSeconds(30);
@@ -37,7 +38,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
   @GuardedBy("this")
   private final Map<EndPoint, InetAddress> addresses = new HashMap<>();
 
-  /// The sockets that run no request, oldest first, with the time at which each is closed.
+  /// The sockets with no request in progress, oldest first, each with the time at which it will be
+  /// closed.
   @GuardedBy("this")
   private final Map<EndPoint, Long> deadlineNanos = new LinkedHashMap<>();
 
@@ -56,8 +58,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     }
   }
 
-  /// Returns the socket that must make room. The server accepts no more at its own limit, so this
-  /// begins below it.
+  /// Registers a new socket, and returns the socket to evict, if any. Eviction starts below the
+  /// server's limit, because at that limit the server stops accepting.
   private synchronized Optional<EndPoint> add(EndPoint socket, InetAddress address) {
     addresses.put(socket, address);
     awaitRequest(
@@ -73,7 +75,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
             it.getValue() <= Math.max(1, limits.connections() / SHARE)
                 || proxies.contains(it.getKey()));
     EndPoint victim = null;
-    // While one address has more than its share, the others keep theirs until the port is full.
+    // While one address exceeds its share, other addresses keep their connections until the port is
+    // full.
     int most = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
     for (EndPoint waiting : deadlineNanos.keySet()) {
       int count = counts.getOrDefault(addresses.get(waiting), 0);
@@ -98,7 +101,7 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     return request;
   }
 
-  /// Notes the end of a request after which the connection still speaks HTTP.
+  /// Records the end of a request that didn't upgrade its connection to another protocol.
   void answered(Request request) {
     awaitRequest(socket(request), limits.idle().multipliedBy(2));
   }

@@ -11,8 +11,8 @@ import java.util.Optional;
 final class Cookies {
   private Cookies() {}
 
-  /// Returns the value of a cookie. A name with several values has none, because all but one were
-  /// set by someone else.
+  /// Returns the value of a cookie. If the name has several different values, the result is empty,
+  /// because all but one were set by someone else.
   static Optional<String> find(List<String> headers, String name, boolean secure) {
     String start = fullName(name, secure) + "=";
     List<String> values =

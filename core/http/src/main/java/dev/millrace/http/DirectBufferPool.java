@@ -4,10 +4,10 @@ import dev.millrace.base.ByteUnits;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ArrayBlockingQueue;
 
-/// Lends direct buffers and keeps a few of them for later answers. Allocating and clearing a buffer
-/// for every answer would cost more than filling it.
+/// A small pool of direct buffers for response bodies. Allocating and zeroing a buffer for every
+/// response would cost more than filling it.
 final class DirectBufferPool {
-  /// A buffer is large enough that a system call costs little of a bulk transfer.
+  /// Large enough that system calls are a small part of the cost of a bulk transfer.
   static final int BUFFER_BYTES = (int) (256 * ByteUnits.KIB);
 
   private static final int MAX_IDLE_BUFFERS = 32;

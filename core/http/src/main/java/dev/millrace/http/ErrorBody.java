@@ -2,11 +2,11 @@ package dev.millrace.http;
 
 import dev.millrace.base.ErrorCode;
 
-/// Formats a failure for the clients of a front door.
+/// Formats errors in the way that a frontend's clients expect.
 @FunctionalInterface
 public interface ErrorBody {
-  /// The answer that reports a failure.
+  /// Builds an error response.
   ///
-  /// @param message complete, without secrets
+  /// @param message the complete message, which contains no secrets
   Response of(int status, ErrorCode code, String message);
 }

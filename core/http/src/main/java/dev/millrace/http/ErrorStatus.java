@@ -2,12 +2,12 @@ package dev.millrace.http;
 
 import dev.millrace.base.ErrorCode;
 
-/// Maps the code of a failure to an HTTP status. `docs/reference/errors.md` has the table.
+/// Maps error codes to HTTP statuses. The table is in `docs/reference/errors.md`.
 ///
-/// In addition, the server itself answers 404 for an unknown route, 405 for a method that the route
-/// does not have, 408 for a body that came too slowly, 411 for an object without length or transfer
-/// coding, 421 for an unknown `Host`, and 431 for header fields above the limit. The body of each
-/// contains an error code.
+/// In addition, the server itself responds with 404 for an unknown route, 405 for a method that the
+/// route doesn't support, 408 for a body that arrives too slowly, 411 for an object with neither a
+/// length nor a transfer coding, 421 for an unknown `Host`, and 431 for headers that exceed the
+/// limit. Each of these bodies contains an error code.
 public final class ErrorStatus {
   private ErrorStatus() {}
 

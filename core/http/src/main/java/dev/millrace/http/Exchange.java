@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// One request and its answer. Only the thread that handles the request may use it. All calls
-/// block.
+/// One HTTP request and its response. Only the thread that handles the request may use it. All
+/// calls block.
 public interface Exchange {
   String method();
 
@@ -22,39 +22,41 @@ public interface Exchange {
   /// Whether the client uses HTTPS, directly or to one of the server's [Proxies].
   boolean secure();
 
-  /// Whether passwords and cookies may be taken: the request is [#secure], or it came over loopback
-  /// or the local socket and not through a proxy.
+  /// Whether it is safe to accept passwords and cookies: the request is [#secure], or it came over
+  /// loopback or the local socket and not through a proxy.
   boolean confidential();
 
   /// The value of a cookie that [#setCookie] has set. Always absent unless [#confidential].
   Optional<String> cookie(String name);
 
-  /// Whether the request has any cookie, also one that [#cookie] does not give.
+  /// Whether the request has any cookies, including those that [#cookie] doesn't return.
   boolean hasCookies();
 
-  /// Adds a cookie to the answer, also to that of a failure. It is for all paths, HttpOnly,
-  /// SameSite=Lax, and Secure under HTTPS.
+  /// Adds a cookie to the response, even if that turns out to be an error response. The cookie
+  /// applies to all paths, and is HttpOnly, SameSite=Lax, and Secure under HTTPS.
   ///
   /// @param value printable ASCII without space, quote, comma, semicolon and backslash
-  /// @param life absent to keep it until the browser closes
+  /// @param life the cookie's lifetime, or empty to keep it until the browser closes
   void setCookie(String name, String value, Optional<Duration> life);
 
-  /// Lets the answer remove a cookie.
+  /// Makes the response delete a cookie.
   default void clearCookie(String name) {
     setCookie(name, "", Optional.of(Duration.ZERO));
   }
 
-  /// The certificate whose key the client of a TLS connection has proven to hold. The result is
-  /// empty for plain connections and for clients that showed none.
+  /// The certificate with which a TLS client authenticated. The result is empty for plain
+  /// connections and for clients that presented none.
   ///
-  /// It was trusted at the handshake, which can be long ago, or that of an earlier connection. Who
-  /// cares whether its owner is still welcome asks at each request.
+  /// The certificate was verified in the handshake, which may have happened long ago, or even on an
+  /// earlier connection. A handler that needs to know whether its owner is still authorized must
+  /// check on every request.
   Optional<X509Certificate> peerCertificate();
 
   /// The path in its original, percent-encoded form, without [HttpHandler#basePath].
   String path();
 
-  /// An address as a client must write it: an absolute path gets [HttpHandler#basePath].
+  /// Converts an address to the form that clients must use, by prefixing an absolute path with
+  /// [HttpHandler#basePath].
   String external(String address);
 
   Query query();
@@ -76,15 +78,15 @@ public interface Exchange {
   /// the names, in lower case.
   Map<String, String> headersWithPrefix(String prefix);
 
-  /// The announced length of the body. The result is absent when it is sent in chunks, or there is
-  /// none.
+  /// The declared length of the body, or empty if the body is chunked or absent.
   OptionalLong bodyBytes();
 
   /// Whether the request has a body length or a transfer coding.
   boolean announcesBody();
 
-  /// The body. Reads fail with an `IOException` when the sender stops early, stalls or is too slow.
-  /// The exchange then answers with this reason, whatever the handler does with the exception.
+  /// Returns the request body. Reads throw an `IOException` if the sender stops early, stalls or is
+  /// too slow. The error response then gives that reason, whatever the handler does with the
+  /// exception.
   InputStream body();
 
   /// The whole body.
@@ -92,38 +94,40 @@ public interface Exchange {
   /// @throws dev.millrace.base.MillraceException TOO_LARGE for more than `limitBytes`
   byte[] body(int limitBytes);
 
-  /// Sends header fields before the answer (103, RFC 8297), for a caller that needs them to
+  /// Sends an interim response (103, RFC 8297) with headers that the client needs in order to
   /// complete its request.
   void announce(Map<String, String> headers);
 
-  /// Sends a complete answer.
+  /// Sends a complete response.
   void respond(Response response);
 
-  /// Sends an answer while it is being produced. When `body` fails before anything was sent, the
-  /// client gets an error answer. When it fails later, the connection is broken, so that no client
-  /// takes a part for the whole.
+  /// Streams a response as it is produced. If `body` fails before anything has been sent, the
+  /// client gets an error response. If it fails later, the connection is aborted, so that the
+  /// client can't mistake a partial body for a complete one.
   ///
-  /// @param length of the body if it is known; otherwise the answer is sent in chunks
+  /// @param length the length of the body, if known; otherwise the response is chunked
   void respond(int status, Map<String, String> headers, OptionalLong length, BodyWriter body);
 
-  /// Answers by opening a WebSocket, which outlives the request.
+  /// Upgrades the connection to a WebSocket, which outlives the request.
   ///
-  /// @param limitBytes of one message that arrives
-  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT when the request is not a
+  /// @param limitBytes the maximum size of an incoming message
+  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT if the request isn't a WebSocket
   ///   handshake
   void upgrade(int limitBytes, TextSocket.Listener listener);
 
-  /// Answers by giving the connection to a handler of calls, which outlives the request.
+  /// Upgrades the connection to the call protocol, and hands it to a handler that outlives the
+  /// request.
   ///
-  /// @param limitBytes of one call
+  /// @param limitBytes the maximum size of a call
   void upgradeToCalls(int limitBytes, CallHandler handler);
 
-  /// Whether the head of the answer was sent, so that the answer can't be replaced any more.
+  /// Whether the response head has been sent, so that the response can no longer be replaced.
   boolean committed();
 
-  /// The status of the answer, once it is [#committed].
+  /// The response status, once the response is [#committed].
   int status();
 
-  /// Whether the server waits for this request to end. An endless answer should end then.
+  /// Whether the server is shutting down and waiting for this request. An endless response should
+  /// then finish.
   boolean stopping();
 }

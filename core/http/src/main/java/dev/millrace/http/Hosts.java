@@ -4,14 +4,14 @@ import dev.millrace.base.Url;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/// What the text of a host says by itself. Never asks the DNS.
+/// Classifies host names and addresses by their text alone, without DNS lookups.
 public final class Hosts {
   /// The wildcard address. A server that binds it listens on every network interface.
   public static final String ALL_INTERFACES = "0.0.0.0";
 
   private Hosts() {}
 
-  /// The address that a text spells out, with or without brackets.
+  /// Parses an IP address literal, with or without brackets. Returns empty for a host name.
   public static Optional<InetAddress> literal(String text) {
     if (!text.contains(":") && !text.matches("\\d{1,3}(\\.\\d{1,3}){3}")) {
       return Optional.empty();
@@ -29,7 +29,7 @@ public final class Hosts {
         || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
-  /// Whether a URL leads to this machine, on whichever machine it is opened.
+  /// Whether a URL's host is loopback, so that it refers to whichever machine opens it.
   public static boolean isLoopbackUrl(String url) {
     return Url.parse(url).filter(it -> isLoopback(it.host())).isPresent();
   }

@@ -6,19 +6,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// The addresses on which a server listens.
+/// A server's listening addresses, TLS settings and limits.
 ///
-/// @param bind address or host name of the interface
-/// @param port 0 for any free one
-/// @param rawPaths whether paths with `//`, `%2F` or `..` are passed unchanged to the handler, for
-///   front doors with keys in their paths. Otherwise they are refused with 400
-/// @param localSocket a Unix-domain socket on which it also listens, for processes of this user
-/// @param tls with it, the port takes TLS as well as plain HTTP, and asks TLS clients for a
-///   certificate. A certificate that the context doesn't trust ends the handshake, and no
-///   certificate is allowed: [Exchange#peerCertificate] tells routes whom they talk to. The context
-///   decides about versions of TLS and about names
-/// @param https in place of `tls`: the port takes HTTPS as well as plain HTTP, and asks clients for
-///   no certificate. It is asked at each TLS connection, and not before
+/// @param bind the address or host name of the interface
+/// @param port 0 for any free port
+/// @param rawPaths whether paths containing `//`, `%2F` or `..` are passed to the handler
+///   unchanged, for frontends whose paths contain keys. Otherwise they are rejected with 400
+/// @param localSocket an additional Unix-domain socket, for processes of the same user
+/// @param tls if present, the port accepts TLS as well as plain HTTP, and requests a client
+///   certificate. An untrusted certificate fails the handshake, but a client may present none:
+///   routes identify the client with [Exchange#peerCertificate]. The context determines the TLS
+///   versions and the handling of names
+/// @param https an alternative to `tls`: the port accepts HTTPS as well as plain HTTP, and requests
+///   no client certificate. The supplier is called for each TLS connection, and not before the
+///   first
 public record HttpConfig(
     String bind,
     int port,

@@ -1,7 +1,7 @@
 package dev.millrace.http;
 
-/// Answers requests, each on its own virtual thread. An exception becomes an error answer. When the
-/// answer has already begun, an exception ends the connection.
+/// Handles requests, each on its own virtual thread. An exception becomes an error response, or
+/// aborts the connection if the response has already started.
 @FunctionalInterface
 public interface HttpHandler {
   void handle(Exchange exchange);
@@ -11,8 +11,9 @@ public interface HttpHandler {
     return false;
   }
 
-  /// Whether the server goes on reading a body for a while after an early answer, for clients that
-  /// read only when they have sent everything. For a request with `X-Forwarded-For` it always does.
+  /// Whether the server keeps reading a request body for a while after an early response, for
+  /// clients that read only after they have sent everything. It always does so for requests with
+  /// `X-Forwarded-For`.
   default boolean lingers() {
     return false;
   }
@@ -23,9 +24,9 @@ public interface HttpHandler {
     return false;
   }
 
-  /// The path under which a proxy offers this server, such as `/millrace`, or an empty text. The
-  /// server removes it from requests that still have it, and adds it to a `Location` that is a
-  /// path.
+  /// The path prefix under which a proxy exposes this server, such as `/millrace`, or an empty
+  /// string. The server strips it from requests that still have it, and prepends it to a `Location`
+  /// that is a path.
   default String basePath() {
     return "";
   }

@@ -4,18 +4,20 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import java.time.Duration;
 
-/// The limits of one server.
+/// The resource limits and timeouts of one server.
 ///
-/// @param headerBytes of request line and header fields together; above it the answer is 431
-/// @param connections open at the same time; further ones wait in the backlog
-/// @param concurrentRequests handled at the same time; above it the answer is 503 and BUSY
-/// @param idle a connection without any traffic for this long is closed
-/// @param bodyIdle the same while a handler reads a body. It can be longer, because only
+/// @param headerBytes the maximum size of the request line and headers together; larger requests
+///   get 431
+/// @param connections the maximum number of open connections; further ones wait in the backlog
+/// @param concurrentRequests the maximum number of requests in progress; further ones get 503 and
+///   BUSY
+/// @param idle a connection is closed after this long without traffic
+/// @param bodyIdle the idle timeout while a handler reads a body. It can be longer, because only
 ///   authenticated callers send bodies, and a pipe may pause
-/// @param bodyBytesPerSecond a slower body is refused with 408. Only the time in which the server
-///   waits for bytes counts, and only after `bodyGrace`
-/// @param bodyGrace the time that the server waits for a body before the rate counts
-/// @param stop the time that running requests have to end when the server stops
+/// @param bodyBytesPerSecond a slower body is rejected with 408. Only the time that the server
+///   spends waiting for bytes counts, and only after `bodyGrace`
+/// @param bodyGrace how long the server waits for a body before it enforces the minimum rate
+/// @param stop how long running requests get to finish when the server stops
 public record HttpLimits(
     int headerBytes,
     int connections,

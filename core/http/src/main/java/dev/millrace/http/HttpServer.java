@@ -56,9 +56,9 @@ public final class HttpServer implements AutoCloseable {
     this.bind = bind;
   }
 
-  /// Binds the address and begins to answer requests.
+  /// Binds the address and starts serving requests.
   ///
-  /// @throws MillraceException UNAVAILABLE when the address cannot be bound
+  /// @throws MillraceException UNAVAILABLE if the address can't be bound
   public static HttpServer start(
       HttpConfig config, HttpHandler handler, ErrorBody errors, RequestObserver observer) {
     HttpLimits limits = config.limits();
@@ -80,7 +80,7 @@ public final class HttpServer implements AutoCloseable {
     http.setRequestHeaderSize(limits.headerBytes());
     http.setInputBufferSize(INPUT_BUFFER_BYTES);
     http.setUriCompliance(config.rawPaths() ? UriCompliance.UNSAFE : UriCompliance.DEFAULT);
-    // Otherwise Jetty replaces a value by a known one that differs in case, which breaks
+    // Otherwise Jetty replaces a header value with a cached one that differs in case, which breaks
     // signatures.
     http.setHeaderCacheCaseSensitive(config.rawPaths());
     if (config.rawPaths()) {
@@ -215,7 +215,7 @@ public final class HttpServer implements AutoCloseable {
         .sum();
   }
 
-  /// Accepts no more connections, gives running requests a moment, and then ends all of them.
+  /// Stops accepting connections, gives running requests a moment to finish, and then aborts them.
   /// Returns within two seconds.
   @Override
   public synchronized void close() {

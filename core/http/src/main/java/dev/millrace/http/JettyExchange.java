@@ -48,7 +48,7 @@ final class JettyExchange implements Exchange {
   private boolean answered;
   private boolean bodyLeft;
 
-  /// Whether an interim answer has failed. Jetty takes no other answer after that.
+  /// Whether sending an interim response has failed. Jetty accepts no further response after that.
   private boolean gone;
 
   JettyExchange(
@@ -217,9 +217,9 @@ final class JettyExchange implements Exchange {
         || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
   }
 
-  /// Refuses a body with a coding that the server does not decode, because it would store the
-  /// encoded bytes as the content. Also refuses a part of a body, because it would store the part
-  /// as the whole.
+  /// Rejects a body in an encoding that the server doesn't decode, because the encoded bytes would
+  /// be stored as the content. Also rejects a partial body (`Content-Range`), which would be stored
+  /// as if it were complete.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   void refuseUnknownCodings(boolean takesContentEncoding) {
@@ -344,8 +344,8 @@ final class JettyExchange implements Exchange {
     try {
       writer.writeTo(out);
       out.finish();
-      // Only at this point no write is unfinished. After a failure the buffer is left to the
-      // garbage collector.
+      // Only here is it certain that no write is pending. After a failure, the buffer is left to
+      // the garbage collector.
       buffers.giveBack(buffer);
     } catch (IOException e) {
       throw receiverGone(e);
@@ -398,7 +398,8 @@ final class JettyExchange implements Exchange {
     return request.getConnectionMetaData().getConnection().getEndPoint();
   }
 
-  /// A client that still waits for `100 Continue` sends nothing.
+  /// Whether to drain the rest of the request body after responding. A client that is still waiting
+  /// for `100 Continue` sends no body.
   private boolean lingers() {
     HttpFields headers = request.getHeaders();
     return (lingers || headers.contains(HttpHeader.X_FORWARDED_FOR))

@@ -25,7 +25,8 @@ import org.eclipse.jetty.websocket.core.server.Handshaker;
 import org.eclipse.jetty.websocket.core.server.WebSocketNegotiator;
 import org.jspecify.annotations.Nullable;
 
-/// The server's end of a WebSocket. It offers no compression, so a message is as large as it looks.
+/// The server side of a WebSocket. It doesn't offer compression, so a message is never larger than
+/// its size on the wire.
 final class JettySocket implements FrameHandler, TextSocket {
   private static final int READ_BYTES = (int) (32 * ByteUnits.KIB);
 
@@ -40,7 +41,7 @@ final class JettySocket implements FrameHandler, TextSocket {
     this.listener = listener;
   }
 
-  /// Answers the handshake. The socket opens when the request has ended.
+  /// Responds to the WebSocket handshake. The socket opens once the request has ended.
   static void accept(
       Request request,
       org.eclipse.jetty.server.Response response,
@@ -94,7 +95,7 @@ final class JettySocket implements FrameHandler, TextSocket {
   @Override
   public void onFrame(Frame frame, Callback callback) {
     if (frame.getOpCode() == OpCode.PING) {
-      // Nothing is read until the answer has left, so that answers can't pile up.
+      // Read nothing more until the pong has been sent, so that pongs can't pile up.
       Frame pong = new Frame(OpCode.PONG).setPayload(BufferUtil.copy(frame.getPayload()));
       callback.succeeded();
       session().sendFrame(pong, Callback.from(session()::demand, _ -> abort()), false);

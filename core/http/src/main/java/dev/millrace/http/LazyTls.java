@@ -13,10 +13,11 @@ import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Serves HTTPS with a context that is asked for at each connection. So a server starts without
-/// loading the classes of TLS, and can change its certificate. Thread-safe.
+/// Serves HTTPS with a TLS context that is looked up for each connection. This lets a server start
+/// without loading the TLS classes, and change its certificate while running. Thread-safe.
 final class LazyTls extends AbstractConnectionFactory implements ConnectionFactory.Detecting {
-  /// The type of a TLS connection's first record (RFC 8446 section 5.1). No method begins with it.
+  /// The type byte of a TLS connection's first record (RFC 8446 section 5.1). No HTTP method starts
+  /// with it.
   private static final byte HANDSHAKE = 22;
 
   private final Supplier<SSLContext> contexts;

@@ -7,8 +7,9 @@ import java.time.Duration;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 
-/// Discards the rest of a body after an early answer (RFC 9112 section 9.6). A socket that is
-/// closed with unread bytes is reset, and the sender can then lose the answer: nginx reports 502.
+/// Discards the rest of a request body after an early response (RFC 9112 section 9.6). Closing a
+/// socket with unread data resets the connection, and the client may then lose the response, which
+/// nginx reports as 502.
 final class LingeringClose {
   private static final Duration MAX_LINGER = Duration.ofSeconds(10);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
@@ -33,7 +34,7 @@ final class LingeringClose {
     return false;
   }
 
-  /// Reads until the body ends, its sender pauses or leaves, or the time is over.
+  /// Discards the body until it ends, the sender pauses or disconnects, or the time limit expires.
   static void discardRest(Request request) {
     request
         .getConnectionMetaData()
@@ -48,7 +49,7 @@ final class LingeringClose {
         more = rest.read(buffer) >= 0;
       }
     } catch (IOException | RuntimeException _) {
-      // The answer was sent, and the connection ends either way.
+      // The response has been sent, and the connection closes either way.
     }
   }
 }

@@ -16,11 +16,12 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.IO;
 import org.jspecify.annotations.Nullable;
 
-/// Accepts TCP connections, and leaves none open when it stops.
+/// The Jetty connector for TCP. It can be rebound to another address, and leaves no connection open
+/// when it stops.
 ///
-/// The acceptor's thread is never interrupted, because closing the listening socket wakes it. When
-/// an interrupt comes just after the kernel returned a connection, the JDK loses this connection
-/// and leaves it open.
+/// The acceptor thread is never interrupted, because closing the listening socket is enough to wake
+/// it. If an interrupt arrives just after the kernel has returned a connection, the JDK leaks that
+/// connection and leaves it open.
 final class Listener extends ServerConnector {
   private final AcceptedChannels channels = new AcceptedChannels();
 
@@ -38,7 +39,7 @@ final class Listener extends ServerConnector {
 
   private final ConnectionLimits limits;
 
-  /// @param protocols the first is spoken with a new connection
+  /// @param protocols the supported protocols; a new connection starts with the first
   Listener(Server server, ConnectionLimits limits, ConnectionFactory... protocols) {
     super(server, 1, 1, protocols);
     this.limits = limits;

@@ -12,18 +12,19 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 
-/// Accepts connections at a Unix-domain socket from processes of this user on this machine. That
-/// takes half the processor time of TCP over loopback. When it stops, it closes all connections and
-/// removes the socket. As in [Listener], the acceptor's thread is never interrupted.
+/// The Jetty connector for a Unix-domain socket, which serves this user's processes on this machine
+/// at half the CPU cost of TCP over loopback. When it stops, it closes all connections and removes
+/// the socket. As in [Listener], the acceptor thread is never interrupted.
 final class LocalListener extends UnixDomainServerConnector {
-  /// A whole buffer of a body fits into the socket's buffer, if the system allows it. Otherwise the
-  /// rest waits for the selector and three thread switches, which took half of a download's time.
+  /// Large enough for a whole response buffer, if the system allows it. Otherwise the remainder has
+  /// to wait for the selector and three thread switches, which can take half of a download's time.
   private static final int SEND_BUFFER_BYTES = (int) ByteUnits.MIB;
 
   private final AcceptedChannels channels = new AcceptedChannels();
   private final Path path;
 
-  /// @param path of the socket; an existing file is replaced, so no other process may use it
+  /// @param path the socket's path. An existing file is replaced, so no other process may be using
+  ///   it
   LocalListener(Server server, Path path, HttpConnectionFactory factory) {
     super(server, 1, 1, factory);
     this.path = path;

@@ -31,10 +31,10 @@ public final class PercentCoding {
     return out.toString();
   }
 
-  /// Decodes a text. Characters that are not encoded stay as they are.
+  /// Decodes a string. Characters that aren't encoded are left unchanged.
   ///
-  /// @param refusal makes the failure from its reason: a `%` without two hexadecimal digits, or
-  ///   bytes that are not UTF-8
+  /// @param refusal creates the exception from its reason, which is either a `%` without two
+  ///   hexadecimal digits or invalid UTF-8
   public static String decode(String text, Function<String, RuntimeException> refusal) {
     if (text.indexOf('%') < 0) {
       return text;
@@ -61,9 +61,9 @@ public final class PercentCoding {
     }
   }
 
-  /// Decodes a text in which all but printable ASCII must be encoded.
+  /// Decodes a string in which everything except printable ASCII must be encoded.
   ///
-  /// @param what the name of the text for messages, for example `parameter 'key'`
+  /// @param what describes the string in error messages, for example `parameter 'key'`
   /// @throws MillraceException INVALID_ARGUMENT
   static String decodeStrictly(String what, String text) {
     for (int i = 0; i < text.length(); i++) {

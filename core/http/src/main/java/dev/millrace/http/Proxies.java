@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /// The reverse proxies whose `X-Forwarded-For` and `X-Forwarded-Proto` are trusted.
 public record Proxies(List<Network> networks) {
-  /// No header is trusted.
+  /// Trusts no proxy.
   public static final Proxies NONE = new Proxies(List.of());
 
   public Proxies {
@@ -56,10 +56,10 @@ public record Proxies(List<Network> networks) {
     return networks.stream().anyMatch(network -> network.contains(address));
   }
 
-  /// The first address from the right that is not a proxy. Each proxy appends the address of its
-  /// caller, so the entries further left are the client's own claims.
+  /// Returns the client's address: the rightmost one that isn't a trusted proxy. Each proxy appends
+  /// its caller's address, so the entries further left are only the client's own claims.
   ///
-  /// @param peer the other end of the connection
+  /// @param peer the remote address of the connection
   /// @param forwardedFor the entries of `X-Forwarded-For`
   InetAddress client(InetAddress peer, List<String> forwardedFor) {
     InetAddress client = peer;

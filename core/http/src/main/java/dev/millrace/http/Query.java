@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// The query parameters of a request. Each name can occur only once. A bare `+` is refused: some
-/// clients mean a space by it and others a plus sign, and a key must not be guessed.
+/// The query parameters of a request. Each name may occur only once. A bare `+` is rejected,
+/// because some clients use it for a space and others for a plus sign, and the server must not
+/// guess a key.
 public final class Query {
   private final Map<String, String> values;
 
@@ -50,7 +51,7 @@ public final class Query {
     }
   }
 
-  /// Refuses parameters with other names.
+  /// Rejects the request if it has any parameter that isn't in `names`.
   void allow(Set<String> names) {
     for (String name : values.keySet()) {
       if (!names.contains(name)) {
@@ -108,7 +109,8 @@ public final class Query {
         .orElse(false);
   }
 
-  /// The value of a parameter after `parse`. A failure of `parse` then names the parameter.
+  /// Converts a parameter's value with `parse`, and adds the parameter's name to any
+  /// INVALID_ARGUMENT error.
   public <T> Optional<T> parsed(String name, Function<String, T> parse) {
     return optional(name)
         .map(text -> {

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// The body of a request, with a minimum rate for its sender. Only the time that the server waits
-/// for bytes counts, so a slow handler does no harm. When a read fails, it keeps the reason as a
-/// message for the sender.
+/// A request body that enforces a minimum transfer rate. Only the time spent waiting for bytes
+/// counts, so a slow handler isn't held against the sender. If a read fails, the reason is kept for
+/// the error response.
 final class RequestBody extends BlockInput {
   private static final double NANOS_PER_SECOND = 1e9;
 

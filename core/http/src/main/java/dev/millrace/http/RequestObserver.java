@@ -1,11 +1,11 @@
 package dev.millrace.http;
 
-/// Receives figures about every answer, for metrics. It is called on the request's thread, and must
-/// not block or throw.
+/// Receives metrics about every response. It is called on the request's thread, and must not block
+/// or throw.
 @FunctionalInterface
 public interface RequestObserver {
-  /// Records one answer.
+  /// Records one response.
   ///
-  /// @param status of the answer's head, also when its body was not completed
+  /// @param status the status that was sent, even if the body wasn't completed
   void answered(String method, int status, long sentBytes, long nanos);
 }

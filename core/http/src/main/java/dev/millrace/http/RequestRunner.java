@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs each request on its own virtual thread, with a limit on their number. Turns failures into
-/// answers, and writes the access log.
+/// Runs each request on its own virtual thread, and limits their number. It also turns exceptions
+/// into error responses, and writes the access log.
 final class RequestRunner extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(RequestRunner.class);
   private static final Logger ACCESS = LoggerFactory.getLogger("millrace.access");
@@ -41,7 +41,8 @@ final class RequestRunner extends Handler.Abstract {
   private final ConnectionLimits connections;
   private final Semaphore permits;
 
-  /// Further permits, so that one client with slow requests locks no other out.
+  /// Extra permits for clients with few requests, so that one client with slow requests can't lock
+  /// out the others.
   private final int reserve;
 
   private final Map<String, Integer> countByClient = new ConcurrentHashMap<>();
@@ -145,15 +146,16 @@ final class RequestRunner extends Handler.Abstract {
     }
   }
 
-  /// Virtual threads have no time slices. A connection whose next request has always arrived would
-  /// keep its carrier, while other connections wait for seconds. The yield keeps the slowest
-  /// requests short, and may cost some throughput of large gets.
+  /// Yields between requests, because virtual threads aren't time-sliced. A connection whose next
+  /// request has always arrived already would otherwise keep its carrier, while other connections
+  /// wait for seconds. Yielding reduces tail latency, and may cost some throughput on large
+  /// downloads.
   @SuppressWarnings("ThreadPriorityCheck") // only fairness depends on it
   static void letOthersRun() {
     Thread.yield();
   }
 
-  /// @return the reason why the connection must be broken, or null after success
+  /// @return the reason why the connection must be aborted, or null on success
   private @Nullable Throwable run(JettyExchange exchange) {
     try {
       refuseWhileStopping();
@@ -174,7 +176,7 @@ final class RequestRunner extends Handler.Abstract {
     }
   }
 
-  /// Returns whether the handler has answered.
+  /// Calls the handler, and returns whether it has responded.
   private boolean callHandler(JettyExchange exchange) {
     if (remoteNeedsHttps && exchange.remote() && !exchange.secure()) {
       insistOnHttps(exchange);
@@ -200,7 +202,7 @@ final class RequestRunner extends Handler.Abstract {
             HttpStatus.TEMPORARY_REDIRECT_307, Map.of("Location", url + "/"), new byte[0]));
   }
 
-  /// Logs a bug, and returns what the caller is told.
+  /// Logs an unexpected exception, and returns the error to send to the client.
   static MillraceException bug(String method, String path, Throwable e) {
     LOG.error("event=request-bug method={} path={}", method, path, e);
     return new MillraceException(
@@ -233,7 +235,7 @@ final class RequestRunner extends Handler.Abstract {
     }
   }
 
-  /// The path for the log. That of a share link is a secret.
+  /// The request path to log. The path of a share link is masked, because it is a secret.
   private static String logged(Exchange exchange) {
     return exchange.path().startsWith("/s/") ? "/s/-" : Text.printable(exchange.path());
   }
@@ -248,7 +250,7 @@ final class RequestRunner extends Handler.Abstract {
         ErrorCode.BUG, "request: " + exchange.path() + " was not answered: report this");
   }
 
-  /// Answers a request that Jetty refuses before a handler sees it.
+  /// Sends the error response for a request that Jetty rejects before any handler sees it.
   boolean refuse(Response response, Callback callback, int status, String reason) {
     int shown = status >= BAD_REQUEST ? status : 500;
     ErrorCode code =

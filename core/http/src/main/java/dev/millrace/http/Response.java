@@ -2,7 +2,7 @@ package dev.millrace.http;
 
 import java.util.Map;
 
-/// A complete answer, small enough to be held in memory.
+/// A complete response that is small enough to be held in memory.
 ///
 /// @param body shared, not copied
 @SuppressWarnings("ArrayRecordComponent") // handed on to the socket, never compared
@@ -17,7 +17,7 @@ public record Response(int status, Map<String, String> headers, byte[] body) {
     return new Response(status, Map.of("Content-Type", contentType), body);
   }
 
-  /// An answer with status 204.
+  /// A response with status 204.
   public static Response empty() {
     return new Response(204, Map.of(), NONE);
   }

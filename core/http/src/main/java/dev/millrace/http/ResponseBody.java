@@ -8,10 +8,11 @@ import java.util.OptionalLong;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Blocker;
 
-/// The body of an answer that is being sent. It collects the written bytes in one direct buffer and
-/// sends the buffer when it is full, at a flush, and at the end. This needs few system calls, and
-/// only the copy from heap to native memory that a socket always needs. Nothing is sent before the
-/// first buffer is full, so a failure until then can still become an error answer.
+/// The output stream for a streamed response body. It collects bytes in one direct buffer, and
+/// sends that when it is full, on a flush, and at the end. This needs few system calls, and only
+/// the one copy from heap to native memory that a socket always requires. Nothing is sent before
+/// the buffer first fills up or is flushed, so a failure until then can still become an error
+/// response.
 final class ResponseBody extends BlockOutput {
   private final Response response;
   private final OptionalLong length;
@@ -19,7 +20,7 @@ final class ResponseBody extends BlockOutput {
   private long accepted;
   private boolean finished;
 
-  /// @param buffer in use until [#finish] returns or the answer is abandoned
+  /// @param buffer in use until [#finish] returns or the response is abandoned
   ResponseBody(Response response, OptionalLong length, ByteBuffer buffer) {
     this.response = response;
     this.length = length;

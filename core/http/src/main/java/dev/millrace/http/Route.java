@@ -5,20 +5,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// One method and path that a front door serves.
+/// An HTTP method and path that a frontend serves.
 ///
-/// @param template `/api/v1/buckets/{name}`; a name in braces matches one path segment
-/// @param open whether it needs no authentication
-/// @param parameters the allowed query parameters; others are refused
+/// @param template such as `/api/v1/buckets/{name}`, where a name in braces matches one path
+///   segment
+/// @param open whether the route needs no authentication
+/// @param parameters the allowed query parameters; others are rejected
 public record Route(
     String method, String template, boolean open, Set<String> parameters, Action action) {
 
-  /// Answers a request on a route.
+  /// Handles the requests to a route.
   @FunctionalInterface
   public interface Action {
-    /// Answers one request.
+    /// Handles one request.
     ///
-    /// @param path the decoded values of the names in the template
+    /// @param path the decoded values of the template's placeholders, by name
     void handle(Exchange exchange, Map<String, String> path);
   }
 
@@ -38,8 +39,8 @@ public record Route(
     return new Route(method, template, true, Set.of(), action);
   }
 
-  /// An open route for browsers. Its action reads [Exchange#rawQuery] itself, because the forms of
-  /// a page repeat names and write a space as `+`.
+  /// Creates an open route for browsers. Its action parses [Exchange#rawQuery] itself, because HTML
+  /// forms repeat names and encode a space as `+`.
   public static Route page(String method, String template, Action action) {
     return new Route(method, template, true, ANY_PARAMETERS, action);
   }

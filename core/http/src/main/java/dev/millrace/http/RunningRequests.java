@@ -4,9 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The threads that currently run requests. A thread can be interrupted only while it runs a
-/// request. Jetty also uses these threads to select, and an interrupt there makes it treat its
-/// selector as closed. Thread-safe.
+/// Tracks the threads that are running requests, so that a thread is interrupted only while it runs
+/// one. Jetty also uses these threads for its selector, which it treats as closed after an
+/// interrupt. Thread-safe.
 final class RunningRequests {
   @GuardedBy("this")
   private final Set<Thread> threads = new HashSet<>();

@@ -8,7 +8,8 @@ import java.util.List;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.Request;
 
-/// Who sent a request, and how it travelled. [Exchange] explains the three values.
+/// A request's client address, and whether its transport is secure. [Exchange] explains the three
+/// values.
 record Sender(String address, boolean secure, boolean confidential) {
   private static final Sender LOCAL_SOCKET = new Sender("local", false, true);
   private static final String FOR = "X-Forwarded-For";

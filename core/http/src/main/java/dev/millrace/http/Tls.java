@@ -7,14 +7,15 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/// Sets up TLS. A class of its own, so that servers without TLS don't load the classes.
+/// Sets up TLS for a connector. This is a separate class so that servers without TLS don't load the
+/// TLS classes.
 final class Tls {
   private Tls() {}
 
-  /// Tells by the first bytes of a connection whether it speaks TLS. One that doesn't is left to
-  /// the connector's next protocol.
+  /// Returns a factory that detects TLS from a connection's first bytes. Other connections are
+  /// passed to the connector's next protocol.
   ///
-  /// @param inner spoken inside TLS
+  /// @param inner the protocol used inside TLS
   static ConnectionFactory detector(SSLContext context, HttpConnectionFactory inner) {
     return new DetectorConnectionFactory(factory(context, true, inner.getProtocol()));
   }
@@ -26,7 +27,7 @@ final class Tls {
     settings.setWantClientAuth(mutual);
     settings.setSniRequired(false);
     SslConnectionFactory tls = new SslConnectionFactory(settings, inner);
-    // It compares host names, which say nothing here.
+    // That customizer checks host names, which are irrelevant here.
     tls.setEnsureSecureRequestCustomizer(false);
     return tls;
   }

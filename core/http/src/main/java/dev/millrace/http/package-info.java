@@ -1,6 +1,12 @@
-/// A small HTTP server over Jetty. Its handlers are simple blocking code on virtual threads. The
-/// package has limits, routes, the authentication hook, and the HTTP status of each failure. It
-/// knows nothing about files or jobs, and no other package uses Jetty.
+/// A small HTTP server built on Jetty, whose handlers are plain blocking code on virtual threads.
+/// It knows nothing about files or jobs, and no other package uses Jetty.
+///
+/// Start with `Exchange`, which is how a handler sees a request, and `HttpServer`. `Listener`
+/// accepts a connection, and `RequestRunner` applies the concurrency limit and calls the
+/// `HttpHandler`. That is typically a `Router`, which authenticates the caller and finds the
+/// `Route`. An exception becomes an error response, with the status from `ErrorStatus`. If the
+/// response has already started, the connection is aborted instead, so that a client never mistakes
+/// a partial body for a complete one.
 @NullMarked
 package dev.millrace.http;
 

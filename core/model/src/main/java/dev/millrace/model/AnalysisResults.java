@@ -3,10 +3,10 @@ package dev.millrace.model;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/// Distinguishes the files that an analysis writes from the data beside them. A name alone proves
-/// nothing, so the first bytes decide. Pure.
+/// Distinguishes the files that an analysis writes from the data files next to them. A file name
+/// isn't enough to tell, so the start of the file is checked too. Pure.
 public final class AnalysisResults {
-  /// The folder beside a recording in which the console keeps its result.
+  /// The folder, next to a recording, in which the console stores analysis results.
   public static final String FOLDER = "analyses/";
 
   /// The bytes at the beginning of a file that are enough to recognise a result.
@@ -24,25 +24,28 @@ public final class AnalysisResults {
 
   private AnalysisResults() {}
 
-  /// The folder in which the console keeps the result for a file.
+  /// Returns the folder in which the console stores the analysis result for a file.
   public static String beside(String path) {
     int name = path.lastIndexOf('/') + 1;
     return path.substring(0, name) + FOLDER + path.substring(name) + "/";
   }
 
-  /// Whether the result of one recording may have a file with this path in its folder.
+  /// Whether this relative path is one of the files that the result folder of a recording can
+  /// contain.
   public static boolean mayHave(String path) {
     return FILE.matcher(path).matches();
   }
 
-  /// The folder of a file; for a chart or a picture, the folder of its result.
+  /// Returns the folder that contains a file. For a chart or a picture, returns the enclosing
+  /// result folder.
   public static String folderOf(String path) {
     return path.replaceFirst("(?<=^|/)(?:charts/\\d+\\.levels|pictures/\\d+\\.png|[^/]*)$", "");
   }
 
-  /// Whether a file is a part of a result, or sums several up.
+  /// Whether a file is part of an analysis result, or is a summary of several results.
   ///
-  /// @param head gives the first [#HEAD_BYTES] of a file as text, and nothing for a missing file
+  /// @param head returns the first [#HEAD_BYTES] of a file as text, or an empty string if the file
+  ///   doesn't exist
   public static boolean includes(String path, UnaryOperator<String> head) {
     return switch (KeyPaths.name(path)) {
       case "cohort.csv" -> head.apply(path).startsWith("recording,folder,file,person,state,");
@@ -53,9 +56,10 @@ public final class AnalysisResults {
     };
   }
 
-  /// Whether a pattern asks for a result: by its name, or by the folder of the console.
+  /// Whether a pattern explicitly selects a result file, either by its file name or by mentioning
+  /// the `analyses/` folder.
   ///
-  /// @param pattern below the folder in which it searches
+  /// @param pattern relative to the folder being searched
   public static boolean isNamed(String pattern, String path) {
     return pattern.endsWith(KeyPaths.name(path)) || pattern.contains(FOLDER);
   }

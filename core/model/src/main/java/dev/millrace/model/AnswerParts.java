@@ -5,20 +5,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Says which parts of a published answer belong to which inputs of its job. A later job with some
-/// of the same inputs can reuse these parts.
+/// Maps the parts of a job's published result to the inputs that produced them. A later job with
+/// some of the same inputs can reuse these parts.
 ///
-/// @param kin the key that all jobs with the same program and arguments share
-/// @param groups in order; together they cover all inputs and all pieces
-/// @param apart the version with the output of the pieces, when this output is not the answer
+/// @param kin the key shared by all jobs with the same program and arguments
+/// @param groups the groups in order, which together cover all inputs and all pieces
+/// @param apart the version that stores the output of the pieces, if that output is not the job's
+///   result itself
 public record AnswerParts(Sha256 kin, List<Group> groups, Optional<ObjectRef> apart) {
   public AnswerParts {
     groups = List.copyOf(groups);
   }
 
-  /// The shortest run of pieces that is the answer to whole inputs.
+  /// The shortest sequence of consecutive pieces that covers only whole inputs.
   ///
-  /// @param inputs how many
+  /// @param inputs the number of inputs covered
   public record Group(int inputs, List<Piece> pieces) {
     public Group {
       pieces = List.copyOf(pieces);
@@ -29,9 +30,9 @@ public record AnswerParts(Sha256 kin, List<Group> groups, Optional<ObjectRef> ap
     }
   }
 
-  /// The values of a piece's [TaskResult] other than the bytes of its answer.
+  /// The fields of a piece's [TaskResult], apart from its output bytes.
   ///
-  /// @param extents how many of the extents of all pieces belong to this one
+  /// @param extents the number of output extents that belong to this piece
   public record Piece(
       long inputBytes, int extents, Map<String, Long> counters, Bytes state, NodeId node) {
     public Piece {

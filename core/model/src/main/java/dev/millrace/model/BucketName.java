@@ -15,10 +15,10 @@ public record BucketName(String value) implements Comparable<BucketName> {
   /// Inputs that `run` stored for itself.
   public static final BucketName INPUTS = new BucketName(".inputs");
 
-  /// Answers of jobs that named no output.
+  /// Stores the results of jobs that didn't specify an output.
   public static final BucketName RESULTS = new BucketName(".results");
 
-  /// The output of the first stages of jobs, under the job's id, which later jobs can reuse.
+  /// Stores the output of a job's first stage under the job's id, so that later jobs can reuse it.
   public static final BucketName PIECES = new BucketName(".pieces");
 
   /// Files that were shipped with programs, under their SHA-256.
@@ -30,10 +30,10 @@ public record BucketName(String value) implements Comparable<BucketName> {
   /// Checkpoints and log segments of the catalog.
   public static final BucketName CATALOG = new BucketName(".catalog");
 
-  /// The parts of unfinished uploads. The first part creates it.
+  /// Stores the parts of unfinished uploads. The bucket is created when the first part arrives.
   public static final BucketName UPLOADS = new BucketName(".uploads");
 
-  /// The buckets of Millrace itself that are created when a home is opened.
+  /// The system buckets that are created when a home is opened.
   public static final List<BucketName> SYSTEM =
       List.of(INPUTS, RESULTS, PIECES, PROGRAMS, LOGS, CATALOG);
 
@@ -46,8 +46,8 @@ public record BucketName(String value) implements Comparable<BucketName> {
     }
   }
 
-  // No regular expression is used: every row that is read names its bucket, and a pattern took a
-  // twentieth of the time of a small get.
+  // This avoids a regular expression. Every catalog row that is read contains a bucket name, and
+  // matching a pattern took 5% of the time of a small get.
   private static boolean valid(String value) {
     if (value.length() < MIN_LENGTH || value.length() > MAX_LENGTH) {
       return false;

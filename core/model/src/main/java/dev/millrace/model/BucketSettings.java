@@ -7,11 +7,12 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
-/// How a bucket treats new versions. The catalog applies this to every command that adds one.
+/// A bucket's versioning, object lock and encryption settings. The catalog applies them to every
+/// command that adds a version.
 ///
-/// @param objectLock whether its versions can be locked. It can't be turned off again
-/// @param defaultRetention for versions that are stored without a retention of their own
-/// @param encryption noted in versions that are stored without one; never a customer's key
+/// @param objectLock whether versions can be locked. Once enabled, it can't be disabled
+/// @param defaultRetention applies to versions that are stored without their own retention
+/// @param encryption recorded for versions that don't specify an encryption. It is never SSE-C
 public record BucketSettings(
     Versioning versioning,
     boolean objectLock,
@@ -23,7 +24,7 @@ public record BucketSettings(
 
   public static final BucketSettings UNVERSIONED = VERSIONED.with(Versioning.OFF);
 
-  /// What a new version does to the older ones. A key has at most one *null version*.
+  /// How a new version affects the older versions of its key. A key has at most one *null version*.
   public enum Versioning {
     /// All older versions stay.
     ENABLED,
@@ -35,14 +36,15 @@ public record BucketSettings(
 
   /// How long new versions are locked.
   ///
-  /// @param count of years or of days, at least 1
+  /// @param count the number of years or days, at least 1
   public record DefaultRetention(ObjectLock.Mode mode, int count, boolean years) {
-    /// The catalog must answer every command, also one with a count that no date can hold.
+    /// Caps the count, because the catalog must return a result for every command, even if the
+    /// count would overflow a date.
     private static final int MAX_COUNT = 1_000_000;
 
     private static final Instant LAST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
-    /// The retention of a version that is stored at this time.
+    /// Returns the retention for a version that is stored at the given time.
     public ObjectLock.Retention from(long millis) {
       OffsetDateTime stored = Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC);
       int bounded = Math.clamp(count, 1, MAX_COUNT);
@@ -68,7 +70,7 @@ public record BucketSettings(
     return new BucketSettings(versioning, objectLock, defaultRetention, next);
   }
 
-  /// Returns a copy with object lock.
+  /// Returns a copy with object lock enabled.
   public BucketSettings locking(Optional<DefaultRetention> retention) {
     return new BucketSettings(versioning, true, retention, encryption);
   }
@@ -78,7 +80,8 @@ public record BucketSettings(
     return versioning != Versioning.ENABLED;
   }
 
-  /// What a version has that is stored in the bucket at this time.
+  /// Applies the bucket's lock and encryption defaults to a version that is stored at the given
+  /// time.
   public Stored applyTo(Stored stored, long millis) {
     ObjectDetails details = stored.details();
     ObjectLock lock = objectLock ? details.lock() : ObjectLock.NONE;

@@ -35,11 +35,10 @@ public sealed interface ByteRange {
   /// A range resolved against an object's size.
   record Resolved(long offset, long length) {}
 
-  /// The bytes that this range means in an object of `sizeBytes`. It is cut off at the end of the
-  /// object.
+  /// Resolves this range against an object of `sizeBytes`, truncating it at the end of the object.
   ///
-  /// @throws MillraceException INVALID_RANGE when it begins after the end (the whole of an empty
-  ///   object is valid)
+  /// @throws MillraceException INVALID_RANGE if the range starts past the last byte. Requesting all
+  ///   of an empty object is valid
   default Resolved resolve(long sizeBytes) {
     long offset =
         switch (this) {

@@ -1,8 +1,8 @@
 package dev.millrace.model;
 
-/// The first 16 bits of the local number of each chunk that holds a copy of the catalog. So these
-/// chunks are one short range in the index of a volume. Other chunks have the tag by chance, and
-/// copies from release 0.2 or earlier lack it.
+/// Marks the chunks that hold a copy of the catalog. The tag is the first 16 bits of the chunk's
+/// local number, so these chunks form one short range in a volume's index. Other chunks can have
+/// the tag by chance, and copies written by release 0.2 or earlier don't have it.
 public final class CatalogTag {
   private static final int RANDOM_BITS = 48;
   private static final long TAG = 0x4d43;
@@ -20,7 +20,7 @@ public final class CatalogTag {
     return chunk.local() >>> RANDOM_BITS == TAG;
   }
 
-  /// The last id of a volume before those with the tag.
+  /// Returns the chunk id that immediately precedes a volume's tagged range.
   public static ChunkId before(VolumeId volume) {
     return new ChunkId(volume.value(), (TAG << RANDOM_BITS) - 1);
   }

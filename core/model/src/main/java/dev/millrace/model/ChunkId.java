@@ -2,8 +2,9 @@ package dev.millrace.model;
 
 import dev.millrace.base.Id128;
 
-/// A chunk: the number of its volume and a random number within it, so that the id alone tells
-/// where the chunk is. Volume 0 marks content that is stored inline in the catalog. See decision 2.
+/// Identifies a chunk by its volume number and a random number within that volume, so the id alone
+/// is enough to locate the chunk. Volume 0 marks content that is stored inline in the catalog. See
+/// decision 2.
 public record ChunkId(long volumeNumber, long local) implements Comparable<ChunkId> {
   /// The volume that holds the chunk.
   ///

@@ -3,12 +3,12 @@ package dev.millrace.model;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 
-/// Where a chunk is in the piece that is being written.
+/// The position of a chunk within the piece that is being written.
 ///
-/// @param extent its number in the piece, from 0
-/// @param offset of its first byte in the piece
-/// @param lastExtent whether the piece ends with it
-/// @param lastPiece whether the version ends with it
+/// @param extent the chunk's index in the piece, starting at 0
+/// @param offset the offset of the chunk's first byte in the piece
+/// @param lastExtent whether this is the last chunk of the piece
+/// @param lastPiece whether the version ends with this chunk
 public record ChunkPosition(
     int extent, long offset, int plainBytes, boolean lastExtent, boolean lastPiece) {
   public ChunkPosition {
@@ -19,7 +19,7 @@ public record ChunkPosition(
     }
   }
 
-  /// Whether its writer has no other chunk.
+  /// Whether this is the only chunk in its piece.
   public boolean sole() {
     return extent == 0 && lastExtent;
   }

@@ -3,8 +3,8 @@ package dev.millrace.model;
 import dev.millrace.base.Id128;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster: made once, when the first home becomes one, and the same for all its nodes ever
-/// after.
+/// The id of a cluster. It is generated when the first home is turned into a cluster, is shared by
+/// all nodes, and never changes.
 public record ClusterId(Id128 value) {
   /// Reads the 32 hexadecimal digits of [#toString].
   ///

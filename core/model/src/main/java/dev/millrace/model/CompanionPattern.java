@@ -5,9 +5,9 @@ import dev.millrace.base.Text;
 import java.util.List;
 import java.util.Optional;
 
-/// One `--companion`, such as `*_R1.fq=*_R2.fq`: how the name of a further file follows from the
-/// name of an input. Each `*` of the companion stands for what the same `*` of the input matched.
-/// Where a name matches in several ways, the earlier `*` takes as much as it can.
+/// A `--companion` pattern, such as `*_R1.fq=*_R2.fq`, which derives the name of a companion file
+/// from the name of an input. Each `*` on the right is replaced by the text that the corresponding
+/// `*` on the left matched. If a name can match in several ways, earlier wildcards are greedy.
 public record CompanionPattern(String input, String companion) {
   /// @throws MillraceException INVALID_ARGUMENT
   public CompanionPattern {
@@ -36,7 +36,7 @@ public record CompanionPattern(String input, String companion) {
     return new CompanionPattern(sides[0], sides[1]);
   }
 
-  /// The path of the companion. The result is absent when the last name of `path` does not match.
+  /// Returns the companion's path, or empty if the file name in `path` doesn't match.
   Optional<String> apply(String path) {
     int nameBegin = path.lastIndexOf('/') + 1;
     List<String> from = literals(input);

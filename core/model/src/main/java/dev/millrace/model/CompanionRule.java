@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// The further files that each input of a job brings. They are inputs of the job themselves: each
-/// *main input* is followed by one companion for each pattern, and together they are a *group*. See
-/// decision 115.
+/// Defines the companion files that accompany each input of a job. Companions are job inputs too:
+/// each *main input* is followed by one companion per pattern, and together they form a *group*.
+/// See decision 115.
 public record CompanionRule(List<CompanionPattern> patterns) {
   public static final int MOST_PATTERNS = 16;
   public static final CompanionRule NONE = new CompanionRule(List.of());
@@ -35,7 +35,7 @@ public record CompanionRule(List<CompanionPattern> patterns) {
         : new CompanionRule(texts.stream().map(CompanionPattern::parse).toList());
   }
 
-  /// The patterns as people type them.
+  /// Returns the patterns as they are typed on the command line.
   public List<String> texts() {
     return patterns.stream().map(CompanionPattern::toString).toList();
   }
@@ -48,14 +48,15 @@ public record CompanionRule(List<CompanionPattern> patterns) {
     return 1 + patterns.size();
   }
 
-  /// The labels of the companions of an input. None unless it matches all patterns.
+  /// Returns the labels of an input's companions, or an empty list if the input doesn't match every
+  /// pattern.
   public List<String> of(String label) {
     List<String> found = patterns.stream().flatMap(it -> it.apply(label).stream()).toList();
     return found.size() == patterns.size() ? found : List.of();
   }
 
-  /// Tells the main inputs among `labels`: those that match all patterns, and are not the companion
-  /// of another.
+  /// Returns a test for the main inputs among `labels`. A main input matches every pattern and is
+  /// not a companion of another input.
   public Predicate<String> mainAmong(Collection<String> labels) {
     if (isEmpty()) {
       return _ -> true;
@@ -65,8 +66,8 @@ public record CompanionRule(List<CompanionPattern> patterns) {
     return label -> !brought.contains(label) && !of(label).isEmpty();
   }
 
-  /// Where a companion is looked for when a request does not name it. The result is absent for the
-  /// copy of a local file, which has no neighbours.
+  /// Returns where to look for a companion that the request doesn't list. Returns empty for an
+  /// uploaded copy of a local file, which has no neighbouring files.
   public static Optional<ObjectRef> beside(ObjectRef input, String companionLabel) {
     if (input.bucket().system()) {
       return Optional.empty();
@@ -76,7 +77,8 @@ public record CompanionRule(List<CompanionPattern> patterns) {
     return Optional.of(ObjectRef.current(input.bucket(), new ObjectKey(key)));
   }
 
-  /// The folder in which the companions of a key or a prefix are: its text up to the last `/`.
+  /// Returns the folder that contains the companions of a key or prefix, which is the path up to
+  /// its last `/`.
   public static String folderOf(String path) {
     return path.substring(0, path.lastIndexOf('/') + 1);
   }

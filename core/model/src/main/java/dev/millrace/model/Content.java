@@ -4,11 +4,11 @@ import dev.millrace.base.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/// The place of a version's bytes. See decision 6.
+/// Where a version's bytes are stored: inline in the catalog, or in chunks. See decision 6.
 public sealed interface Content {
-  /// The whole content, sealed, in the version's own record.
+  /// Content that is stored, encrypted, in the version's own catalog record.
   ///
-  /// @param sealedAs the identity under which it was sealed (volume number 0)
+  /// @param sealedAs the chunk id under which the content was encrypted. Its volume number is 0
   record Inline(ChunkId sealedAs, Bytes sealed) implements Content {}
 
   /// Chunks in volumes. An empty object has no extents.

@@ -1,7 +1,7 @@
 package dev.millrace.model;
 
-/// What every copy of a version has in common with it. Versions with equal tags have equal bytes.
-/// The reverse holds only among ETags that are an MD5.
+/// A fingerprint that a version shares with all its copies. Equal tags imply equal bytes. Equal
+/// bytes imply equal tags only if both ETags are MD5 digests.
 public record ContentTag(long sizeBytes, String etag) {
   public static ContentTag of(StoredVersion version) {
     return new ContentTag(version.sizeBytes(), version.etag());
@@ -11,7 +11,7 @@ public record ContentTag(long sizeBytes, String etag) {
     return new ContentTag(version.sizeBytes(), version.etag());
   }
 
-  /// Whether the ETag is that of joined parts, which says nothing about the MD5 of the whole.
+  /// Whether this is a multipart ETag, which reveals nothing about the MD5 of the whole content.
   public boolean opaque() {
     return etag.contains("-");
   }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Where the log of a Delta table lies, as seen from its files.
+/// Recognises the paths of a Delta table's log, and finds the table that a file may belong to.
 public final class DeltaNames {
-  /// The folder of the log, in the folder of its table.
+  /// The name of the log folder within a table's folder.
   public static final String LOG = "_delta_log/";
 
-  /// The folders of a table whose files do not have its rows.
+  /// The subfolders of a table that don't contain its data files.
   public static final List<String> INTERNAL = List.of(LOG, "_change_data/");
 
   private static final Pattern COMMIT = Pattern.compile("(?s)(.*/|)" + LOG + "00\\d{18}\\.json");
@@ -32,19 +32,19 @@ public final class DeltaNames {
     return INTERNAL.stream().anyMatch(folder -> ("/" + path).contains("/" + folder));
   }
 
-  /// The folder of the table, if the key is a commit in its log.
+  /// Returns the table's folder if the key is a commit in a Delta log.
   public static Optional<String> tableOfCommit(String key) {
     return Optional.of(COMMIT.matcher(key)).filter(Matcher::matches).map(it -> it.group(1));
   }
 
-  /// The folder of the table, if the key is a commit, a checkpoint or a sidecar in its log.
+  /// Returns the table's folder if the key is a commit, checkpoint or sidecar in a Delta log.
   public static Optional<String> tableOfLogFile(String key) {
     return Optional.of(LOG_FILE.matcher(key)).filter(Matcher::matches).map(it -> it.group(1));
   }
 
-  /// The path that a log writes as a URI.
+  /// Decodes a path, which the log stores as a URI.
   ///
-  /// @throws IllegalArgumentException for a broken escape
+  /// @throws IllegalArgumentException if an escape sequence is malformed
   public static String decode(String uri) {
     return URLDecoder.decode(uri.replace("+", "%2B"), UTF_8);
   }

@@ -6,7 +6,8 @@ import java.util.Set;
 public final class DeltaProtocol {
   public static final int MAX_READER_VERSION = 3;
 
-  /// A table may enable the last two as long as it doesn't use them.
+  /// The supported reader features. A table may enable deletion vectors and column mapping only as
+  /// long as it doesn't use them.
   public static final Set<String> READER_FEATURES =
       Set.of(
           "timestampNtz",

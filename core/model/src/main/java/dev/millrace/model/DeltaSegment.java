@@ -32,7 +32,8 @@ public record DeltaSegment<T>(long version, List<T> files, boolean wholeHistory)
         .map(name -> Long.parseLong(name.group("version")));
   }
 
-  /// Chooses among the files in a table's log. Returns nothing if a needed version is missing.
+  /// Selects the log files needed to read a table's newest version. Returns empty if a required
+  /// version is missing.
   public static <T> Optional<DeltaSegment<T>> of(
       String root, List<T> log, Function<T, String> key) {
     var commits = new TreeMap<Long, T>();

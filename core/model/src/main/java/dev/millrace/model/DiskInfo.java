@@ -13,15 +13,15 @@ public record DiskInfo(
     long freeBytes,
     long headRoomBytes,
     boolean writable) {
-  /// The id of a disk that has been absent since the node started.
+  /// The placeholder id for a disk that has been missing since the node started.
   public static final DiskId UNREAD = new DiskId(new Id128(0, 0));
 
-  /// A disk that its node knows and did not find.
+  /// Describes a disk that the node knows about but couldn't find.
   public static DiskInfo absentAt(String path) {
     return new DiskInfo(UNREAD, path, 0, 0, 0, false);
   }
 
-  /// Whether the disk is not there, for example because it is not mounted.
+  /// Whether the disk is missing, for example because it is not mounted.
   public boolean absent() {
     return capacityBytes == 0 && !writable;
   }

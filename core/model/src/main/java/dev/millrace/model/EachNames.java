@@ -7,15 +7,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The names of inputs and outputs in a job that gives each input an output of its own. Pure.
+/// Derives input labels and output names for a job that produces one output per input (`--each`).
+/// Pure.
 ///
-/// The label of such an input is a relative path, and its output has this path below the job's
-/// output.
+/// Each input's label is a relative path, and its output is stored at that path under the job's
+/// output folder.
 public final class EachNames {
   private static final int LISTED_PATHS = 20;
 
-  /// An extension has a letter, so `access.1` and `dose0.5` have none. In `reads.fastq.gz`, it
-  /// includes the suffix of the compression.
+  /// Matches a file extension. An extension must contain a letter, so `access.1` and `dose0.5` have
+  /// none. A compression suffix is included, as in `reads.fastq.gz`.
   private static final Pattern EXTENSION =
       Pattern.compile("(?i)(?<=[^/])\\.\\d*[a-z][a-z\\d]*(?:\\.(?:b?gz|zst|bz2|xz))?\\z");
 
@@ -26,7 +27,8 @@ public final class EachNames {
     return key.substring(prefix.lastIndexOf('/') + 1);
   }
 
-  /// The path of an input's output. It is a folder when the program's answer consists of files.
+  /// Returns the path of an input's output. The path is a folder if the program produces several
+  /// files.
   public static String output(Program program, String label) {
     String extension = program.settings().outputExtension();
     if (!extension.isEmpty()) {
@@ -68,11 +70,12 @@ public final class EachNames {
         : stem(output);
   }
 
-  /// The output that a file belongs to: the file itself, or for answers of files a folder above it.
+  /// Returns the output that a file belongs to. This is the file itself, or an enclosing folder if
+  /// the program produces several files.
   ///
-  /// @param path of the file, below the job's output
-  /// @param outputs of all inputs
-  /// @param files whether the program's own answer consists of files
+  /// @param path the file's path, relative to the job's output
+  /// @param outputs the output paths of all inputs
+  /// @param files whether the program's result consists of files
   public static Optional<String> outputOf(String path, Set<String> outputs, boolean files) {
     if (!files) {
       return Optional.of(path).filter(outputs::contains);
@@ -85,14 +88,14 @@ public final class EachNames {
     return Optional.empty();
   }
 
-  /// Returns the output to which a file belongs that a job of `program` has written.
+  /// Returns the output that contains a file written by a job of `program`.
   public static Optional<String> outputOf(String path, Set<String> outputs, Program program) {
     boolean files =
         program instanceof Program.Executable command ? command.files() : !outputs.contains(path);
     return outputOf(path, outputs, files);
   }
 
-  /// A note that names the outputs whose inputs are gone.
+  /// Returns a note that lists the outputs whose inputs no longer exist.
   public static String orphanNote(Collection<String> outputs, boolean removed) {
     String what =
         outputs.size() == 1
@@ -103,7 +106,8 @@ public final class EachNames {
         : "kept " + what + ": " + listed(outputs) + ": use --prune to remove them";
   }
 
-  /// The first paths, and the number of the others, for a message.
+  /// Formats paths for a message. A long list is truncated, and ends with the number of omitted
+  /// paths.
   public static String listed(Collection<String> paths) {
     return paths.stream()
             .sorted()

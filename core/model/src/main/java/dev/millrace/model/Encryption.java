@@ -10,11 +10,11 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// The encryption that the writer of a version asked for. Every version is sealed, whatever this
-/// says. Only a customer's key changes how. See decision 70.
+/// The server-side encryption that the writer of a version requested. Every version is encrypted
+/// regardless of this value, and only a customer-provided key (SSE-C) changes how. See decision 70.
 ///
-/// @param key for [Kind#NAMED] the name that the writer gave, which may be empty; for
-///   [Kind#CUSTOMER] a salt and a digest by which the right key is recognised
+/// @param key for [Kind#NAMED], the key name that the writer supplied, which may be empty. For
+///   [Kind#CUSTOMER], a salt and a digest that are used to verify the customer's key
 public record Encryption(Kind kind, String key) {
   public static final Encryption NONE = new Encryption(Kind.NONE, "");
   public static final Encryption MANAGED = new Encryption(Kind.MANAGED, "");
@@ -27,13 +27,13 @@ public record Encryption(Kind kind, String key) {
     MANAGED,
     /// SSE-KMS.
     NAMED,
-    /// SSE-C: the bytes open only with a key that Millrace does not keep.
+    /// SSE-C: the content can be decrypted only with a key that Millrace doesn't store.
     CUSTOMER
   }
 
-  /// The encryption of a version with this customer's key.
+  /// Returns the encryption setting for a version that uses a customer-provided key.
   ///
-  /// @param salt random, so that two versions do not show that they have the same key
+  /// @param salt a random value, which hides whether two versions use the same key
   public static Encryption ofCustomer(Bytes customerKey, long salt) {
     return new Encryption(Kind.CUSTOMER, check(customerKey, HexFormat.of().toHexDigits(salt)));
   }
@@ -47,7 +47,8 @@ public record Encryption(Kind kind, String key) {
     return kind == Kind.CUSTOMER;
   }
 
-  /// Whether the bytes open with this key, or without one.
+  /// Whether the given customer key is the right one. For a version without SSE-C, the key must be
+  /// absent.
   public boolean opensWith(Optional<Bytes> customerKey) {
     if (customerKey.isEmpty() || !byCustomer()) {
       return customerKey.isEmpty() && !byCustomer();
@@ -56,7 +57,7 @@ public record Encryption(Kind kind, String key) {
     return MessageDigest.isEqual(check.getBytes(UTF_8), key.getBytes(UTF_8));
   }
 
-  /// Fails with ACCESS_DENIED unless [#opensWith].
+  /// Throws ACCESS_DENIED if [#opensWith] returns false.
   public void require(Optional<Bytes> customerKey) {
     if (!opensWith(customerKey)) {
       throw new MillraceException(

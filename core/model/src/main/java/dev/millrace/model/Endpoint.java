@@ -39,15 +39,17 @@ public record Endpoint(String host, int port) {
         "address '" + Text.printable(text) + "': not of the form host:port: use 10.0.0.1:7300");
   }
 
-  /// The host and port of a URL. Unlike [URI#getHost], it also reads a name with `_`.
+  /// Returns the host and port of a URL. Unlike [URI#getHost], this accepts host names that contain
+  /// `_`.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT when it has no host
+  /// @throws MillraceException INVALID_ARGUMENT if the URL has no host
   public static Endpoint of(URI url) {
     Url parts = Url.of(url);
     return new Endpoint(parts.host(), parts.port());
   }
 
-  /// Whether a host is an IP address or a name as RFC 1123 has it. Raft's transport takes no other.
+  /// Whether a host is an IP address or a valid RFC 1123 host name. The Raft transport accepts
+  /// nothing else.
   public static boolean isStandardHost(String host) {
     try {
       return new URI(null, null, host, 1, null, null, null).getHost() != null;

@@ -9,12 +9,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Turns keys, which may contain anything, into names for an archive. They unpack inside the target
-/// folder on any system, each to a file of its own. A path with a `/` at its end is a folder.
+/// Converts keys, which may contain any character, into safe archive entry names. On any operating
+/// system, each entry unpacks to a distinct file inside the target folder. A path that ends with
+/// `/` is a folder.
 public enum EntryNames {
   /// Replaces backslashes, and also the colons and control characters that Windows refuses.
   PORTABLE("[\\\\:\\p{Cc}]"),
-  /// Replaces only what could lead out of the folder on Windows: backslashes, and a drive.
+  /// Replaces only the characters that could escape the target folder on Windows: backslashes and
+  /// the colon of a drive letter.
   FAITHFUL("\\\\|(?<=^[A-Za-z]):(?=/)");
 
   /// Windows ignores dots and spaces at the end of a name, so `.. ` is `..` there.
@@ -26,8 +28,8 @@ public enum EntryNames {
     this.unsafe = Pattern.compile(unsafe);
   }
 
-  /// The name of each path, in the same order. A path that is safe keeps its name, unless it is
-  /// also a folder. A name that is taken gets a number: `a (2)`.
+  /// Returns the entry name for each path, in the same order. A safe path keeps its name unless a
+  /// folder has the same name. Duplicate names get a number, as in `a (2)`.
   public List<String> of(List<String> paths) {
     List<String> names = new ArrayList<>(paths.stream().map(this::safe).toList());
     List<String> sorted = names.stream().sorted().toList();
@@ -54,7 +56,7 @@ public enum EntryNames {
     return next < sorted.size() && sorted.get(next).startsWith(folder);
   }
 
-  /// The name of one path, which may be that of another path too.
+  /// Returns a safe name for one path. Different paths may produce the same name.
   public String safe(String path) {
     String end = path.endsWith("/") ? "/" : "";
     String parts = unsafe.matcher(path).replaceAll("_").substring(0, path.length() - end.length());

@@ -13,8 +13,8 @@ import java.util.Optional;
 /// @param sparse whether it had holes, which are zeros that take no space on the disk
 public record FileAttributes(
     Kind kind, Optional<Instant> modified, Optional<Integer> mode, boolean sparse) {
-  /// No attributes are known. The bytes came from a stream or a job, or an older version stored
-  /// them.
+  /// The attributes of a file for which none are known, because it came from a stream or a job, or
+  /// was stored by an older release.
   public static final FileAttributes NONE =
       new FileAttributes(Kind.FILE, Optional.empty(), Optional.empty(), false);
 

@@ -5,22 +5,23 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Remembers since when chunks have been on a list, pass by pass. The times are kept in memory by
-/// the monotonic clock: a restart begins to count again, which only makes the caller wait longer.
-/// Single-threaded.
+/// Tracks how long each chunk has continuously appeared in a list that is scanned repeatedly. Times
+/// come from the monotonic clock and are kept only in memory. A restart therefore resets them,
+/// which only makes the caller wait longer. Not thread-safe.
 public final class FirstSeenTimes {
   private final int bound;
   private final Map<ChunkId, Long> firstNanos = new HashMap<>();
   private final Set<ChunkId> thisPass = new HashSet<>();
 
-  /// No chunk has been seen yet.
+  /// Creates an empty tracker.
   ///
-  /// @param bound chunks to remember at most; the others wait for a later pass
+  /// @param bound the maximum number of chunks to track. Further chunks must wait for a later pass
   public FirstSeenTimes(int bound) {
     this.bound = bound;
   }
 
-  /// Notes that the chunk is on the list, and tells for how long it has been; 0 for the first time.
+  /// Records that the chunk is in the list, and returns the time since it was first seen, or 0 if
+  /// it is new.
   public long nanosSince(ChunkId chunk, long nowNanos) {
     if (!firstNanos.containsKey(chunk) && firstNanos.size() >= bound) {
       return 0;
@@ -29,7 +30,7 @@ public final class FirstSeenTimes {
     return nowNanos - firstNanos.computeIfAbsent(chunk, _ -> nowNanos);
   }
 
-  /// The list was seen whole: forgets what is no longer on it.
+  /// Ends a complete scan of the list, and forgets the chunks that didn't appear in it.
   public void endPass() {
     firstNanos.keySet().retainAll(thisPass);
     thisPass.clear();

@@ -7,9 +7,9 @@ import java.util.Optional;
 ///
 /// @param source as in [ImportOrigin]
 /// @param versionId as in [ImportOrigin]
-/// @param modifiedMillis its date at the source
-/// @param current the newest version or delete marker that the key must have; absent for none
-
+/// @param modifiedMillis the modification time at the source
+/// @param current the version or delete marker that must currently be the key's newest, or empty if
+///   the key must have none
 public record ImportOrder(
     String source, String versionId, long modifiedMillis, Optional<VersionId> current) {
   private static final int TEXT_CHARS = 1024;

@@ -6,21 +6,22 @@ import dev.millrace.base.Id128;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Where an imported version or delete marker comes from. A copy of it has no origin.
+/// The source of an imported version or delete marker. Copies of the version don't inherit it.
 ///
-/// @param source the URL of the bucket there
-/// @param versionId its id there: `null` for a null version, and empty without versioning
-/// @param importedMillis the time of its commit here
-/// @param amended whether someone has changed its tags, lock or ACL here
-
+/// @param source the URL of the source bucket
+/// @param versionId the version id at the source: `null` for a null version, or empty if the source
+///   is unversioned
+/// @param importedMillis when the version was committed in this store
+/// @param amended whether its tags, lock or ACL have been changed since the import
 public record ImportOrigin(String source, String versionId, long importedMillis, boolean amended) {
   /// The forms that S3 servers use: UUIDs, long random texts, and timestamps.
   private static final Pattern FOREIGN_ID = Pattern.compile("[\\w.+/=-]{28,1024}|\\d{13,27}");
 
   private static final Pattern OWN_ID = Pattern.compile("\\p{XDigit}{32}");
 
-  /// The id under which the catalog finds a version that has this id in S3. It is absent for a text
-  /// that is not an id. The catalog stores the result, so this function never changes.
+  /// Maps an S3 version id to the id under which the catalog looks the version up. Returns empty if
+  /// the text is not a version id. The catalog stores the result, so this mapping must never
+  /// change.
   public static Optional<VersionId> alias(String text) {
     if (OWN_ID.matcher(text).matches()) {
       return Optional.of(VersionId.parse(text));
@@ -32,12 +33,12 @@ public record ImportOrigin(String source, String versionId, long importedMillis,
         : Optional.empty();
   }
 
-  /// The second id of the version, which is valid only with its bucket and key.
+  /// Returns the version's alias id, which is valid only together with its bucket and key.
   public Optional<VersionId> alias() {
     return alias(versionId);
   }
 
-  /// The id that S3 shows in place of the version's own.
+  /// Returns the source's version id if the S3 endpoint shows it instead of the local id.
   public Optional<String> keptId() {
     return Optional.of(versionId).filter(FOREIGN_ID.asMatchPredicate());
   }

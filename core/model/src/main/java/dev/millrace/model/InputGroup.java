@@ -4,16 +4,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What one output of a job with `--each` is computed from.
+/// The inputs from which one output of an `--each` job is computed.
 ///
-/// @param label of the main input
-/// @param versions the main input, and then its companions
+/// @param label the label of the main input
+/// @param versions the main input, followed by its companions
 public record InputGroup(String label, List<ObjectRef> versions) {
   public InputGroup {
     versions = List.copyOf(versions);
   }
 
-  /// The groups of a job by the paths of their outputs, in the order of the inputs.
+  /// Returns a job's input groups in input order, keyed by output path.
   public static Map<String, InputGroup> byOutput(JobSpec spec) {
     int size = spec.program().settings().companions().groupSize();
     Map<String, InputGroup> groups = new LinkedHashMap<>();

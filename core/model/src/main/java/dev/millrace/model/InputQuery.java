@@ -3,15 +3,15 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// What those who name outputs know of a query over the inputs of its job.
+/// The properties of a SQL query over a job's inputs that are needed to name its outputs.
 ///
-/// @param format of its result, which is also the ending of a file
-/// @param summary whether a rule runs it once over all files, and not for each
+/// @param format the result format, which is also the output's file extension
+/// @param summary whether a rule runs the query once over all files instead of once per file
 public record InputQuery(String format, boolean summary) {
-  /// Stands in a query for the inputs of the job.
+  /// The placeholder for the job's inputs in a query.
   public static final String INPUTS = "{}";
 
-  /// The name of the instruction's flag.
+  /// The name of the instruction flag that requests a summary query.
   public static final String SUMMARY = "summary";
 
   /// Returns the query of a program, or nothing if the program is not a query or names its own
@@ -42,7 +42,8 @@ public record InputQuery(String format, boolean summary) {
     return Optional.empty();
   }
 
-  /// The path of the result for one input: its own, with the ending of the format.
+  /// Returns the output path for an input, which is the input's path with the result format as its
+  /// extension.
   String output(String label) {
     return label.replaceFirst(
             "(?i)(?<=[^/])\\.(?:[ct]sv|txt|xlsx|jsonl?|ndjson|parquet)(?:\\.gz|\\.zst|\\.bz2)?$",

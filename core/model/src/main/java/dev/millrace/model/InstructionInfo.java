@@ -7,12 +7,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The description of an instruction. Help, completion, the API and error messages use it.
+/// Describes an instruction for help, completion, the API and error messages.
 ///
 /// @param description one sentence
-/// @param example what to type after `millrace run`. An empty one is replaced by the usage with an
-///   input
-/// @param files whether its answer consists of files
+/// @param example what to type after `millrace run`. If it is empty, an example is generated from
+///   the required options
+/// @param files whether the instruction's result consists of files
 /// @param options in the order in which help shows them
 public record InstructionInfo(
     String name, String description, String example, boolean files, List<Option> options) {
@@ -24,7 +24,7 @@ public record InstructionInfo(
     }
   }
 
-  /// An instruction whose answer is one object.
+  /// Describes an instruction whose result is a single object.
   public InstructionInfo(String name, String description, String example, Option... options) {
     this(name, description, example, false, List.of(options));
   }

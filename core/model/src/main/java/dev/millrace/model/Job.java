@@ -8,15 +8,15 @@ import java.util.Optional;
 
 /// A job, as recorded in the catalog.
 ///
-/// @param sessionKey seals the pieces of the answer until they are published. Then only the answer
-///   has the key, and this is [WrappedKey#NONE]
-/// @param endedMillis 0 until it has ended
-/// @param output the published version, when SUCCEEDED with an answer that is one object
-/// @param failure `what: why: what to do`, when FAILED or CANCELLED
-/// @param failures the first tasks that were set aside; at most [#FAILURES]
-/// @param provenance absent for a job from an older version of Millrace, which did not record it
-/// @param files the published files, when SUCCEEDED with an answer that consists of files. They are
-///   under the output key of the spec
+/// @param sessionKey encrypts the job's output until it is published. After that, only the result
+///   holds the key, and this is [WrappedKey#NONE]
+/// @param endedMillis 0 until the job has ended
+/// @param output the published version, if the job SUCCEEDED and its result is a single object
+/// @param failure a message of the form `what: why: what to do`, if the job FAILED or was CANCELLED
+/// @param failures the first tasks that failed permanently, up to [#FAILURES]
+/// @param provenance absent for a job from an older release, which did not record it
+/// @param files the published files, if the job SUCCEEDED and its result consists of files. They
+///   are stored under the spec's output key
 /// @param errorInfo the code and details of `failure`; absent if the job ended before feature
 ///   format 13
 public record Job(
@@ -70,15 +70,15 @@ public record Job(
         Optional.empty());
   }
 
-  /// Whether it has ended so recently that its commands may still be handling SIGTERM, and have yet
-  /// to store their logs.
+  /// Whether the job ended so recently that its commands may still be handling SIGTERM, and may not
+  /// have stored their logs yet.
   public boolean mayHaveStoppingRuns(long nowMillis) {
     return (state == JobState.CANCELLED || state == JobState.FAILED)
         && spec.program().startsProcesses()
         && nowMillis - endedMillis < STOPPING_MILLIS;
   }
 
-  /// A job as it is accepted.
+  /// Creates a job in the ACCEPTED state.
   public static Job accepted(
       JobId id,
       JobSpec spec,
@@ -99,13 +99,14 @@ public record Job(
         Optional.empty());
   }
 
-  /// The job with a spec without inputs. Use it to keep or send many jobs, because a job can have a
-  /// hundred thousand inputs.
+  /// Returns a copy without the list of inputs. Use this when holding or sending many jobs, because
+  /// a job can have 100,000 inputs.
   public Job withoutInputs() {
     return spec.inputs().isEmpty() ? this : with(spec.withoutInputs(), sessionKey, provenance);
   }
 
-  /// The job of a step, with the files that it turned out to read as its inputs.
+  /// Returns a copy of a workflow step's job whose inputs are the files that the step actually
+  /// opened.
   public Job withInputs(List<ObjectRef> opened) {
     List<String> labels =
         opened.stream().map(file -> "mr://" + file.bucket() + "/" + file.key()).toList();
@@ -122,7 +123,8 @@ public record Job(
         provenance);
   }
 
-  /// The job of a committed step whose changes conflicted with others. It keeps its result.
+  /// Returns a FAILED copy of a committed step's job, for when its changes conflicted with other
+  /// writes. The step's result is kept.
   public Job withConflict(String why) {
     return new Job(
         id,
@@ -140,28 +142,28 @@ public record Job(
             ErrorInfo.of(ErrorCode.PRECONDITION_FAILED).with(ErrorInfo.REASON, "step-conflict")));
   }
 
-  /// The job after its answer has taken the session key over.
+  /// Returns a copy without the session key, for use once the published result holds the key.
   public Job withoutSessionKey() {
     return with(spec, WrappedKey.NONE, provenance);
   }
 
-  /// The job after it has started, or continues.
+  /// Returns a copy in the RUNNING state, for a job that starts or resumes.
   public Job running() {
     return with(JobState.RUNNING, 0, Optional.empty(), List.of());
   }
 
-  /// The job, without an answer, after these tasks were set aside.
+  /// Returns a copy that has no result and lists the given permanently failed tasks.
   public Job withFailures(List<TaskFailure> setAside) {
     return with(
         state, endedMillis, failure.map(text -> new ErrorMessage(text, errorInfo)), setAside);
   }
 
-  /// The job with the share that volunteers have in its answer.
+  /// Returns a copy that records how much of the work volunteers did.
   public Job with(VolunteerWork work) {
     return with(spec, sessionKey, provenance.map(from -> from.with(work)));
   }
 
-  /// The job with [Provenance#notes].
+  /// Returns a copy with the given [Provenance#notes].
   public Job withNotes(List<String> notes) {
     return with(spec, sessionKey, provenance.map(from -> from.withNotes(notes)));
   }
@@ -182,7 +184,7 @@ public record Job(
         errorInfo);
   }
 
-  /// The job without an answer.
+  /// Returns a copy that has ended without a result.
   ///
   /// @param end FAILED or CANCELLED
   public Job stopped(JobState end, long atMillis, String why, List<TaskFailure> setAside) {
@@ -193,7 +195,7 @@ public record Job(
     return with(end, atMillis, Optional.of(why), setAside);
   }
 
-  /// The job as it is stored before feature format 13, which has no [ErrorInfo].
+  /// Returns a copy without any [ErrorInfo], which is how jobs are stored before feature format 13.
   public Job withoutErrorInfo() {
     List<TaskFailure> plain =
         failures.stream()
@@ -213,8 +215,8 @@ public record Job(
         files);
   }
 
-  /// The job after one of its inputs was erased: ended, and without its notes and the messages of
-  /// its failures.
+  /// Returns the record to keep after one of the job's inputs was erased. The job is ended, and its
+  /// notes and failure messages are removed.
   public Job redacted(long atMillis) {
     return state == JobState.SUCCEEDED
         ? withNotes(List.of())
@@ -228,12 +230,12 @@ public record Job(
             .withoutSessionKey();
   }
 
-  /// The job with an answer that is one object.
+  /// Returns a SUCCEEDED copy whose result is a single object.
   public Job succeeded(long atMillis, VersionId answer, List<NodeId> nodes) {
     return succeeded(atMillis, Optional.of(answer), Optional.empty(), nodes);
   }
 
-  /// The job with an answer that consists of files.
+  /// Returns a SUCCEEDED copy whose result consists of files.
   public Job succeeded(long atMillis, JobFiles answer, List<NodeId> nodes) {
     return succeeded(atMillis, Optional.empty(), Optional.of(answer), nodes);
   }
@@ -271,7 +273,8 @@ public record Job(
         why.flatMap(ErrorMessage::info));
   }
 
-  /// The job that computed the answer, when this job reused a recorded answer instead of running.
+  /// Returns the job that originally computed the result, if this job reused a result instead of
+  /// running.
   public Optional<JobId> reusedFrom() {
     return provenance.flatMap(Provenance::reusedFrom);
   }

@@ -3,9 +3,9 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import java.util.Optional;
 
-/// The answer of a job when it consists of files: their number and their total size.
+/// The number and total size of the files that a job produced.
 ///
-/// @param step how the command ended, if the job is a step
+/// @param step how the command ended, if the job is a workflow step
 public record JobFiles(int count, long sizeBytes, Optional<StepResult> step) {
   /// The files of a job that isn't a step.
   public JobFiles(int count, long sizeBytes) {

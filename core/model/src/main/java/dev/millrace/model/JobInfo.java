@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// What a caller is told of a job: its record, but for the key that seals its pieces, and for its
-/// inputs, of which there may be a hundred thousand.
+/// The view of a job that callers receive. It omits the session key and the inputs, of which there
+/// may be 100,000.
 ///
-/// @param spec without inputs
-/// @param endedMillis 0 while it has not ended
-/// @param output the published version, when SUCCEEDED with an answer that is one object
-/// @param failure `what: why: what to do`, when FAILED or CANCELLED
-/// @param failures the first tasks that were set aside
-/// @param provenance absent for a job that a version of Millrace without it accepted
-/// @param files what was published, when SUCCEEDED with an answer that is files
+/// @param spec the job's definition, without inputs
+/// @param endedMillis 0 until the job has ended
+/// @param output the published version, if the job SUCCEEDED and its result is a single object
+/// @param failure a message of the form `what: why: what to do`, if the job FAILED or was CANCELLED
+/// @param failures the first tasks that failed permanently
+/// @param provenance absent for a job from an older release, which did not record it
+/// @param files the published files, if the job SUCCEEDED and its result consists of files
 /// @param errorInfo the code and details of `failure`; absent if the job ended before feature
 ///   format 13
 public record JobInfo(
@@ -107,7 +107,8 @@ public record JobInfo(
             .orElseGet(() -> failure.orElse("").contains("'millrace retry " + id + " --failed'"));
   }
 
-  /// The job that computed this one's answer, when it was given that answer instead of being run.
+  /// Returns the job that originally computed the result, if this job reused a result instead of
+  /// running.
   public Optional<JobId> reusedFrom() {
     return provenance.flatMap(Provenance::reusedFrom);
   }

@@ -2,16 +2,16 @@ package dev.millrace.model;
 
 import java.util.Optional;
 
-/// Options that decide how a job runs. They don't change its answer.
+/// Options that control how a job runs. They don't affect its result.
 ///
-/// @param limits of each task of an executable
+/// @param limits the resource limits for each task of an executable
 /// @param unsandboxed whether an executable may run without its sandbox
-/// @param priority compared with other jobs
-/// @param volunteers whether they may compute its pieces
-/// @param sandbox set by the server. It is absent for a job that uses no sandbox, and for one that
-///   was accepted before the upgrade to release 0.6 was finished
-/// @param overwrite which existing files its outputs may replace. If it is absent, they replace any
-
+/// @param priority the job's priority relative to other jobs
+/// @param volunteers whether volunteers may compute the job's pieces
+/// @param sandbox set by the server. It is absent if the job uses no sandbox, or was accepted
+///   before the upgrade to release 0.6 was finished
+/// @param overwrite which existing files the job's outputs may replace. If it is absent, they may
+///   replace any file
 public record JobOptions(
     TaskLimits limits,
     boolean unsandboxed,

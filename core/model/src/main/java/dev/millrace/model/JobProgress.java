@@ -3,24 +3,25 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// The current progress of a job, for people.
+/// The current progress of a job, for display.
 ///
-/// @param job without the versions of its `--with` files if there are more than 1,000, because
-///   progress is polled and listed. The job's `Explanation` has them all
-/// @param revision grows with every change; pass it to wait for the next change
-/// @param stage the stage that runs, 0 for the pieces of the input. Bytes and pieces are those of
-///   this stage
-/// @param inputBytesDone of `inputBytesTotal`, counted when a piece is finished or reports
-/// @param piecesDone of `piecesTotal`
-/// @param piecesFailed of `piecesTotal`, those that failed for good
-/// @param bytesPerSecond over the last seconds; 0 before the first report
-/// @param remaining absent while there are not enough figures for an estimate
-/// @param stall names a task that has read nothing for a minute
-/// @param outputBytes the bytes at the beginning of the answer that can be read already. For an
-///   answer that consists of files: all bytes, once they are published
-/// @param spread absent on one machine, except while the job waits for memory or cores
-/// @param notes what people should know about the runs of a command, from the end of its job on.
-///   The answer to a request says which outputs were up to date
+/// @param job the job. If it has more than 1,000 `--with` files, their versions are omitted,
+///   because progress is polled and listed. The job's `Explanation` has them all
+/// @param revision increases with every change. Pass it back to wait for the next change
+/// @param stage the running stage, where stage 0 processes the input. The byte and piece counts
+///   refer to this stage
+/// @param inputBytesDone how much of `inputBytesTotal` is done, updated when a piece finishes or
+///   reports progress
+/// @param piecesDone how many of `piecesTotal` have finished
+/// @param piecesFailed how many of `piecesTotal` have failed permanently
+/// @param bytesPerSecond the throughput over the last few seconds, or 0 before the first report
+/// @param remaining absent until there is enough data for an estimate
+/// @param stall identifies a task that has read nothing for a minute
+/// @param outputBytes how many bytes at the start of the result can already be read. If the result
+///   consists of files, this is their total size once they are published
+/// @param spread absent on a single machine, except while the job waits for memory or cores
+/// @param notes remarks for the user about a command's runs, available once the job has ended. In
+///   the response to a job request, they say which outputs were already up to date
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobProgress(
     JobInfo job,
@@ -162,7 +163,7 @@ public record JobProgress(
         said);
   }
 
-  /// The share of volunteers so far. The result is absent for a job that does not use them.
+  /// Returns the work that volunteers have done so far, or empty if the job doesn't use volunteers.
   public Optional<VolunteerWork> volunteers() {
     return job.spec().options().volunteers().wanted()
         ? job.provenance().map(Provenance::volunteers)

@@ -3,15 +3,17 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// The definition of a job. It never changes after the job was accepted, except that the inputs of
-/// a [Step] are filled in when it ends.
+/// The definition of a job. It never changes after the job is accepted, except that the inputs of a
+/// [Step] are filled in when it ends.
 ///
 /// @param inputs exact versions, in order
-/// @param labels the name of each input in the answer (as `wc` prints it), in the same order
-/// @param outputBucket with `outputKey`, where the answer is published
-/// @param outputKey for an answer that consists of files: the prefix of their keys, without the `/`
-///   after it
-/// @param owner absent for a job of the home's token, which only administrators see
+/// @param labels the name under which each input appears in the result (as in the output of `wc`),
+///   in the same order
+/// @param outputBucket the bucket in which the result is published
+/// @param outputKey the key of the result. If the result consists of files, this is their common
+///   prefix, without a trailing `/`
+/// @param owner absent for a job submitted with the home's administrator token. Only administrators
+///   can see such a job
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobSpec(
     Program program,

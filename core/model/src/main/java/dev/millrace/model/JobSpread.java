@@ -3,16 +3,16 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// How a job is spread over a cluster.
+/// How a job is distributed over a cluster.
 ///
-/// @param nodes those that have had an attempt, by id
-/// @param slots that the job can count on; 0 when it has ended
-/// @param waiting one sentence that says why the job waits
-/// @param restriction one sentence that names the workers that can run it, unless all can
+/// @param nodes the nodes that have run an attempt, ordered by id
+/// @param slots the number of slots available to the job, or 0 once it has ended
+/// @param waiting one sentence that says why the job is waiting
+/// @param restriction one sentence that says which workers can run the job, unless all of them can
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobSpread(
     List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {
-  /// Begins the reason of a job that waits for memory or cores.
+  /// The prefix of the waiting reason for a job that is waiting for memory or cores.
   public static final String NO_ROOM = "other commands leave no room for ";
 
   public JobSpread {
@@ -40,7 +40,7 @@ public record JobSpread(
     return nodes.stream().filter(node -> node.running() > 0).count();
   }
 
-  /// The part of the finished input that was processed on a node that holds it, from 0 to 1.
+  /// The fraction of the finished input, from 0 to 1, that was processed on a node that stores it.
   public Optional<Double> locality() {
     return nodes.stream().reduce(NodeWork::plus).flatMap(NodeWork::locality);
   }

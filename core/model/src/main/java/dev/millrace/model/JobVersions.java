@@ -4,23 +4,23 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Id128;
 import java.util.Optional;
 
-/// The ids of the versions that a job makes. They are computed from the job's id. So a job that
-/// continues after a restart or an upgrade publishes the same versions.
+/// Derives the ids of the versions that a job creates from the job's id, so a job that resumes
+/// after a restart or an upgrade publishes the same versions.
 ///
-/// The upper half of such an id is that of the job's id, which contains its time. The lower half is
-/// the random half of the job's id, combined by exclusive or with a 64-bit number:
+/// The upper half of a version id is copied from the job id, and contains its timestamp. The lower
+/// half is the random half of the job id, XORed with this 64-bit number:
 ///
 /// ```
 /// | 0 (8) | stage + 1 (8) | file + 1 (16) | attempt (8) | task (24) |
 /// ```
 ///
-/// A field that does not apply is 0, so the answer has the id of the job itself. The numbers of one
-/// job are all different, and so are its versions. Versions of different jobs differ like any two
-/// random ids.
+/// Fields that don't apply are 0, so the job's result has the same id as the job. Within one job
+/// the numbers are unique, and so are the version ids. Versions of different jobs are as unlikely
+/// to collide as any two random ids.
 ///
-/// The layout is a format, because a replica that replays the log must compute the same ids as the
-/// others. Jobs of older nodes may have files with other ids, which are in the results of their
-/// tasks.
+/// This layout is part of the stored format, because every replica must compute the same ids when
+/// it replays the log. Jobs from older nodes may have files with other ids, which are recorded in
+/// their task results.
 public final class JobVersions {
   private static final int NUMBER_BITS = 56;
   private static final int STAGE_SHIFT = 48;
@@ -29,44 +29,44 @@ public final class JobVersions {
 
   private JobVersions() {}
 
-  /// The id of an answer that is one object.
+  /// Returns the version id of a result that is a single object.
   public static VersionId answer(JobId job) {
     return new VersionId(job.value());
   }
 
-  /// The id of what the tasks of a stage write for the next stage.
+  /// Returns the version id of the intermediate output that a stage writes for the next stage.
   public static VersionId ofStage(JobId job, int stage) {
     return with(job.value(), field(stage + 1, 8) << STAGE_SHIFT);
   }
 
-  /// The id of a file that a task wrote, for an answer that consists of files. Two attempts of a
-  /// task need not write the same files, so their files have different ids. `catalog rebuild`
-  /// treats all chunks with one id as one version.
+  /// Returns the version id of a file that a task wrote, in a job whose result consists of files.
+  /// Each attempt gets different ids, because two attempts may write different files, and `catalog
+  /// rebuild` treats all chunks with the same id as one version.
   ///
-  /// @param task of the first stage
-  /// @param attempt from 1
-  /// @param index among the files of this attempt, from 0
+  /// @param task the task number within the first stage
+  /// @param attempt the attempt number, starting at 1
+  /// @param index the file's index within this attempt, starting at 0
   public static VersionId ofFile(JobId job, int task, int attempt, int index) {
     long number = field(attempt, 8) << ATTEMPT_SHIFT | field(task, 24);
     return with(job.value(), field(index + 1, 16) << FILE_SHIFT | number);
   }
 
-  /// The id of a file in a reused answer, for a job that does not run.
+  /// Returns the version id of a file in a reused result, for a job that doesn't need to run.
   ///
-  /// @param answer the id that the answer would have as one object
-  /// @param index among its files, from 0
+  /// @param answer the id that the result would have if it were a single object
+  /// @param index the file's index in the result, starting at 0
   public static VersionId ofGivenFile(VersionId answer, int index) {
     return with(answer.value(), field(index + 1, 16) << FILE_SHIFT);
   }
 
-  /// Whether an id is that of an answer, or one of the other ids of its job.
+  /// Whether `version` is the result id `answer`, or another id derived from the same job.
   public static boolean isDerived(VersionId answer, VersionId version) {
     return answer.value().high() == version.value().high()
         && (answer.value().low() ^ version.value().low()) >>> NUMBER_BITS == 0;
   }
 
-  /// The job that committed a version. A copy knows the job of its original, but has an id of its
-  /// own, and so no writer.
+  /// Returns the job that committed a version. Returns empty for a copy, which records the
+  /// original's job but has an unrelated id.
   public static Optional<JobId> writer(StoredVersion version) {
     return version.stored().producer().filter(job -> isDerived(answer(job), version.id()));
   }
@@ -79,13 +79,13 @@ public final class JobVersions {
   /// Whether a task may have written this piece of a version.
   public static boolean mayWrite(JobId job, TaskId task, VersionId version, int piece) {
     if (version.equals(answer(job)) || version.equals(ofStage(job, task.stage()))) {
-      // A reduction is task 1.0, and numbers its piece after those of the first stage.
+      // The reduce step is task 1.0, and its piece number follows those of the first stage.
       return piece == task.task() || task.equals(new TaskId(1, 0));
     }
     return isFileOf(job, task, version);
   }
 
-  /// Whether [#ofFile] gives this id to a file of a task.
+  /// Whether [#ofFile] could have assigned this id to a file of the given task.
   public static boolean isFileOf(JobId job, TaskId task, VersionId version) {
     long number = job.value().low() ^ version.value().low();
     return isDerived(answer(job), version)

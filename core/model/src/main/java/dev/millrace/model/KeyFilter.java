@@ -2,12 +2,12 @@ package dev.millrace.model;
 
 import java.util.List;
 
-/// Selects some of the objects or files that a name means. It selects those that match a pattern to
-/// include, or all when there is no such pattern, and that match no pattern to exclude. Immutable.
+/// Filters objects or files by include and exclude patterns. A path is selected if it matches an
+/// include pattern (or there are none) and matches no exclude pattern. Immutable.
 ///
-/// A pattern is compared with the end of a path, in whole names: `*.log` matches `a.log` and
-/// `b/a.log`, and `b/*.log` matches `b/a.log` and `c/b/a.log`. A pattern that begins with `/` is
-/// compared with the whole path. A pattern that matches a folder matches everything under it. A
+/// A pattern is matched against whole names at the end of a path: `*.log` matches `a.log` and
+/// `b/a.log`, and `b/*.log` matches `b/a.log` and `c/b/a.log`. A pattern that begins with `/` must
+/// match the whole path. A pattern that matches a folder also matches everything under it. A
 /// pattern that ends with `/` matches only folders.
 public final class KeyFilter {
   /// Selects everything.
@@ -42,7 +42,7 @@ public final class KeyFilter {
 
   /// Whether the patterns select a path.
   ///
-  /// @param path of an object or file; it begins at the thing that was named
+  /// @param path the path of an object or file, starting at the file or folder that the user named
   public boolean accepts(String path) {
     return (included.isEmpty() || included.stream().anyMatch(rule -> rule.matches(path)))
         && excluded.stream().noneMatch(rule -> rule.matches(path));
@@ -72,9 +72,9 @@ public final class KeyFilter {
     return "include " + include + ", exclude " + exclude;
   }
 
-  /// One pattern.
+  /// A parsed include or exclude pattern.
   ///
-  /// @param tied whether it is compared with the whole path
+  /// @param tied whether the pattern is anchored, so that it must match the whole path
   /// @param folders whether it matches only folders
   private record Rule(KeyPattern names, boolean tied, boolean folders) {
     static Rule parse(String text) {

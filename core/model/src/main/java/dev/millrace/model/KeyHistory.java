@@ -44,10 +44,13 @@ public record KeyHistory(List<Listed> entries) {
     return newest().key();
   }
 
-  /// The entries that belong to deleted files, beginning with a delete marker. A newer file may
-  /// have taken their name. A deleted file whose last content is also in the history of the newer
-  /// one was restored, and is left out. If an earlier version was restored, only the versions after
-  /// it are deleted. Many programs begin each file empty, so an empty version does not count there.
+  /// Returns the entries that belong to deleted files, starting with a delete marker. A newer file
+  /// may have reused the key since.
+  ///
+  /// If a deleted file's last content also appears in the newer file's history, the file counts as
+  /// restored and is omitted. If an earlier version was restored, only the versions after it count
+  /// as deleted. Empty versions are ignored for that second test, because many programs create each
+  /// file empty.
   public List<Listed> trash() {
     if (newest().deleteMarker()) {
       return entries;

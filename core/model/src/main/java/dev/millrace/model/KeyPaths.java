@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Keys, read as paths. A folder is empty or ends with `/`.
+/// Treats keys as file paths. A folder path is either empty or ends with `/`.
 public final class KeyPaths {
   private static final Pattern ENDING = Pattern.compile("(?<=[^/])\\.\\w{1,5}(?:\\.gz|\\.zst)?$");
 
@@ -39,18 +39,19 @@ public final class KeyPaths {
     return paths.stream().map(it -> it.substring(common)).toList();
   }
 
-  /// The path with a number before its ending, as in `notes (2).txt`. The first has none.
+  /// Inserts a number before the file extension, as in `notes (2).txt`. Number 1 leaves the path
+  /// unchanged.
   public static String numbered(String path, int number) {
     return number == 1 ? path : withSuffix(path, " (" + number + ")");
   }
 
-  /// The path with a text before its ending.
+  /// Inserts text before the file extension.
   public static String withSuffix(String path, String suffix) {
     int at = stem(path).length();
     return path.substring(0, at) + suffix + path.substring(at);
   }
 
-  /// The path without its ending, or without its final `/`.
+  /// Returns the path without its file extension or trailing `/`.
   public static String stem(String path) {
     Matcher ending = ENDING.matcher(path);
     return path.substring(

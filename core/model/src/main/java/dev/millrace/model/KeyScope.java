@@ -3,9 +3,10 @@ package dev.millrace.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One key, or all keys of a folder. Fails with INVALID_KEY for a path that no key could have.
+/// A single key, or all keys under a folder. The constructor throws INVALID_KEY if the path is not
+/// a valid key.
 ///
-/// @param path a key; for a folder it is empty or ends with `/`
+/// @param path a key, or a folder path that is empty or ends with `/`
 public record KeyScope(BucketName bucket, String path) {
   public KeyScope {
     if (!path.isEmpty()) {
@@ -27,13 +28,13 @@ public record KeyScope(BucketName bucket, String path) {
     return path.isEmpty() || path.endsWith("/");
   }
 
-  /// Whether the other is this one, or is in this folder at any depth.
+  /// Whether `other` equals this scope or, if this is a folder, is inside it at any depth.
   public boolean covers(KeyScope other) {
     return bucket.equals(other.bucket)
         && (folder() ? other.path.startsWith(path) : other.path.equals(path));
   }
 
-  /// Where this is after `from` was renamed to `to`.
+  /// Returns this scope's location after `from` has been renamed to `to`.
   public KeyScope moved(KeyScope from, KeyScope to) {
     return from.covers(this)
         ? new KeyScope(to.bucket, to.path + path.substring(from.path.length()))

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The objects of one bucket that a name means. This class has the only rule for folders and
-/// prefixes.
+/// The objects in one bucket that a name typed by a user refers to. This class is the only place
+/// that defines how names map to folders and prefixes.
 ///
 /// | name | with [Reach#OBJECT] | with [Reach#TREE] |
 /// |---|---|---|
@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 /// | `KEY/` | everything under `KEY/` | the same |
 /// | nothing | the whole bucket | the same |
 ///
-/// With wildcards ([KeyPattern]) the same rule holds for every name that matches. A [KeyFilter] can
-/// exclude some of these objects. Immutable.
+/// With wildcards ([KeyPattern]), these rules apply to every matching name. A [KeyFilter] can then
+/// exclude some of the objects. Immutable.
 ///
-/// A selected object has a *path*. The filter uses it, and it decides the object's name at a
-/// target. For `KEY` the path is the text after the last `/` in `KEY`. For `KEY/` it is the text
-/// after `KEY/`. With wildcards it is the text after the last `/` before the first wildcard.
+/// Each selected object has a *path*, which the filter tests and which determines the object's name
+/// at a destination. For `KEY`, the path starts after the last `/` in `KEY`. For `KEY/`, it starts
+/// after `KEY/`. With wildcards, it starts after the last `/` before the first wildcard.
 public final class KeySelection {
-  /// The meaning of a name without a `/` at its end.
+  /// How to interpret a name that doesn't end with `/`.
   public enum Reach {
     /// Only this object.
     OBJECT,
@@ -89,7 +89,7 @@ public final class KeySelection {
     return pattern.isPresent();
   }
 
-  /// Whether the name means the contents of a folder or bucket.
+  /// Whether the name refers to the contents of a folder or bucket.
   public boolean under() {
     return name.isEmpty() || name.endsWith("/");
   }
@@ -99,13 +99,13 @@ public final class KeySelection {
     return pattern.isEmpty() && !under() && reach == Reach.OBJECT;
   }
 
-  /// The common beginning of all keys that it can select.
+  /// The common prefix of all keys that can be selected.
   public String prefix() {
     return prefix;
   }
 
-  /// The parts of the listing that contain all selected objects, in the order of keys. [#selects]
-  /// decides about each key in them.
+  /// Returns the listing ranges that contain all selected objects, in key order. Each listed key
+  /// must still be tested with [#selects].
   public List<Range> ranges() {
     if (pattern.isPresent() || under()) {
       return List.of(new Range(prefix, false));
@@ -121,7 +121,7 @@ public final class KeySelection {
 
   private boolean names(String key) {
     if (pattern.isPresent()) {
-      // `d/*` means what is in the folder, and not the marker `d/`.
+      // `d/*` selects the contents of the folder, but not the folder marker `d/`.
       return (!under() && (!key.endsWith("/") || name.endsWith("**")) && pattern.get().matches(key))
           || ((under() || reach == Reach.TREE) && folder(key).isPresent());
     }
@@ -151,19 +151,19 @@ public final class KeySelection {
         && !name.contains("**");
   }
 
-  /// Whether a folder is selected that is shown instead of the objects under it.
+  /// Whether to include a folder that a non-recursive listing shows in place of its contents.
   ///
-  /// @param folder as returned by [#shown], or by a listing from [#prefix] on
+  /// @param folder a folder returned by [#shown], or by a listing of [#prefix]
   public boolean selectsFolder(String folder) {
     return (!withinFolder()
             || pattern.orElseThrow().matches(folder.substring(0, folder.length() - 1)))
         && filter.accepts(path(folder));
   }
 
-  /// What a listing shows for a key when it does not descend into folders: the key itself, or the
-  /// folder that contains it, with a `/` at its end.
+  /// Returns the entry that a non-recursive listing shows for a key: either the key itself, or an
+  /// enclosing folder with a trailing `/`.
   ///
-  /// @param key that is selected when the listing descends into folders
+  /// @param key a key that a recursive listing would select
   public String shown(String key) {
     int from;
     if (pattern.isEmpty()) {
@@ -182,9 +182,10 @@ public final class KeySelection {
     return key.substring(pathBegin);
   }
 
-  /// The key of a selected object at a target. When the target is a folder (it ends with `/`, or is
-  /// a bucket), the object keeps its own name in it. Any other target is the new name of the thing
-  /// that was named, and objects under a folder go under this new name.
+  /// Returns the destination key for a selected object. If the target is a folder (a bucket, or a
+  /// path that ends with `/`), the object keeps its path inside that folder. Any other target is a
+  /// new name for the selected file or folder, and a folder's objects are placed under the new
+  /// name.
   public String at(String target, String key) {
     if (target.isEmpty() || target.endsWith("/")) {
       return target + path(key);
@@ -193,8 +194,8 @@ public final class KeySelection {
     return below.isEmpty() && !key.endsWith("/") ? target : target + "/" + below;
   }
 
-  /// The path of a selected key below the thing that was named. The result is empty for this thing
-  /// itself. It stays the same when the thing gets a new name.
+  /// Returns a selected key's path relative to the named file or folder, or an empty string for the
+  /// named file itself. The result doesn't change when that file or folder is renamed.
   public String below(String key) {
     if (pattern.isPresent() || under()) {
       return path(key);

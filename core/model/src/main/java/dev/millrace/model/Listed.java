@@ -2,12 +2,12 @@ package dev.millrace.model;
 
 import java.util.Optional;
 
-/// One line of a listing.
+/// One entry in a listing.
 ///
 /// @param current whether this is the key's newest version
 /// @param sizeBytes 0 for a delete marker
 /// @param etag empty for a delete marker
-/// @param file its attributes as a file; none for a delete marker
+/// @param file the file attributes, of which a delete marker has none
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Listed(
     ObjectKey key,
@@ -21,19 +21,19 @@ public record Listed(
     boolean nullVersion,
     Optional<ImportOrigin> origin) {
 
-  /// This version, in the bucket that was listed.
+  /// Returns a reference to this version in the given bucket.
   public ObjectRef in(BucketName bucket) {
     return new ObjectRef(bucket, key, Optional.of(version));
   }
 
-  /// Whether the entry only keeps a folder in existence: it has no bytes, and its key ends with
-  /// `/`. S3 tools and the console store empty folders so.
+  /// Whether the entry is a folder marker: an empty object whose key ends with `/`. S3 tools and
+  /// the console use these to represent empty folders.
   public boolean folderMarker() {
     return sizeBytes == 0 && key.value().endsWith("/");
   }
 
-  /// The time at which the version was committed in this store. Only an imported version has
-  /// another date.
+  /// When the version was committed in this store. This differs from the creation time only for an
+  /// imported version.
   public long storedMillis() {
     return origin().map(ImportOrigin::importedMillis).orElse(createdMillis());
   }

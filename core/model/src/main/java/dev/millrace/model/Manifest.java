@@ -7,13 +7,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Lists the chunks that contain a version's bytes, in order, with the number of bytes in each. To
-/// concatenate files, concatenate their manifests: no bytes are copied.
+/// Lists the chunks that contain a version's bytes, in order, with the size of each. Files can be
+/// concatenated by joining their manifests, without copying any data.
 ///
-/// @param shortfall of the chunk with the fewest copies when they were written; repair does not
-///   change it
-/// @param leasedMillis a time of the catalog's log from before the first chunk was written. It is
-///   absent outside a cluster, where the chunks of a writer at work are never swept
+/// @param shortfall the shortfall of the chunk that was written with the fewest copies. Later
+///   repairs don't update it
+/// @param leasedMillis a catalog log timestamp from before the first chunk was written. It is
+///   absent outside a cluster, where the chunks of an active writer are never swept
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Manifest(
     List<Extent> extents, Optional<Shortfall> shortfall, OptionalLong leasedMillis) {

@@ -1,7 +1,7 @@
 package dev.millrace.model;
 
-/// A voter of the catalog's Raft group.
+/// A voter in the catalog's Raft group.
 ///
-/// @param raft where it speaks Raft with the other masters
-/// @param data where it answers commands and queries, over HTTP with mutual TLS
+/// @param raft the address for Raft traffic from the other masters
+/// @param data the address that serves commands and queries, over HTTP with mutual TLS
 public record Master(MasterId id, Endpoint raft, Endpoint data) {}

@@ -4,10 +4,11 @@ import dev.millrace.base.Check;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 
-/// The name under which a node votes in the catalog's Raft group.
+/// The identity under which a node votes in the catalog's Raft group.
 ///
-/// @param incarnation higher each time the node begins with another log than it had. So a master
-///   that lost what it once acknowledged never votes under its old name. From 1
+/// @param incarnation starts at 1, and increases whenever the node starts over with a different
+///   log. A master that has lost entries it acknowledged therefore never votes under its old
+///   identity
 public record MasterId(NodeId node, long incarnation) {
   public MasterId {
     Check.that(incarnation > 0, "incarnation %d", incarnation);

@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Makes the failures for missing things. Each has the same wording everywhere: `what: no such …:
-/// what to do`.
+/// Creates the exceptions for missing buckets, objects, versions, jobs and programs, so that they
+/// are worded the same everywhere: `what: no such …: what to do`.
 public final class Missing {
   private static final String NO_BUCKET = "no such bucket";
   private static final String SUGGESTION = "did you mean ";
@@ -34,9 +34,9 @@ public final class Missing {
         ErrorCode.NO_SUCH_BUCKET, "bucket '" + name + "': " + NO_BUCKET, remedy);
   }
 
-  /// Replaces the remedy of each missing bucket in a text. This is for failures that exist only as
-  /// text: those that another process has sent, and those that are stored with a job. The text may
-  /// end in the middle of a suggested name.
+  /// Replaces the suggested remedy in every "no such bucket" message within a text. This is for
+  /// errors that exist only as text, because another process sent them or they are stored with a
+  /// job. The text may be truncated in the middle of a suggested name.
   public static String withBucketRemedy(String text, String remedy) {
     String start = NO_BUCKET + ": ";
     if (!text.contains(start)) {
@@ -49,15 +49,14 @@ public final class Missing {
 
   /// Returns NO_SUCH_KEY for a key that has no version.
   public static MillraceException object(BucketName bucket, String key) {
-    // Looking for a key that is not there is common, so the slower formatter is not used.
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY,
         "%s/%s: no such object: run 'millrace ls %s' to list the bucket"
             .formatted(bucket, Text.printable(key), bucket));
   }
 
-  /// Returns the failure for a `ref` that leads to a delete marker: NO_SUCH_KEY, or NO_SUCH_VERSION
-  /// when it names a version.
+  /// Returns the exception for a reference that resolves to a delete marker: NO_SUCH_VERSION if
+  /// `ref` specifies a version, and otherwise NO_SUCH_KEY.
   public static MillraceException deleted(ObjectRef ref, VersionId marker) {
     return new MillraceException(
         ref.version().isPresent() ? ErrorCode.NO_SUCH_VERSION : ErrorCode.NO_SUCH_KEY,

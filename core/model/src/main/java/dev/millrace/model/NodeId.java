@@ -13,8 +13,8 @@ public record NodeId(Id128 value) implements Comparable<NodeId> {
     return new NodeId(Id128.parse(text));
   }
 
-  /// Eight digits that name the node for people. They are the last ones, because the first ones are
-  /// a time, which nodes that were made together share.
+  /// Returns an eight-digit short id for display. These are the last digits, because the first ones
+  /// are a timestamp that nodes created together would share.
   public String brief() {
     String digits = toString();
     return digits.substring(digits.length() - 8);

@@ -2,14 +2,14 @@ package dev.millrace.model;
 
 import java.util.Optional;
 
-/// What one node has done for a job, in all stages.
+/// The work that one node has done for a job, across all stages.
 ///
-/// @param attempts all that began there
-/// @param running of `attempts`
-/// @param finished of `attempts`, those whose result was accepted
-/// @param inputBytes of the job's input, read by the finished ones
-/// @param localBytes of `inputBytes`, in pieces that the node holds
-/// @param busyMillis the times of the finished ones together
+/// @param attempts the number of attempts that started on the node
+/// @param running how many of those attempts are still running
+/// @param finished how many of those attempts had their result accepted
+/// @param inputBytes the bytes of job input that the finished attempts read
+/// @param localBytes how much of `inputBytes` was in pieces stored on this node
+/// @param busyMillis the total run time of the finished attempts
 public record NodeWork(
     NodeId node,
     int attempts,
@@ -43,7 +43,8 @@ public record NodeWork(
     return new NodeWork(node, attempts, 0, finished, inputBytes, localBytes, busyMillis);
   }
 
-  /// The part of its input that was local, from 0 to 1; absent without input.
+  /// The fraction of the node's input that was local, from 0 to 1, or empty if it has read no
+  /// input.
   public Optional<Double> locality() {
     return inputBytes == 0 ? Optional.empty() : Optional.of((double) localBytes / inputBytes);
   }

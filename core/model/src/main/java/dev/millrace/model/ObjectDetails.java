@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What S3 keeps about a version, apart from its user metadata. Tags, lock and ACL can change after
+/// A version's S3 attributes, apart from its user metadata. The tags, lock and ACL can change after
 /// the commit.
 ///
-/// @param headers such as `content-type`, names in lower case
-/// @param parts in order; none unless it was made by a multipart upload
-/// @param acl its owner and grants, as text that only the S3 endpoint reads; empty for none
+/// @param headers HTTP headers such as `content-type`, with lower-case names
+/// @param parts the parts in order, or empty unless the version came from a multipart upload
+/// @param acl the owner and grants, as text that only the S3 endpoint interprets, or empty if there
+///   is no ACL
 public record ObjectDetails(
     Map<String, String> headers,
     Map<String, String> tags,
@@ -24,7 +25,8 @@ public record ObjectDetails(
 
   /// One part of a multipart upload.
   ///
-  /// @param checksum by the algorithm of the version's own; empty for none
+  /// @param checksum computed with the same algorithm as the version's checksum, or empty if there
+  ///   is none
   public record Part(int number, long sizeBytes, String checksum) {}
 
   public ObjectDetails {
@@ -33,8 +35,7 @@ public record ObjectDetails(
     parts = List.copyOf(parts);
   }
 
-  /// Returns the details for a copy of the version. The copy is not locked, and no one gets a right
-  /// on it from the source's ACL.
+  /// Returns the details for a copy of the version. The copy inherits neither the lock nor the ACL.
   public ObjectDetails ofCopy() {
     return with(ObjectLock.NONE).withAcl("");
   }
@@ -59,7 +60,8 @@ public record ObjectDetails(
     return new ObjectDetails(headers, tags, checksum, parts, encryption, lock, next);
   }
 
-  /// Returns a copy with the checksum and the parts, which are known once all bytes are there.
+  /// Returns a copy with the checksum and the parts, which are known only once all bytes have
+  /// arrived.
   public ObjectDetails withContent(Optional<Checksum> nextChecksum, List<Part> nextParts) {
     return new ObjectDetails(headers, tags, nextChecksum, nextParts, encryption, lock, acl);
   }

@@ -3,14 +3,14 @@ package dev.millrace.model;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a caller is told of a version that has bytes.
+/// The view of a stored version (not a delete marker) that callers receive.
 ///
-/// @param sizeBytes plaintext length
-/// @param etag the hexadecimal MD5 of the plaintext, or for a job's output an opaque tag
-/// @param metadata user metadata, names in lower case
-/// @param producer the job that made it, if one did
-/// @param file what it was as a file
-/// @param shortfall present when it was stored with fewer copies than its policy asked for
+/// @param sizeBytes the plaintext length
+/// @param etag the hexadecimal MD5 of the plaintext, or an opaque tag for a job's output
+/// @param metadata user metadata, with lower-case names
+/// @param producer the job that created the version, if any
+/// @param file the attributes of the original file
+/// @param shortfall present if the version was stored with fewer copies than its policy requires
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ObjectInfo(
     BucketName bucket,

@@ -6,9 +6,9 @@ import dev.millrace.base.Text;
 import java.time.Instant;
 import java.util.Optional;
 
-/// What keeps a version from being removed.
+/// The retention period and legal hold that prevent a version from being removed.
 ///
-/// @param legalHold keeps it until the hold is lifted, whatever the retention says
+/// @param legalHold protects the version until the hold is lifted, regardless of the retention
 public record ObjectLock(Optional<Retention> retention, boolean legalHold) {
   public static final ObjectLock NONE = new ObjectLock(Optional.empty(), false);
 
@@ -23,18 +23,19 @@ public record ObjectLock(Optional<Retention> retention, boolean legalHold) {
   ///
   /// @param untilMillis since 1970
   public record Retention(Mode mode, long untilMillis) {
-    /// Whether the retention binds a caller at this time.
+    /// Whether the retention is in force for a caller at the given time.
     boolean binds(long nowMillis, boolean bypassGovernance) {
       return untilMillis > nowMillis && (mode == Mode.COMPLIANCE || !bypassGovernance);
     }
   }
 
-  /// Whether the version must stay at this time.
+  /// Whether the lock prevents removal of the version at the given time.
   public boolean holds(long nowMillis, boolean bypassGovernance) {
     return legalHold || retention.filter(it -> it.binds(nowMillis, bypassGovernance)).isPresent();
   }
 
-  /// Whether the retention may become `next`. One that binds can only be extended, in its mode.
+  /// Whether the retention may be changed to `next`. A retention that is in force can only be
+  /// extended, and must keep its mode.
   public boolean allows(Optional<Retention> next, long nowMillis, boolean bypassGovernance) {
     return retention
         .filter(it -> it.binds(nowMillis, bypassGovernance))

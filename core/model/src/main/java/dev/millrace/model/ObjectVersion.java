@@ -3,7 +3,6 @@ package dev.millrace.model;
 import java.util.Optional;
 
 /// One version of an object, whose bytes are immutable once committed.
-
 public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
   BucketName bucket();
 
@@ -14,8 +13,8 @@ public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
   /// Position in the order of commits of the whole catalog; later commits have larger numbers.
   long sequence();
 
-  /// Milliseconds since 1970, stamped by the leader at commit. An imported version has its date at
-  /// the source.
+  /// The commit time assigned by the leader, in milliseconds since 1970. An imported version keeps
+  /// its date from the source.
   long createdMillis();
 
   /// Whether the version was stored while its bucket did not keep versions
@@ -25,8 +24,8 @@ public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
   /// The origin of the version, if it was imported.
   Optional<ImportOrigin> origin();
 
-  /// The time at which the version was committed in this store. Only an imported version has
-  /// another date.
+  /// When the version was committed in this store. This differs from the creation time only for an
+  /// imported version.
   default long storedMillis() {
     return origin().map(ImportOrigin::importedMillis).orElse(createdMillis());
   }

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a file of a job with `--each` says about itself. It is in the file's metadata, so it
-/// follows a copy or a rename. See decision 51.
+/// Metadata on an output file of an `--each` job that identifies the input it came from. Because
+/// the mark is stored in the file's metadata, it survives a copy or a rename. See decision 51.
 ///
-/// @param input the position of its main input among the inputs of the job that computed it
-/// @param files how many files this input gave
+/// @param input the index of the main input among the inputs of the job that computed the file
+/// @param files how many files that input produced
 public record OutputMark(int input, int files) {
   private static final String NAME = "millrace-each";
   private static final Pattern VALUE = Pattern.compile("input=(\\d{1,9}),files=(\\d{1,9})");
@@ -24,8 +24,8 @@ public record OutputMark(int input, int files) {
         .map(it -> new OutputMark(Integer.parseInt(it.group(1)), Integer.parseInt(it.group(2))));
   }
 
-  /// Returns the metadata for a copy of a file. A result keeps its mark, whatever the caller asks
-  /// for.
+  /// Returns the metadata for a copy of a file. A job's output keeps its mark, regardless of the
+  /// metadata that the caller requested.
   public static Map<String, String> ofCopy(Stored source, Map<String, String> wanted) {
     Map<String, String> metadata = new HashMap<>(wanted);
     if (source.producer().isPresent()) {

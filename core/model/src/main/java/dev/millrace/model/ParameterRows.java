@@ -15,29 +15,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The rows of `--rows`, as the labels of a job's inputs. Pure.
+/// Encodes the rows of a `--rows` parameter table as the labels of a job's inputs. Pure.
 ///
-/// A label has the cells in the order of their names: `dose=5,seed=1`. A value has `%`, `,`, `/`,
-/// `\` and control characters as `%` and two hexadecimal digits. The second row with the same cells
-/// ends with `,2`, and so on. So a label does not depend on the position of its row, and the rules
-/// for reusing the results of inputs hold for rows.
+/// A label lists the row's cells, sorted by column name: `dose=5,seed=1`. In values, `%`, `,`, `/`,
+/// `\` and control characters are percent-encoded. The second of two identical rows gets the suffix
+/// `,2`, and so on. A label therefore doesn't depend on its row's position, and results can be
+/// reused for rows just as they are for inputs.
 public final class ParameterRows {
-  /// The most rows of a job. Each is a task, and may give a file.
+  /// The maximum number of rows in a job. Each row becomes a task, and may produce a file.
   public static final int MOST_ROWS = 20_000;
 
   private static final int LABEL_BYTES = 4096;
 
-  /// The longest label that is a file name as it is. Disks allow 255 bytes.
+  /// The longest label that is used unchanged as a file name. File systems allow 255 bytes.
   private static final int NAME_BYTES = 200;
 
-  /// A longer label is replaced by this many of its characters, of up to four bytes each, and by
+  /// A longer label is shortened to this many characters (of up to four bytes each), followed by
   /// [#DIGEST_DIGITS] digits of its digest.
   private static final int NAME_CHARACTERS = 44;
 
   private static final int DIGEST_DIGITS = 20;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,254}");
 
-  /// The shell or the loader would execute or replace the value of such a variable.
+  /// Variable names that a column can't use, because the shell or the dynamic loader would execute
+  /// or replace their values.
   private static final Pattern RESERVED =
       Pattern.compile(
           "(MILLRACE_|BASH|LD_|EPOCH).*|PS[0-4]|PATH|HOME|TMPDIR|(OLD)?PWD|IFS|ENV|CDPATH|SHELLOPTS"
@@ -90,7 +91,7 @@ public final class ParameterRows {
     }
   }
 
-  /// Refuses a name that no variable of a row can have.
+  /// Rejects a column name that can't be used as an environment variable.
   public static void checkColumn(String name) {
     String what = "column '" + Text.printable(name) + "'";
     if (!NAME.matcher(name).matches()) {

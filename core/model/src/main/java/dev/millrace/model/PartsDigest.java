@@ -9,8 +9,7 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Computes the ETag that S3 gives to the bytes which are read through it. Not thread-safe.
-
+/// A stream that computes the S3 ETag of the bytes read through it. Not thread-safe.
 public final class PartsDigest extends BlockInput {
   private static final Pattern ETAG = Pattern.compile("\\p{XDigit}{32}-[1-9][0-9]{0,4}");
 
@@ -21,9 +20,10 @@ public final class PartsDigest extends BlockInput {
   private int partIndex;
   private long inPartBytes;
 
-  /// Reads nothing yet.
+  /// Wraps a stream without reading from it.
   ///
-  /// @param partBytes the size of each part, none of them 0; empty for a plain MD5
+  /// @param partBytes the size of each part, none of which may be 0, or an empty list for a plain
+  ///   MD5
   public PartsDigest(InputStream source, List<Long> partBytes) {
     this.source = source;
     this.partBytes = partBytes;
@@ -55,7 +55,7 @@ public final class PartsDigest extends BlockInput {
     partIndex++;
   }
 
-  /// The ETag of what was read. Call it once.
+  /// Returns the ETag of the bytes that were read. Call this only once.
   public String finish() {
     if (partBytes.isEmpty()) {
       return Text.hex(part.digest());

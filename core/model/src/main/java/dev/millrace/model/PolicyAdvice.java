@@ -4,7 +4,8 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Optional;
 
-/// Tells a person what a storage policy costs and survives, and which one suits a cluster.
+/// Explains a storage policy's space cost and fault tolerance to users, and recommends a policy for
+/// a cluster.
 public final class PolicyAdvice {
   /// On fewer machines, stripes survive fewer losses than `auto` does.
   private static final int MACHINES_FOR_TWO_PARITIES = 4;
@@ -31,8 +32,9 @@ public final class PolicyAdvice {
         + (losses == 1 ? " machine" : " machines");
   }
 
-  /// The policy that saves space on this many machines. From four machines on it survives the loss
-  /// of two, as three copies do. From seven on it leaves one machine to repair to.
+  /// Returns the space-saving policy for this many machines. With four or more machines, it
+  /// survives the loss of two, as three copies do. With seven or more, it also leaves one machine
+  /// spare as a repair target.
   public static StoragePolicy spaceEfficient(int machines) {
     if (machines < MACHINES_FOR_TWO_PARITIES) {
       return machines == 3 ? new StoragePolicy.Erasure(2, 1) : StoragePolicy.AUTO;
@@ -40,7 +42,7 @@ public final class PolicyAdvice {
     return new StoragePolicy.Erasure(Math.clamp(machines - 3, Math.min(machines - 2, 4), 8), 2);
   }
 
-  /// Suggests stripes where they are as safe as three copies.
+  /// Suggests erasure coding if the cluster is large enough for it to be as safe as three copies.
   public static Optional<String> suggestion(int machines) {
     StoragePolicy policy = spaceEfficient(machines);
     return machines < MACHINES_FOR_TWO_PARITIES
@@ -50,7 +52,8 @@ public final class PolicyAdvice {
                 .formatted(machines, policy, describe(policy)));
   }
 
-  /// Warns of stripes that take no writes while one of the machines is off.
+  /// Returns a warning if an erasure coding policy would reject writes while any one machine is
+  /// down.
   public static Optional<String> warning(StoragePolicy policy, int machines) {
     return policy instanceof StoragePolicy.Erasure && policy.minimum(machines) >= machines
         ? Optional.of("it accepts writes only while all " + machines + " machines are running")

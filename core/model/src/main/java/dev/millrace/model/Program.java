@@ -13,7 +13,7 @@ public sealed interface Program {
   /// The name of the instruction that analyses a recording.
   String ANALYSIS = "recording";
 
-  /// Ends the message of a query that has met a limit.
+  /// The suffix of the error message for a query that has hit a resource limit.
   String BEYOND_ONE_WORKER =
       "; a query runs on one worker, and Spark can use several: see docs/spark.md";
 
@@ -26,8 +26,8 @@ public sealed interface Program {
     return this instanceof Instruction named && named.name().equals(ANALYSIS);
   }
 
-  /// Whether the program is an analysis with a user's own script. The script is its file of
-  /// `--with`.
+  /// Whether the program is an analysis that runs a user's own script, which is passed as its
+  /// `--with` file.
   default boolean runsScript() {
     return isAnalysis() && !settings().with().isEmpty();
   }
@@ -50,13 +50,14 @@ public sealed interface Program {
   /// Returns a copy with other settings.
   Program with(ProgramSettings other);
 
-  /// Whether the program uses anything that release 0.1 lacks. Such a program is sent and stored in
-  /// a form that this release refuses, because it would ignore a field that it does not know.
+  /// Whether the program uses a feature that release 0.1 lacks. Release 0.1 ignores unknown fields,
+  /// so such a program is sent and stored in a form that it rejects instead.
   default boolean extended() {
     return !settings().equals(ProgramSettings.NONE);
   }
 
-  /// The program with the default of release 0.1, which is lines, in place of [Cut.Unit#AUTO].
+  /// Returns the program with [Cut.Unit#AUTO] replaced by lines, which was the default in release
+  /// 0.1.
   default Program withoutAutoCut() {
     return this;
   }
@@ -70,7 +71,7 @@ public sealed interface Program {
       arguments = List.copyOf(arguments);
     }
 
-    /// Makes an instruction with the default settings.
+    /// Creates an instruction with the default settings.
     public Instruction(String name, List<String> arguments) {
       this(name, arguments, ProgramSettings.NONE);
     }
@@ -90,9 +91,10 @@ public sealed interface Program {
   /// standard output.
   ///
   /// @param command the text for the shell
-  /// @param reduce a second command, which reads the output of the first for all pieces, in order
-  /// @param files whether the answer consists of the files in its output folder, and not of its
-  ///   standard output
+  /// @param reduce a second command, which reads the first command's output for all pieces, in
+  ///   order
+  /// @param files whether the result consists of the files in the command's output folder instead
+  ///   of its standard output
   /// @param shipped files that the command can use
   record Executable(
       String command,
@@ -108,7 +110,7 @@ public sealed interface Program {
       reduce.ifPresent(text -> check("reduce command", text));
     }
 
-    /// Makes an executable with the default settings.
+    /// Creates an executable with the default settings.
     public Executable(
         String command, Cut cut, Optional<String> reduce, boolean files, List<Shipped> shipped) {
       this(command, cut, reduce, files, shipped, ProgramSettings.NONE);
@@ -169,23 +171,23 @@ public sealed interface Program {
     }
   }
 
-  /// How the input is cut for an executable.
+  /// How an executable's input is split into pieces. The unit `RECORDS` needs exactly one of
+  /// `recordEnd`, `recordStart` and `recordLines`, and other units allow none of them.
   ///
-  /// @param headerLines how many first lines of an input are repeated at the beginning of each of
-  ///   its pieces; rows in CSV
-  /// @param recordEnd the beginning of the last line of a record, or empty. Records need exactly
-  ///   one of this and the next two, and other units none
-  /// @param recordStart the beginning of the first line of a record, or empty
-  /// @param recordLines the number of lines of each record, or 0
+  /// @param headerLines the number of leading lines (rows, in CSV) of an input that are repeated at
+  ///   the start of each of its pieces
+  /// @param recordEnd the prefix of a record's last line, or empty
+  /// @param recordStart the prefix of a record's first line, or empty
+  /// @param recordLines the number of lines in each record, or 0
   record Cut(Unit unit, int headerLines, String recordEnd, String recordStart, int recordLines) {
-    /// What is never cut.
+    /// The unit of input that is never split between pieces.
     public enum Unit {
       BYTES,
       LINES,
       RECORDS,
       WHOLE,
 
-      /// The records that a worker finds when it looks at each input.
+      /// A worker detects the record format by inspecting each input.
       AUTO,
       CSV,
       FASTA,
@@ -208,15 +210,15 @@ public sealed interface Program {
     }
   }
 
-  /// A file or a folder that is shipped with an executable.
+  /// A file or folder that is shipped with an executable.
   ///
-  /// @param name of the file for the program, without a folder
-  /// @param content where it is stored, under its digest
+  /// @param name the file name that the program sees, without a parent folder
+  /// @param content the stored object, whose key is its digest
   record Shipped(String name, ObjectRef content) {
-    /// The most files of a folder.
+    /// The maximum number of files in a shipped folder.
     public static final int FOLDER_FILES = 20_000;
 
-    /// The most bytes of a folder's files together.
+    /// The maximum total size of the files in a shipped folder.
     public static final long FOLDER_BYTES = 2 * ByteUnits.GIB;
 
     /// Whether the shipped path is a folder: then its name ends with `/`, and its content is a ZIP

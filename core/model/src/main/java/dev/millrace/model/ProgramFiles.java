@@ -1,21 +1,23 @@
 package dev.millrace.model;
 
-/// The names that those who store a program's files share with the workers.
+/// Well-known names for a program's stored files, shared by the workers and the code that stores
+/// the files.
 public final class ProgramFiles {
-  /// The folder with the environments of an account, in its own bucket. Those of the home's token
-  /// are in this folder of [BucketName#PROGRAMS].
+  /// The folder that contains an account's environments, in the account's own bucket. Environments
+  /// stored with the home's administrator token are in this folder of [BucketName#PROGRAMS].
   public static final String ENVIRONMENTS = "environments/";
 
-  /// The file in the archive of an environment that names, one in each line, the absolute paths at
-  /// which its programs expect it.
+  /// A file in an environment's archive that lists, one per line, the absolute paths at which its
+  /// programs expect the environment.
   public static final String PREFIXES = ".millrace-prefixes";
 
-  /// The key in [BucketName#PROGRAMS] of the input that each of the [ParameterRows] has.
+  /// The key in [BucketName#PROGRAMS] of the object that serves as the input for each of the
+  /// [ParameterRows].
   public static final ObjectKey ROW = new ObjectKey("row");
 
   private ProgramFiles() {}
 
-  /// Whether a key of Millrace's own buckets stays, where the others end by their age.
+  /// Whether a key in a system bucket is kept permanently. Other keys there expire with age.
   public static boolean isPermanent(BucketName bucket, ObjectKey key) {
     return isRow(bucket, key)
         || (bucket.equals(BucketName.PROGRAMS) && key.value().startsWith(ENVIRONMENTS));

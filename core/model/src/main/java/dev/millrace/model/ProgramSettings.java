@@ -15,31 +15,34 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The options of a program that are not its own arguments. They change its answer, so they are a
-/// part of a job's identity. Release 0.1 has none of them.
+/// The options of a program other than its own arguments. They affect the result, so they are part
+/// of a job's identity. Release 0.1 supports none of them.
 ///
-/// @param each whether each input gets an output of its own, below the job's output
-/// @param environment variables of a command
-/// @param okStatuses the exit statuses with which a command has succeeded, besides 0
-/// @param unpack whether the program gets the decompressed bytes of compressed inputs
-/// @param keepHeader whether each run of a command prints a header, which the answer has once
-/// @param asFile whether each run of a command gets one whole input as a file, whose path is `{}`
-/// @param with further stored files that each run of a command can read
-/// @param headerPrefix how the header lines of a command's input and output begin, or empty
-/// @param keepBraces whether `{}` in a command is left as it is
-/// @param companions the further files that each input brings
-/// @param environmentArchive the stored conda environment or venv in which a command runs. It names
-///   its version once the job is accepted
-/// @param rows whether each input stands for one of the [ParameterRows]
-/// @param byKey whether the reducing command runs many times, each over the sorted lines of some
-///   keys
+/// @param each whether each input gets its own output, under the job's output folder
+/// @param environment the command's environment variables
+/// @param okStatuses the exit statuses, besides 0, that count as success
+/// @param unpack whether compressed inputs are decompressed before the program reads them
+/// @param keepHeader whether each run of the command prints a header, which should appear only once
+///   in the result
+/// @param asFile whether each run of the command gets one whole input as a file, whose path
+///   replaces `{}`
+/// @param with additional stored files that every run of the command can read
+/// @param headerPrefix the prefix that marks header lines in the command's input and output, or
+///   empty
+/// @param keepBraces whether `{}` in the command is left unchanged
+/// @param companions the companion files that accompany each input
+/// @param environmentArchive the stored conda environment or venv in which the command runs. It is
+///   pinned to a version once the job is accepted
+/// @param rows whether each input represents one of the [ParameterRows]
+/// @param byKey whether the reduce command runs many times, each time over the sorted lines of a
+///   subset of the keys
 /// @param keySeparator the ASCII character that ends a line's key, or empty for the default, a tab.
 ///   The two characters `\t` are accepted for a tab
 /// @param outputExtension replaces the input's extension in the name of each output, or empty to
 ///   keep the name. A leading dot is dropped
 /// @param callGroup identifies the Python executor whose calls the job runs, or empty. The jobs of
 ///   one group can't replace each other's files. See decision 232
-/// @param step present if the job is a step of a pipeline. It then defines the command
+/// @param step present if the job is a step of a pipeline, in which case it defines the command
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ProgramSettings(
     boolean each,
@@ -372,8 +375,8 @@ public record ProgramSettings(
         .toList();
   }
 
-  /// Returns a copy with variables as people type them: `NAME=VALUE`. If two have one name, the
-  /// last counts.
+  /// Returns a copy with environment variables parsed from `NAME=VALUE` strings. If a name is
+  /// repeated, the last value wins.
   public ProgramSettings withVariables(List<String> typed) {
     Map<String, String> variables = new HashMap<>();
     for (String variable : typed) {
@@ -387,7 +390,7 @@ public record ProgramSettings(
     return withEnvironment(variables);
   }
 
-  /// Returns a copy with statuses as people type them: `0,1`.
+  /// Returns a copy with exit statuses parsed from a list such as `0,1`.
   public ProgramSettings withOkStatuses(Optional<String> typed) {
     List<String> words = typed.map(list -> List.of(list.split(",", -1))).orElse(List.of());
     if (!words.stream().allMatch(word -> word.strip().matches("\\d{1,9}"))) {
@@ -403,9 +406,9 @@ public record ProgramSettings(
     return status == 0 || okStatuses.contains(status);
   }
 
-  /// The settings as options of `run`. Different settings have different words, apart from
-  /// [#withVersions], and [#NONE] has none. Recorded results are found by them, so the words of a
-  /// setting never change.
+  /// Returns the settings as command-line options of `run`. Different settings produce different
+  /// options, unless they differ only in [#withVersions], and [#NONE] produces none. Recorded
+  /// results are looked up by this text, so the text for a setting must never change.
   public List<String> words() {
     List<String> words = new ArrayList<>();
     if (each) {

@@ -4,15 +4,15 @@ import dev.millrace.base.Check;
 import dev.millrace.plugin.Split;
 import java.util.List;
 
-/// What a balancer must know of a program with its arguments to plan a job without its code. See
-/// decision 37.
+/// The properties of a program and its arguments that the balancer needs to plan a job without
+/// having the program's code. See decision 37.
 ///
-/// @param digest of the program, without its arguments
-/// @param mostInputs that a job may have
-/// @param notLimited the resources that the describing worker can't limit for the program
+/// @param digest the digest of the program, without its arguments
+/// @param mostInputs the maximum number of inputs that a job may have
+/// @param notLimited the resources that the worker that described the program can't limit for it
 public record ProgramShape(
     Sha256 digest, Split split, Answer answer, int mostInputs, List<String> notLimited) {
-  /// How the answer is made from the results of the pieces.
+  /// How the job's result is assembled from the results of its pieces.
   public enum Answer {
     CONCATENATED,
     AGGREGATED,

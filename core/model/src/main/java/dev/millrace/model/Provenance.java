@@ -3,19 +3,19 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// Where a job's answer comes from, in addition to its spec.
+/// Records how a job's result was produced, beyond what its spec says.
 ///
 /// @param program the digest of the program, without its arguments
-/// @param result the key under which the answer is recorded, made from program, arguments and
-///   inputs. It is absent for a job that runs without reuse
-/// @param reusedFrom the job that computed the answer, when this job reused a recorded answer. The
-///   spec of that job has the inputs, and the spec of this job has none
+/// @param result the key under which the result is recorded for reuse, derived from the program,
+///   arguments and inputs. It is absent if the job runs without reuse
+/// @param reusedFrom the job that computed the result, if this job reused a recorded one. The
+///   inputs are then listed only in that job's spec
 /// @param tookFrom the job whose results for unchanged inputs were reused
-/// @param nodes the nodes that computed the answer, in order of their ids; empty until it is
+/// @param nodes the nodes that computed the result, ordered by id; empty until the result is
 ///   published
 /// @param notLimited the resources that the job's machine can't limit for programs, such as
 ///   `processors`
-/// @param notes what the runs of a command found, for people; empty until it is published
+/// @param notes remarks for the user about the command's runs; empty until the result is published
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Provenance(
     Sha256 program,

@@ -2,11 +2,12 @@ package dev.millrace.model;
 
 import java.util.Map;
 
-/// Where the bytes of a read came from.
+/// Statistics about where the bytes of a read came from.
 ///
-/// @param bytesByNode sealed bytes that each storage node delivered
-/// @param hedges how often a second member was asked because the first one was late
-/// @param replaced how often a copy was missing, damaged or not reached, so that another was needed
+/// @param bytesByNode the number of encrypted bytes that each storage node delivered
+/// @param hedges how often a second member was asked because the first was slow
+/// @param replaced how often another copy was needed because the first was missing, damaged or
+///   unreachable
 public record ReadStats(Map<NodeId, Long> bytesByNode, long hedges, long replaced) {
   public static final ReadStats NONE = new ReadStats(Map.of(), 0, 0);
 

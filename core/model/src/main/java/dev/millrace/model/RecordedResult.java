@@ -3,31 +3,31 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import java.util.List;
 
-/// A recorded answer, which a repeated job reuses.
+/// A job result that is recorded so that an identical job can reuse it.
 ///
-/// @param job the job that computed it
-/// @param program the program of that job
-/// @param programDigest of the program
-/// @param nodes the nodes that computed it
-/// @param answer the newest versions that were returned as this answer
+/// @param job the job that computed the result
+/// @param program that job's program
+/// @param programDigest the digest of the program
+/// @param nodes the nodes that computed the result
+/// @param answer the versions that were most recently returned as this result
 public record RecordedResult(
     JobId job, Program program, Sha256 programDigest, List<NodeId> nodes, Answer answer) {
   public RecordedResult {
     nodes = List.copyOf(nodes);
   }
 
-  /// Where an answer is stored.
+  /// Where a result is stored.
   public sealed interface Answer {}
 
-  /// An answer that is one object.
+  /// A result that is a single object.
   ///
-  /// @param version its exact version
+  /// @param version the object's exact version
   public record One(ObjectRef version) implements Answer {}
 
-  /// An answer that consists of files.
+  /// A result that consists of files.
   ///
-  /// @param prefix of their keys, without the `/` after it
-  /// @param versions of the files; at least one
+  /// @param prefix the common prefix of their keys, without a trailing `/`
+  /// @param versions the versions of the files, of which there is at least one
   public record Many(ObjectKey prefix, List<VersionId> versions) implements Answer {
     public Many {
       versions = List.copyOf(versions);

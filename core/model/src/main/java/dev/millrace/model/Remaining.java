@@ -1,5 +1,5 @@
 package dev.millrace.model;
 
-/// The estimated time until a job ends, in milliseconds. The range shows the time if the rest runs
-/// like the faster half, or like the slower half, of the finished part.
+/// The estimated time until a job ends, in milliseconds. The lower and upper bounds assume that the
+/// remaining work runs as fast as the faster half or the slower half of the finished work.
 public record Remaining(long millis, long leastMillis, long mostMillis) {}

@@ -2,13 +2,13 @@ package dev.millrace.model;
 
 import java.util.List;
 
-/// The total result of several scrubs.
+/// The combined result of several scrubs.
 ///
-/// @param damaged one line for each damaged chunk: its file and offset. Of very many, it has only
-///   some. It has more than `repaired` lines whenever damage is left
-/// @param repaired how many of them were replaced by a copy from another node
-/// @param damagedCount all damaged chunks, listed or not
-/// @param repairedCount how many of all were replaced
+/// @param damaged one line per damaged chunk, giving its file and offset. A very long list is
+///   truncated. Whenever damage remains, the list has more than `repaired` lines
+/// @param repaired how many of the listed chunks were replaced with a copy from another node
+/// @param damagedCount the total number of damaged chunks, whether listed or not
+/// @param repairedCount the total number of chunks that were replaced
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ScrubSummary(
     long chunks,

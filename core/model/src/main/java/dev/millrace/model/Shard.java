@@ -3,17 +3,18 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import java.util.Optional;
 
-/// One position of a striped volume: the data shards come first, then the parity shards.
+/// One shard position in an erasure-coded volume. The data shards come first, followed by the
+/// parity shards.
 ///
-/// A storage node keeps the shards of one position in a volume of their own, under the local
-/// numbers of their chunks. So a shard is never taken for that of another position or policy. The
-/// number of that volume tells all about it:
+/// A storage node keeps the shards for one position in a separate local volume, under their chunks'
+/// local numbers, so a shard can't be mistaken for one of another position or policy. The local
+/// volume's number encodes the policy and the position:
 ///
 /// ```
 /// bits 62-60  m      bits 59-56  k − 1      bits 55-48  position      bits 47-0  striped volume
 /// ```
 ///
-/// @param volume as the catalog and the manifests name it
+/// @param volume the volume's id as it appears in the catalog and in manifests
 public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {
   private static final int INDEX_AT = 48;
   private static final int DATA_AT = 56;
@@ -29,7 +30,8 @@ public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {
         volume);
   }
 
-  /// The position whose shards a node keeps in this volume; absent for a volume of whole chunks.
+  /// Decodes the shard position from the id of a node's local volume. Returns empty if the volume
+  /// holds whole chunks.
   public static Optional<Shard> in(VolumeId stored) {
     long number = stored.value();
     int parity = (int) (number >>> PARITY_AT);
@@ -47,17 +49,17 @@ public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {
                 index));
   }
 
-  /// The volume of the catalog to which a node's volume belongs.
+  /// Returns the catalog volume to which a node's local volume belongs.
   public static VolumeId owner(VolumeId stored) {
     return in(stored).map(Shard::volume).orElse(stored);
   }
 
-  /// The chunk that is stored under this id, whole or in part.
+  /// Returns the catalog's id for the chunk that a node stores, whole or as a shard, under this id.
   public static ChunkId owner(ChunkId stored) {
     return stored.in(owner(stored.volume()));
   }
 
-  /// The volume in which a node keeps these shards.
+  /// Returns the id of the local volume in which a node keeps these shards.
   public VolumeId stored() {
     return new VolumeId(
         (long) policy.parity() << PARITY_AT

@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Says that bytes are written with fewer copies than their policy asks for.
+/// Records that data was written with fewer copies than its storage policy requires.
 ///
-/// @param reason such as `node 8c11 is lost`
-/// @param shards whether the numbers count the shards of a stripe, and not whole copies
+/// @param reason an explanation such as `node 8c11 is lost`
+/// @param shards whether the numbers count the shards of a stripe rather than whole copies
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Shortfall(int copies, int target, String reason, boolean shards) {
 

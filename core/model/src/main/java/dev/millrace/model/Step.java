@@ -84,7 +84,7 @@ public record Step(
       return key.isEmpty() || key.endsWith("/");
     }
 
-    /// Whether a key is the bound file, or lies in the bound folder.
+    /// Whether a key is the bound file, or is inside the bound folder.
     public boolean covers(BucketName otherBucket, String otherKey) {
       return bucket.equals(otherBucket)
           && (isFolder() ? otherKey.startsWith(key) : otherKey.equals(key));

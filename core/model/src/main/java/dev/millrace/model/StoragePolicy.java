@@ -11,7 +11,7 @@ public sealed interface StoragePolicy {
   /// The default policy of a cluster.
   StoragePolicy AUTO = new Auto();
 
-  /// How many nodes hold a part of it, where there are enough of them.
+  /// The number of nodes that store a copy or shard of each chunk, if enough nodes are available.
   int members();
 
   /// How many members a volume should have, in a cluster with this many failure domains.
@@ -23,8 +23,8 @@ public sealed interface StoragePolicy {
   /// How many members a read needs.
   int needed();
 
-  /// Whether chunks that are stored by one policy must be cut into shards for another one, or
-  /// joined. Between two policies with copies, only the number of copies changes.
+  /// Whether moving from one policy to another requires chunks to be split into shards or
+  /// reassembled. Between two replication policies, only the number of copies changes.
   static boolean needsConversion(StoragePolicy from, StoragePolicy to) {
     return (from instanceof Erasure || to instanceof Erasure) && !from.equals(to);
   }

@@ -9,16 +9,16 @@ import dev.millrace.base.MillraceException;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of writing a version, before and after its commit. It has everything except the
-/// version's name and its position in the order.
+/// The content and attributes of a written version, both before and after its commit. It has
+/// everything except the version's name and its position in the commit order.
 ///
-/// @param sizeBytes plaintext length
-/// @param etag the hexadecimal MD5 of the plaintext, or for a job's output an opaque tag
-/// @param content where the sealed bytes are
-/// @param key the data key, wrapped
-/// @param metadata user metadata, names in lower case; at most 2 KiB in all
-/// @param producer the job that made it, if any
-/// @param file its attributes as a file
+/// @param sizeBytes the plaintext length
+/// @param etag the hexadecimal MD5 of the plaintext, or an opaque tag for a job's output
+/// @param content where the encrypted bytes are stored
+/// @param key the wrapped data key
+/// @param metadata user metadata, with lower-case names; at most 2 KiB in total
+/// @param producer the job that created the version, if any
+/// @param file the attributes of the original file
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Stored(
     long sizeBytes,
@@ -104,8 +104,8 @@ public record Stored(
     return new Stored(sizeBytes, etag, content, other, metadata, producer, file, details);
   }
 
-  /// The key, for a reader that has no customer's key. Fails with ACCESS_DENIED when the bytes need
-  /// one.
+  /// Returns the wrapped data key for a reader that supplied no customer key. Fails with
+  /// ACCESS_DENIED if the version is encrypted with SSE-C.
   public WrappedKey readableKey() {
     details.encryption().require(Optional.empty());
     return key;

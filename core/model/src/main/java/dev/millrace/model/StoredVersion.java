@@ -2,8 +2,7 @@ package dev.millrace.model;
 
 import java.util.Optional;
 
-/// A version with bytes.
-
+/// A version that has content, as opposed to a delete marker.
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record StoredVersion(
     BucketName bucket,

@@ -5,15 +5,14 @@ import dev.millrace.base.ErrorMessage;
 import java.util.List;
 import java.util.Optional;
 
-/// Explains to a person how an attempt of a task failed.
+/// Describes a failed task attempt for the user.
 ///
-/// @param attempt the number of the attempt, from 1
-/// @param inputOffset first byte of its piece in what its stage reads
-/// @param inputBytes length of its piece
-/// @param message `what: why: what to do`
+/// @param attempt the attempt number, starting at 1
+/// @param inputOffset the offset of the task's piece in its stage's input
+/// @param inputBytes the length of the piece
+/// @param message a message of the form `what: why: what to do`
 /// @param log the end of the attempt's standard error
 /// @param errorInfo absent if the failure was recorded before feature format 13
-
 public record TaskFailure(
     TaskId task,
     int attempt,

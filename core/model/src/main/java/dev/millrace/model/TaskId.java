@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 /// @param stage the stage of the job, 0 for the pieces of its input
 /// @param task position in the order of the stage's output, from 0
 public record TaskId(int stage, int task) implements Comparable<TaskId> {
-  /// The most stages of a job.
+  /// The maximum number of stages in a job.
   public static final int STAGES = 1 << 7;
 
-  /// The most tasks of a stage.
+  /// The maximum number of tasks in a stage.
   public static final int TASKS = 1 << 24;
 
   private static final Pattern TEXT = Pattern.compile("(?:([0-9]{1,3})\\.)?([0-9]{1,8})");

@@ -4,16 +4,17 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import java.util.concurrent.TimeUnit;
 
-/// The resources that an executable may use in one task. A task that reaches a limit is tried once
-/// more with twice as much. An instruction has only the limit on its output.
+/// The resources that an executable may use in one task. A task that hits a limit is retried once
+/// with the limits doubled. Only the output limit applies to instructions.
 ///
-/// @param memoryBytes of all its processes, including scratch files that are in memory
-/// @param processes at the same time, including threads
-/// @param milliCores processor time a second, in thousandths of a core
-/// @param scratchBytes files in its scratch folder. They are on a disk when this is more than
+/// @param memoryBytes the total memory of the task's processes, including scratch files that are
+///   kept in memory
+/// @param processes the number of concurrent processes and threads
+/// @param milliCores the CPU limit, in thousandths of a core
+/// @param scratchBytes the total size of the scratch files. They are stored on disk if this exceeds
 ///   `memoryBytes`
-/// @param outputBytes the size of its output
-/// @param timeMillis from its start to its end, without the time in which it has no slot
+/// @param outputBytes the size of the output
+/// @param timeMillis the elapsed time, not counting time during which the task has no slot
 public record TaskLimits(
     long memoryBytes,
     int processes,

@@ -5,15 +5,16 @@ import dev.millrace.base.Bytes;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of a finished task: its part of the answer, by reference.
+/// The result of a finished task. It refers to the task's output rather than containing it.
 ///
-/// @param inputOffset first byte of its piece in what its stage reads
-/// @param inputBytes length of its piece
-/// @param output its sealed part of the stage's output; without extents when it wrote nothing
-/// @param counters the figures that the program returned, by name
-/// @param state a value for the step that combines the results, for example the state of a digest
-/// @param slot of its worker in which it computed last, from 1; 0 when that is not known
-/// @param evidence only for a piece of a job with volunteers
+/// @param inputOffset the offset of the task's piece in its stage's input
+/// @param inputBytes the length of the piece
+/// @param output the task's encrypted part of the stage's output. It has no extents if the task
+///   wrote nothing
+/// @param counters the counters that the program returned, by name
+/// @param state a value for the step that combines the results, such as the state of a digest
+/// @param slot the worker slot in which the task last ran, starting at 1, or 0 if unknown
+/// @param evidence the verification status, present only in a job that uses volunteers
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record TaskResult(
     TaskId id,
@@ -29,7 +30,7 @@ public record TaskResult(
   private static final int OBJECT_BYTES = 512;
   private static final int ENTRY_BYTES = 64;
 
-  /// The largest state. It is stored in a row of the catalog.
+  /// The maximum size of `state`, which is stored in a catalog row.
   public static final long STATE_BYTES = ByteUnits.MIB;
 
   public TaskResult {
@@ -75,7 +76,7 @@ public record TaskResult(
     this(id, inputOffset, inputBytes, output, counters, state, node, elapsedMillis, 0);
   }
 
-  /// The approximate size of the result on the heap. It takes less in a message.
+  /// The approximate size of the result on the heap. Its encoded form is smaller.
   public long weightBytes() {
     long entries = (long) output.extents().size() + counters.size();
     return OBJECT_BYTES + entries * ENTRY_BYTES + state.length();

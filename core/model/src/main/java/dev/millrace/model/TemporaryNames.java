@@ -3,7 +3,8 @@ package dev.millrace.model;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The names under which editors, browsers and copying tools write a file that is not finished.
+/// Recognises the temporary names that editors, browsers and copy tools use for files that they are
+/// still writing.
 public final class TemporaryNames {
   private static final Pattern NAME =
       Pattern.compile(
@@ -12,7 +13,7 @@ public final class TemporaryNames {
 
   private TemporaryNames() {}
 
-  /// Whether a file, or one of the folders in its path, has such a name.
+  /// Whether the file name, or any folder name in its path, is a temporary name.
   public static boolean occurIn(String path) {
     return Stream.of(path.split("/", -1)).anyMatch(NAME.asMatchPredicate());
   }

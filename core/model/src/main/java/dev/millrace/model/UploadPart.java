@@ -3,8 +3,9 @@ package dev.millrace.model;
 import dev.millrace.base.MillraceException;
 import java.util.Map;
 
-/// A part of an unfinished upload is a version in [BucketName#UPLOADS]. Its metadata names the
-/// bucket of the file, because its chunks follow the policy of that bucket.
+/// Handles the metadata of an unfinished upload's parts. Each part is a version in
+/// [BucketName#UPLOADS]. Its metadata records the destination bucket, because the part's chunks are
+/// stored under that bucket's policy.
 public final class UploadPart {
   private static final String TARGET = "bucket";
 
@@ -15,7 +16,8 @@ public final class UploadPart {
     return Map.of(TARGET, target.value());
   }
 
-  /// The bucket whose policy applies to a version. It is the version's own, except for a part.
+  /// Returns the bucket whose storage policy applies to a version: the destination bucket for an
+  /// upload part, and otherwise the version's own.
   public static BucketName policyBucket(StoredVersion version) {
     if (!version.bucket().equals(BucketName.UPLOADS)) {
       return version.bucket();
@@ -23,7 +25,7 @@ public final class UploadPart {
     try {
       return new BucketName(version.stored().metadata().getOrDefault(TARGET, ""));
     } catch (MillraceException e) {
-      return version.bucket(); // An administrator has put it there.
+      return version.bucket(); // An administrator stored this file directly.
     }
   }
 }

@@ -2,10 +2,10 @@ package dev.millrace.model;
 
 import dev.millrace.base.Id128;
 
-/// The id of an object's version. The writer chooses it before the first byte. Ids are ordered by
-/// the time of writing.
+/// The id of an object version. The writer chooses it before writing any data. Ids sort by the time
+/// of writing.
 public record VersionId(Id128 value) implements Comparable<VersionId> {
-  /// Stands for the null version of a key, which also has an id of its own.
+  /// An alias for a key's null version, which also has a real id.
   public static final VersionId NULL = new VersionId(new Id128(0, 0));
 
   /// Reads the 32 hexadecimal digits of [#toString].

@@ -2,7 +2,7 @@ package dev.millrace.model;
 
 import java.util.Optional;
 
-/// What a caller is told of a version: not where its bytes are, and not the key that opens them.
+/// The view of a version that callers receive. It omits the location of the data and the data key.
 public sealed interface VersionInfo permits ObjectInfo, DeleteMarker {
   BucketName bucket();
 
@@ -13,8 +13,8 @@ public sealed interface VersionInfo permits ObjectInfo, DeleteMarker {
   /// Position in the order of commits of the whole catalog; later commits have larger numbers.
   long sequence();
 
-  /// Milliseconds since 1970, stamped by the leader at commit. An imported version has its date at
-  /// the source.
+  /// The commit time assigned by the leader, in milliseconds since 1970. An imported version keeps
+  /// its date from the source.
   long createdMillis();
 
   /// Whether the version was stored while its bucket did not keep versions
@@ -24,7 +24,7 @@ public sealed interface VersionInfo permits ObjectInfo, DeleteMarker {
   /// The origin of the version, if it was imported.
   Optional<ImportOrigin> origin();
 
-  /// Names exactly this version.
+  /// Returns a reference to this exact version.
   default ObjectRef ref() {
     return new ObjectRef(bucket(), key(), Optional.of(id()));
   }

@@ -3,21 +3,23 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import java.util.List;
 
-/// A row of the volume map.
+/// A volume's entry in the catalog's volume map.
 ///
-/// @param members the nodes that hold it. All of them hold the same chunks, unless it is [#striped]
-/// @param epoch grows whenever a cluster changes the row, and members refuse a write with an older
-///   epoch. It begins at 1. It is 0 for a volume from the time before epochs were counted
+/// @param members the nodes that store the volume. They all hold the same chunks, unless it is
+///   [#striped]
+/// @param epoch starts at 1 and increases whenever the cluster changes the entry. Members reject
+///   writes that carry an older epoch. It is 0 for a volume that predates epochs
 public record Volume(
     VolumeId id, StoragePolicy policy, List<NodeId> members, State state, long epoch) {
-  /// Only an open volume takes writes.
+  /// The state of a volume. Only an open volume accepts writes.
   public enum State {
     OPEN,
-    /// A member is missing or failing, or the members change. It may be opened again.
+    /// A member is missing or failing, or the membership is changing. The volume may be reopened.
     CLOSED,
     /// The volume is full.
     SEALED,
-    /// No member is left that has its chunks. A commit that names one of its chunks is refused.
+    /// No remaining member has the volume's chunks. Commits that refer to one of its chunks are
+    /// rejected.
     LOST
   }
 
@@ -31,7 +33,7 @@ public record Volume(
     return new Volume(id, policy, members, State.SEALED, epoch);
   }
 
-  /// The row that follows this one, in the next epoch.
+  /// Returns the entry for the next epoch, with the given state and members.
   public Volume next(State nextState, List<NodeId> nextMembers) {
     return new Volume(id, policy, nextMembers, nextState, epoch + 1);
   }
@@ -42,7 +44,7 @@ public record Volume(
     return policy instanceof StoragePolicy.Erasure;
   }
 
-  /// The volume in which a member keeps its part.
+  /// Returns the id of the local volume in which a member stores its copies or shards.
   public VolumeId storedAs(NodeId member) {
     return policy instanceof StoragePolicy.Erasure erasure
         ? new Shard(id, erasure, members.indexOf(member)).stored()

@@ -2,7 +2,8 @@ package dev.millrace.model;
 
 import dev.millrace.base.Id128;
 
-/// Names the token of a volunteer, and is not a secret. Each connection has a [NodeId] of its own.
+/// Identifies a volunteer's token. The id is not a secret. Each connection that uses the token has
+/// its own [NodeId].
 public record VolunteerId(Id128 value) {
   /// Reads the 32 hexadecimal digits of [#toString].
   public static VolunteerId parse(String text) {

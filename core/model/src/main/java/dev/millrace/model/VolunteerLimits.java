@@ -9,12 +9,12 @@ import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What the owner of a PC lends.
+/// Limits on the resources that a PC's owner lends as a volunteer.
 ///
-/// @param cores processor time for each second
-/// @param memoryBytes resident, of the whole process
-/// @param hours such as `18-08`, in the PC's time zone; absent for all day
-/// @param onlyWhenIdle whether it pauses while other programs use the processors
+/// @param cores the CPU limit, in cores
+/// @param memoryBytes the resident memory of the whole process
+/// @param hours the working hours in the PC's time zone, such as `18-08`, or absent for all day
+/// @param onlyWhenIdle whether to pause while other programs are using the CPU
 public record VolunteerLimits(
     double cores, long memoryBytes, Optional<String> hours, boolean onlyWhenIdle) {
   private static final double MIN_CORES = 0.1;
@@ -42,7 +42,7 @@ public record VolunteerLimits(
     return Integer.parseInt(range.split("-", -1)[index]);
   }
 
-  /// Whether the PC may work during this hour of the day. The hour that ends the range is outside.
+  /// Whether the PC may work during this hour of the day. The end of the range is exclusive.
   public boolean allows(int hourOfDay) {
     if (hours.isEmpty()) {
       return true;

@@ -2,10 +2,10 @@ package dev.millrace.model;
 
 import java.util.Locale;
 
-/// Whether a job uses volunteers, and which of their answers are checked.
+/// Whether a job uses volunteers, and how many of their results are verified.
 public enum VolunteerUse {
   NONE,
-  /// All pieces of a new volunteer are checked, and a random share of those of a trusted one.
+  /// Every piece from a new volunteer is verified, as is a random sample from a trusted volunteer.
   SAMPLE,
   /// Every piece is checked.
   ALL;

@@ -3,10 +3,10 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The part of a job's answer that comes from volunteers.
+/// How much of a job's result was computed by volunteers.
 ///
-/// @param pieces whose results a volunteer computed
-/// @param unchecked of `pieces`, those that were computed only once
+/// @param pieces the number of pieces that volunteers computed
+/// @param unchecked how many of those pieces were computed only once
 public record VolunteerWork(int pieces, int unchecked) {
   public static final VolunteerWork NONE = new VolunteerWork(0, 0);
 

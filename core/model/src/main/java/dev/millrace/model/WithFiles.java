@@ -6,19 +6,19 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/// One `--with`: a stored file or folder that every run of a command can read.
+/// A `--with` option: a stored file or folder that every run of a command can read.
 ///
 /// @param path a key, or a prefix that is empty or ends with `/`
-/// @param versions the exact versions of its files. It is empty in a request, which then means the
-///   current ones
+/// @param versions the exact versions of the files. In a request this is empty, which means the
+///   current versions
 public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions) {
-  /// The most files that a job may have in all. Each order of a task names them.
+  /// The maximum total number of `--with` files in a job. Every task order lists them all.
   public static final int MOST_FILES = 25_000;
 
-  /// The most versions that the progress of a job lists.
+  /// The maximum number of versions that a job's progress report lists.
   private static final int MAX_LISTED = 1000;
 
-  /// Checks that the versions are under the path, because rights are checked on the path alone.
+  /// Checks that all versions are under the path, because permissions are checked only on the path.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_KEY
   public WithFiles {

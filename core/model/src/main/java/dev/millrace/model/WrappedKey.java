@@ -2,11 +2,11 @@ package dev.millrace.model;
 
 import dev.millrace.base.Bytes;
 
-/// A data key sealed under one of the cluster's master keys.
+/// A data key that is encrypted with one of the cluster's master keys.
 ///
 /// @param masterKeyNumber the number of the master key
-/// @param wrapped the sealed key, in the format of `wire`
+/// @param wrapped the encrypted key, in the format defined by the `wire` module
 public record WrappedKey(int masterKeyNumber, Bytes wrapped) {
-  /// Stands for a key that a row has forgotten.
+  /// A placeholder for a key that has been removed from its catalog row.
   public static final WrappedKey NONE = new WrappedKey(0, Bytes.EMPTY);
 }

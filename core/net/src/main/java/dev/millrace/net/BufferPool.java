@@ -16,22 +16,22 @@ import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The memory that all readers and writers of a process share: buffers of a few sizes within one
-/// budget of bytes. Thread-safe.
+/// A pool of transfer buffers that all readers and writers in a process share. Buffers come in a
+/// few sizes, and their total size is limited by one memory budget. Thread-safe.
 ///
-/// A large buffer is lent only while three quarters of the budget are not exceeded by it, a medium
-/// one while nine tenths are not: streams that come when many are at work get smaller buffers, and
-/// go on with those, instead of waiting for the slowest. A caller must not wait in [#acquire] while
-/// it holds a buffer that only it can give back: so every caller that waits gets one in the end.
+/// A large buffer is lent only if usage stays within 75% of the budget, and a medium one within
+/// 90%. Under load, new streams therefore continue with smaller buffers instead of waiting for the
+/// slowest stream. A caller must not block in [#acquire] while it holds a buffer that only it can
+/// release. This rule guarantees that every waiting caller eventually gets a buffer.
 ///
-/// Idle buffers are kept for reuse, until the JVM needs their memory for something else.
+/// Idle buffers are kept for reuse until the JVM needs their memory for something else.
 public final class BufferPool {
-  /// Sizes of buffers, by the sealed frames that fit.
+  /// Buffer sizes, measured in encrypted frames.
   public enum Size {
     SMALL(1, 10),
     MEDIUM(8, 9),
-    /// The size for shards and short chunks, like [#HALF]. Both count as large, and no stream grows
-    /// into them.
+    /// `QUARTER` and [#HALF] are the sizes for shards and short chunks. Both count as large
+    /// buffers, and `larger` never returns them.
     QUARTER(16, 7.5),
     HALF(32, 7.5),
     LARGE(64, 7.5);
@@ -91,7 +91,8 @@ public final class BufferPool {
     }
   }
 
-  /// Two large buffers must be possible, or nothing overlaps.
+  /// The smallest budget that allows two large buffers, which a transfer needs to overlap its
+  /// steps.
   public static final long MIN_BUDGET_BYTES = 24L << 20;
 
   private final long budgetBytes;
@@ -120,15 +121,15 @@ public final class BufferPool {
     return idle.computeIfAbsent(size, _ -> new ArrayDeque<>());
   }
 
-  /// A buffer for this many frames, or a smaller one when memory is short. Waits while there is not
-  /// even a small one.
+  /// Returns a buffer for this many frames, or a smaller one if memory is short. Blocks until at
+  /// least a small buffer is available.
   ///
   /// @throws MillraceException INTERRUPTED
   public byte[] acquire(int frames) {
     return await(Size.of(frames), true, Long.MAX_VALUE).orElseThrow();
   }
 
-  /// A buffer of exactly this size, when there is one in time.
+  /// Returns a buffer of exactly this size, or empty if none becomes available within `atMost`.
   ///
   /// @throws MillraceException INTERRUPTED
   public Optional<byte[]> acquire(Size size, Duration atMost) {
@@ -153,7 +154,7 @@ public final class BufferPool {
     }
   }
 
-  /// A buffer of exactly this size, when there is one now.
+  /// Returns a buffer of exactly this size if one is available without waiting.
   public Optional<byte[]> tryAcquire(Size size) {
     lock.lock();
     try {
@@ -183,7 +184,7 @@ public final class BufferPool {
         return Optional.of(ready);
       }
     }
-    // Idle buffers of other sizes make room, the largest first.
+    // Drop idle buffers of other sizes, largest first, to stay within the budget.
     for (Size other : List.of(Size.values()).reversed()) {
       while (lentBytes + idleBytes > budgetBytes && idle(other).poll() != null) {
         idleBytes -= other.bytes();
@@ -192,7 +193,6 @@ public final class BufferPool {
     return Optional.of(new byte[size.bytes()]);
   }
 
-  /// Gives a buffer back.
   public void release(byte[] buffer) {
     Size size = Size.of(buffer);
     lock.lock();
@@ -206,17 +206,17 @@ public final class BufferPool {
     }
   }
 
-  /// A buffer of this size is lent only while all that is lent stays within these bytes.
+  /// The limit on the total bytes lent, beyond which no buffer of this size is handed out.
   public long ceilingBytes(Size size) {
     return size.ceiling(budgetBytes);
   }
 
-  /// Whether less than half of the budget is lent. Buffers that only add speed are taken then.
+  /// Whether less than half of the budget is in use. Callers take optional buffers, which only
+  /// improve speed, only while this is true.
   public boolean hasPlenty() {
     return lentBytes() < budgetBytes / 2;
   }
 
-  /// What is lent now.
   public long lentBytes() {
     lock.lock();
     try {
@@ -226,7 +226,7 @@ public final class BufferPool {
     }
   }
 
-  /// The most that was ever lent at once.
+  /// The peak number of bytes lent at any one time.
   public long mostLentBytes() {
     lock.lock();
     try {

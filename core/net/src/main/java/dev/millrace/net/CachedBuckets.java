@@ -7,22 +7,23 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import java.time.Duration;
 
-/// A cluster's catalog for the writers of chunks. It keeps the rows of buckets for a moment, so
-/// that a put needs no query. Only the policy in such a row is current: a change of the policy, and
-/// the removal of the bucket, are acknowledged after [#awaitExpiry]. Thread-safe.
+/// A catalog wrapper for the chunk writers of a cluster. It caches bucket rows briefly, so that an
+/// upload needs no query. Only the storage policy in a cached row is guaranteed to be current,
+/// because policy changes and bucket deletions are acknowledged only after [#awaitExpiry].
+/// Thread-safe.
 public final class CachedBuckets implements Catalog {
   private static final Duration KEPT_FOR = Duration.ofMillis(500);
 
   private final Catalog catalog;
   private final ExpiringCache<CatalogQuery.GetBucket, Bucket> rows;
 
-  /// @param catalog is not closed by this one
+  /// @param catalog the underlying catalog, which this wrapper doesn't close
   public CachedBuckets(Catalog catalog, Clock clock) {
     this.catalog = catalog;
     this.rows = new ExpiringCache<>(clock, KEPT_FOR);
   }
 
-  /// Returns when no node keeps a row that it had read before this call.
+  /// Waits until every bucket row that any node cached before this call has expired.
   public static void awaitExpiry() {
     Waits.pause("bucket", KEPT_FOR);
   }
@@ -33,7 +34,7 @@ public final class CachedBuckets implements Catalog {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the answer to GetBucket is a Bucket
+  @SuppressWarnings("unchecked") // the result of GetBucket is a Bucket
   public <R> R query(CatalogQuery<R> query) {
     return query instanceof CatalogQuery.GetBucket get
         ? (R) rows.get(get, catalog::query)

@@ -10,47 +10,49 @@ import dev.millrace.model.catalog.CommandId;
 import java.time.Duration;
 import java.util.Optional;
 
-/// A master of the catalog, as a process reaches it that has a command or a query: [Catalog] is
-/// what the parts of that process use. Thread-safe; calls block.
+/// The low-level interface to a catalog master, used to send it commands and queries. The rest of
+/// the process uses [Catalog] instead. Thread-safe; calls block.
 public interface CatalogMaster extends AutoCloseable {
-  /// Executes a command, unless it was executed under this id before. Either way the outcome is the
-  /// same; where the result is a volume, a job, or a version that was copied or published, it is as
-  /// it is now.
+  /// Executes a command, unless it has already been executed under this id. The outcome is the same
+  /// either way, except that a returned volume, job, or copied or published version is in its
+  /// current state.
   ///
-  /// Fails as [Catalog#execute]. A failure of kind USER, or STALE_EPOCH, is the command's outcome;
-  /// any other says what became of this call, not of earlier ones with the same id. Fails with
-  /// NO_SUCH_SESSION when the catalog has forgotten the session, or what became of this command.
-  /// Fails with NOT_LEADER when another master leads, or none: then this call executed nothing, and
-  /// [#leader] may know more.
+  /// Fails like [Catalog#execute]. A failure of kind USER, or STALE_EPOCH, is the command's final
+  /// outcome. Any other failure describes only this call, not earlier calls with the same id.
+  /// NO_SUCH_SESSION means that the catalog has forgotten the session or the outcome of this
+  /// command. NOT_LEADER means that this master isn't the leader and this call executed nothing;
+  /// [#leader] may know which master is.
   ///
-  /// @param atMost how long to wait for an answer
+  /// @param atMost how long to wait for a response
   <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost);
 
-  /// Answers a query as [Catalog#query] does.
+  /// Runs a query with the guarantees of [Catalog#query].
   <R> R query(CatalogQuery<R> query);
 
-  /// Answers a query without a new barrier if `barrier` was passed by this master's replica.
-  /// Otherwise it passes a new one, and notes that in `barrier`.
+  /// Runs a query, reusing `barrier` if this master's replica has already passed it. Otherwise the
+  /// query passes a new read barrier, and records it in `barrier`.
   default <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
     barrier.set(Optional.empty());
     return query(query);
   }
 
-  /// Answers a query from this master's own copy, as [#query(CatalogQuery, ReadBarrier)] does.
+  /// Runs a query on this follower's own replica, like [#query(CatalogQuery, ReadBarrier)].
   ///
-  /// @return empty unless it follows a leader, reaches it at once, and does not lag
+  /// @return empty unless this master is a follower that can reach its leader immediately and isn't
+  ///   lagging
   default <R> Optional<R> queryAsFollower(CatalogQuery<R> query, ReadBarrier barrier) {
     return Optional.empty();
   }
 
-  /// The node of the master that led, as far as this one knows; absent while it knows of none.
+  /// The last leader that this master knows of, or empty if it knows of none.
   Optional<NodeId> leader();
 
   @Override
   void close();
 
-  /// Whether a failure is the outcome of the request itself, and so also of its earlier attempts. A
-  /// master that is too old for a request says nothing about those.
+  /// Whether a failure is the final outcome of the request, and therefore also of its earlier
+  /// attempts. A rejection by a master that is too old for the request says nothing about earlier
+  /// attempts.
   static boolean isOutcome(MillraceException failure) {
     return failure.code() == ErrorCode.STALE_EPOCH
         || (failure.code().kind() == ErrorCode.Kind.USER

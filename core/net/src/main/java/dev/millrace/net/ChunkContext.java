@@ -6,21 +6,20 @@ import dev.millrace.base.MillraceException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// What every call to a [ChunkService] carries: by when, and for which epoch. A call to another
-/// node also carries a token. The remote service adds it, so callers never hold one.
+/// The deadline and volume epoch that accompany every call to a [ChunkService]. Calls to other
+/// nodes also carry a token, which the remote service adds, so callers never handle tokens.
 ///
-/// A call is late when it makes no progress, not when it is slow: each progress gives it its whole
-/// time again.
+/// A call times out when it stalls, not when it is slow: any progress restarts its full timeout.
 ///
-/// @param deadlineNanos when the caller gives up a call that has made no progress at all, by
-///   [Clock#nanoTime] of this machine
-/// @param epoch of the chunk's volume, as the caller knows it
-/// @param forRepair whether no user waits for the call
+/// @param deadlineNanos when the caller abandons a call that has made no progress at all, on this
+///   machine's [Clock#nanoTime]
+/// @param epoch the epoch of the chunk's volume, as far as the caller knows
+/// @param forRepair whether the call is background work that no user is waiting for
 public record ChunkContext(long deadlineNanos, long epoch, Progress progress, boolean forRepair) {
-  /// The most that any call may take: a disk that syncs slowly under load still answers.
+  /// The longest timeout of any call. It allows for a disk that syncs slowly under load.
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /// Makes the context of a user's call that begins now.
+  /// Creates the context for a call on a user's behalf that starts now.
   public ChunkContext(long deadlineNanos, long epoch) {
     this(deadlineNanos, epoch, new Progress(), false);
   }
@@ -30,20 +29,20 @@ public record ChunkContext(long deadlineNanos, long epoch, Progress progress, bo
     return new ChunkContext(Clock.system().nanoTime() + TIMEOUT_NANOS, epoch);
   }
 
-  /// Returns the context of a call of a repair that begins now.
+  /// Returns the context for a repair call that starts now.
   public static ChunkContext ofRepair(long epoch) {
     return new ChunkContext(Clock.system().nanoTime() + TIMEOUT_NANOS, epoch, new Progress(), true);
   }
 
-  /// How long the caller still waits for the next progress; zero when the call is late.
+  /// The time remaining for the call to make further progress, or zero if it has timed out.
   public Duration left() {
     return Duration.ofNanos(
         Math.max(0, deadlineNanos + progress.movingNanos() - Clock.system().nanoTime()));
   }
 
-  /// Refuses a call that no one waits for any more.
+  /// Rejects a call that its caller has stopped waiting for.
   ///
-  /// @throws MillraceException TIMEOUT when the deadline has passed
+  /// @throws MillraceException TIMEOUT if the deadline has passed
   public void checkDeadline() {
     if (left().isZero()) {
       throw new MillraceException(

@@ -5,17 +5,18 @@ import dev.millrace.model.ChunkId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// A chunk or a shard whose sealed frames can be sent while its writer still receives the later
-/// ones. One thread at a time reads it, and any may call [#isComplete].
+/// A chunk or shard whose first encrypted frames can be sent while the writer is still receiving
+/// the later ones. Only one thread at a time may read it, but any thread may call [#isComplete].
 public interface ChunkFeed {
-  /// How a member's part in a stream has ended, unless the member has failed.
+  /// The result of streaming a chunk to one member of its volume, if the member didn't fail.
   enum Outcome {
     /// The chunk is durable at the member.
     STORED,
-    /// The chunk was not stored, through no fault of the member: the feed has stalled, the member
-    /// has no memory to spare for an incomplete chunk, or its source has not delivered.
+    /// The chunk was not stored, through no fault of the member: the feed stalled, the member has
+    /// no spare memory for an incomplete chunk, or the member that should have forwarded the frames
+    /// didn't.
     DECLINED,
-    /// The member takes only whole chunks.
+    /// The member accepts only complete chunks.
     UNSUPPORTED
   }
 
@@ -23,19 +24,20 @@ public interface ChunkFeed {
 
   int plainBytes();
 
-  /// Whether the writer has all its bytes, so that nothing here waits any more.
+  /// Whether the writer has received the whole chunk, so that no method of this feed blocks any
+  /// more.
   boolean isComplete();
 
-  /// Whether the writer has got no further frame for some time, or has given the chunk up.
+  /// Whether the writer has received no new frame for some time, or has abandoned the chunk.
   boolean isStalled();
 
-  /// Waits for a frame, and tells whether it is there. The number after the last frame stands for
-  /// the end of the chunk.
+  /// Waits for a frame, and returns whether it is available. To wait for the end of the chunk, pass
+  /// the index after the last frame.
   boolean await(int frame, Duration atMost);
 
-  /// A sealed frame that is there. The buffer is valid until the next call.
+  /// Returns an encrypted frame, which must be available. The buffer is valid until the next call.
   ByteBuffer frame(int frame);
 
-  /// The recovery header, when the feed is complete.
+  /// Returns the chunk's recovery header. The feed must be complete.
   Bytes recovery();
 }

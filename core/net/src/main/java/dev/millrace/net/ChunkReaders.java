@@ -4,11 +4,11 @@ import dev.millrace.model.ChunkId;
 import java.util.List;
 import java.util.Set;
 
-/// Tells a collector of garbage which chunks must stay, because someone still reads their version.
+/// Tells the garbage collector which chunks to keep because their version is still being read.
 /// Thread-safe. See decision 85.
 @FunctionalInterface
 public interface ChunkReaders {
-  /// The readers of a store that no one reads.
+  /// Reports that no chunk is being read.
   ChunkReaders NONE = _ -> Set.of();
 
   /// Selects the chunks that a reader needs, or may need.

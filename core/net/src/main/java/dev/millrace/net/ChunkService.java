@@ -11,35 +11,35 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The chunks of one storage node. Thread-safe; calls block.
+/// Reads, writes and deletes chunks on one storage node. Thread-safe; calls block.
 ///
-/// Failures, all [dev.millrace.base.MillraceException]:
+/// All failures are [dev.millrace.base.MillraceException]s:
 ///
 /// | code | meaning |
 /// |---|---|
 /// | NO_SUCH_KEY | there is no such chunk |
 /// | INVALID_RANGE | the chunk doesn't have these frames |
-/// | CHUNK_DIFFERS | other bytes are stored under this id |
-/// | STALE_EPOCH | the volume takes no writes that name this epoch: ask for another lease |
-/// | CORRUPT_DATA | a CRC32C differs; the damaged bytes are not returned |
-/// | VOLUME_FULL | the volume takes no more chunks, another one may |
-/// | DISK_FULL, READ_ONLY, IO_ERROR | the disk takes no chunks |
-/// | BUSY | the node has too many requests now |
+/// | CHUNK_DIFFERS | different bytes are stored under this id |
+/// | STALE_EPOCH | the volume rejects writes with this epoch: get a new lease |
+/// | CORRUPT_DATA | a CRC32C doesn't match; the damaged bytes are not returned |
+/// | VOLUME_FULL | the volume accepts no more chunks, but another one may |
+/// | DISK_FULL, READ_ONLY, IO_ERROR | the disk accepts no chunks |
+/// | BUSY | the node is handling too many requests |
 /// | TIMEOUT | the call has made no progress for too long |
 /// | UNAVAILABLE | the node can't be reached, or is stopping |
 public interface ChunkService {
   NodeId node();
 
-  /// Stores a chunk. On return it is durable and visible. After a failure it is neither, or will be
-  /// swept.
+  /// Stores a chunk. On return it is durable and visible. After a failure it is either absent or
+  /// will be garbage-collected.
   ///
-  /// Storing the same chunk again does nothing, so a caller that got no answer may repeat the call.
+  /// Storing the same chunk again has no effect, so a caller that got no response may retry.
   void put(ChunkContext context, SealedChunk chunk);
 
-  /// Stores a chunk as [#put] does, while its frames become ready.
+  /// Stores a chunk like [#put], but transfers each frame as soon as it is available.
   ///
-  /// @param source another member that has accepted or stored the chunk, and passes the frames on
-  /// @param accepted runs when this node can be the source of another one
+  /// @param source another member that has accepted or stored the chunk, and forwards its frames
+  /// @param accepted called once this node can act as the source for another member
   default ChunkFeed.Outcome stream(
       ChunkContext context, ChunkFeed feed, Optional<NodeId> source, Runnable accepted) {
     return ChunkFeed.Outcome.UNSUPPORTED;
@@ -50,13 +50,13 @@ public interface ChunkService {
     batch.chunks().forEach(chunk -> put(context, chunk));
   }
 
-  /// Reads whole sealed frames `firstFrame` to `firstFrame + frameCount - 1` into `target` from
-  /// index 0, CRC32C verified. After a failure `target` holds anything.
+  /// Reads the encrypted frames `firstFrame` to `firstFrame + frameCount - 1` into the start of
+  /// `target`, and verifies their CRC32C. After a failure, the contents of `target` are undefined.
   ///
-  /// @return how many bytes were read
+  /// @return the number of bytes read
   int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target);
 
-  /// What the node knows of a chunk; absent when it doesn't have it.
+  /// Returns a chunk's metadata, or empty if the node doesn't have the chunk.
   Optional<ChunkInfo> stat(ChunkContext context, ChunkId id);
 
   /// Reads a chunk as it was put, every CRC32C verified; absent when the node doesn't have it.
@@ -71,10 +71,11 @@ public interface ChunkService {
     return new SealedChunk(info.id(), info.plainBytes(), info.recovery(), sealed, length);
   }
 
-  /// Reads as many of these chunks as one batch takes. It leaves out those that are large, missing
-  /// or unreadable, so the caller asks for each of the others to learn why.
+  /// Reads as many of these chunks as fit into one batch. Large, missing and unreadable chunks are
+  /// omitted, so the caller must request each omitted chunk separately to get its data or its
+  /// error.
   ///
-  /// @param ids of one volume, from 1 to [ChunkBatch#MAX_CHUNKS]
+  /// @param ids between 1 and [ChunkBatch#MAX_CHUNKS] chunks of the same volume
   default Optional<ChunkBatch> readBatch(ChunkContext context, List<ChunkId> ids) {
     List<SealedChunk> chunks = new ArrayList<>();
     int sizeBytes = 0;
@@ -102,6 +103,6 @@ public interface ChunkService {
     }
   }
 
-  /// Frees a chunk. Deleting one that isn't there does nothing.
+  /// Frees a chunk. Does nothing if the chunk doesn't exist.
   void delete(ChunkContext context, ChunkId id);
 }

@@ -9,26 +9,29 @@ import java.util.Set;
 public interface ClusterView {
   NodeId self();
 
-  /// The generation of this process, which no other start of the node has; 0 until it is granted.
+  /// The number that distinguishes this process from every other start of the node, or 0 until the
+  /// number has been granted.
   int generation();
 
-  /// The newest map that this node has. After a start, that is the one that it kept in its home.
+  /// The newest cluster map that this node has. Just after startup, this is the map saved in its
+  /// home.
   ClusterMap map();
 
-  /// The members that the map has as open, and to which this node gets no connection or no data.
+  /// The members that the map lists as open, but that this node can't connect or send data to.
   default Set<NodeId> unreachable() {
     return Set.of();
   }
 
-  /// What the leader has last told of the lines between all members.
+  /// The network partitions between members, as last reported by the leader.
   default Partitions partitions() {
     return Partitions.NONE;
   }
 
-  /// The leading master's time since 1970, from its last echo and this node's monotonic clock.
+  /// The leader's time in milliseconds since 1970, estimated from its last heartbeat echo and this
+  /// node's monotonic clock.
   long leaderMillis();
 
-  /// Tells the listener after each new map, and when the partitions change. The listener must not
+  /// Calls the listener after each new map, and when the partitions change. The listener must not
   /// block.
   Registration onChange(Runnable listener);
 }

@@ -5,18 +5,20 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.catalog.CommandId;
 import java.util.BitSet;
 
-/// Numbers the commands of one session, and knows which of them are answered. Thread-safe.
+/// Assigns sequence numbers to the commands of one session, and tracks which of them have
+/// completed. Thread-safe.
 final class CommandNumbers {
   private final Id128 session;
 
   @GuardedBy("this")
   private long last;
 
-  /// The lowest number that is not answered; above [#last] when all are answered.
+  /// The lowest number still awaiting a response. It exceeds [#last] if all commands have
+  /// completed.
   @GuardedBy("this")
   private long unanswered = 1;
 
-  /// Answered numbers above [#unanswered], modulo [CommandId#WINDOW].
+  /// The completed numbers above [#unanswered], modulo [CommandId#WINDOW].
   @GuardedBy("this")
   private final BitSet answered = new BitSet(CommandId.WINDOW);
 
@@ -24,8 +26,8 @@ final class CommandNumbers {
     this.session = session;
   }
 
-  /// The id of a new command. Waits while a command without an answer is [CommandId#WINDOW] numbers
-  /// older.
+  /// Returns the id for a new command. Blocks while the oldest outstanding command is
+  /// [CommandId#WINDOW] numbers behind.
   synchronized CommandId next() throws InterruptedException {
     while (last + 1 - unanswered >= CommandId.WINDOW) {
       wait();

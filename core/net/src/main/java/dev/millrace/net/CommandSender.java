@@ -16,11 +16,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Sends this process's catalog commands to a master, so that each is executed only once. Every
-/// command gets an id. If its answer is lost, it is sent again with the same id. Thread-safe. See
+/// Sends this process's catalog commands to a master so that each is executed only once. Every
+/// command gets an id, and is resent with the same id if its response is lost. Thread-safe. See
 /// decision 22.
 ///
-/// The first command begins a session. If the catalog has forgotten the session, a new one begins.
+/// The first command starts a session. If the catalog has forgotten the session, a new one is
+/// started.
 public final class CommandSender {
   /// The time limit for a command with all its attempts.
   static final Duration BUDGET = Duration.ofSeconds(15);
@@ -38,7 +39,7 @@ public final class CommandSender {
     this(master, clock, ids, PAUSE);
   }
 
-  /// @param pause before a command is sent again
+  /// @param pause the delay before a command is resent
   CommandSender(CatalogMaster master, Clock clock, IdSource ids, Duration pause) {
     this.master = master;
     this.clock = clock.paced();
@@ -51,8 +52,9 @@ public final class CommandSender {
     try {
       return executeInSession(command);
     } finally {
-      // Other threads may hear of a change through a cache, a lock or a result. An upload only
-      // answers its own client, and a busy gateway commits too many to expire all barriers.
+      // Other threads may learn of a change through a cache, a lock or a result, so all read
+      // barriers expire. Uploads are the exception: only their own client is told, and a busy
+      // gateway commits too many to expire all barriers each time.
       if (isUpload(command)) {
         ReadScope.expire();
       } else {
@@ -79,9 +81,9 @@ public final class CommandSender {
     }
   }
 
-  /// The session of this process.
+  /// Returns this process's session, and starts one if necessary.
   ///
-  /// @param forgotten another one than this
+  /// @param forgotten a session that the catalog has forgotten, and that must be replaced
   private CommandNumbers session(@Nullable CommandNumbers forgotten) {
     CommandNumbers known = session.get();
     if (known != null && known != forgotten) {
@@ -126,7 +128,7 @@ public final class CommandSender {
     }
   }
 
-  /// Nothing tells when a master is back, so the command is sent again after a pause.
+  /// Pauses before a retry, because there is no notification when a master becomes available again.
   private void rest() {
     try {
       Thread.sleep(pause);
@@ -146,7 +148,7 @@ public final class CommandSender {
             last);
   }
 
-  /// Sends no command again from now on.
+  /// Stops retrying commands.
   public void close() {
     closed = true;
   }

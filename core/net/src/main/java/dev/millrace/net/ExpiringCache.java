@@ -9,15 +9,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// Keeps what was read from the catalog for a short time, so that a change at any gateway takes
-/// effect here within that time. In its last quarter, one caller reads a value again while the
-/// others still use it. Failures are not kept. Thread-safe.
+/// Caches values from the catalog for a short time, so that a change made at any gateway takes
+/// effect here within that time. In the last quarter of an entry's lifetime, one caller refreshes
+/// it while the others keep using it. Failures are not cached. Thread-safe.
 public final class ExpiringCache<K, V> {
   private static final int MAX_ENTRIES = 10_000;
 
   /// A value as it was read at some time after `sinceNanos`.
   private record Entry<V>(V value, long sinceNanos, long generation, AtomicBoolean renewing) {
-    /// Whether the caller may use the value.
+    /// Whether the caller may use the cached value. In the last quarter of its lifetime, the first
+    /// caller gets false and refreshes it.
     boolean serves(long nowNanos, long lifetimeNanos) {
       long age = nowNanos - sinceNanos;
       return age < lifetimeNanos / 4 * 3 || (age < lifetimeNanos && renewing.getAndSet(true));
@@ -39,7 +40,7 @@ public final class ExpiringCache<K, V> {
     this.clock = clock;
   }
 
-  /// The value that is kept, or else the one that `read` gives.
+  /// Returns the cached value, or loads it with `read`.
   public V get(K key, Function<K, V> read) {
     Entry<V> entry = entries.get(key);
     return entry != null
@@ -49,9 +50,9 @@ public final class ExpiringCache<K, V> {
         : reload(key, read);
   }
 
-  /// Reads the value, and keeps it.
+  /// Loads and caches the value, even if one is already cached.
   public V reload(K key, Function<K, V> read) {
-    // A barrier that began earlier makes the value older than this call.
+    // If the query reuses an earlier read barrier, the value is as old as that barrier.
     long sinceNanos = clock.nanoTime() - ReadScope.lagNanos();
     long present = generation.get();
     V value = ReadScope.call(() -> read.apply(key));
@@ -62,7 +63,7 @@ public final class ExpiringCache<K, V> {
     return value;
   }
 
-  /// Forgets all values, also those that are being read.
+  /// Invalidates all values, including those that are being loaded.
   public void clear() {
     ReadScope.expireAll(); // Otherwise an older barrier could bring a forgotten value back.
     generation.incrementAndGet();

@@ -4,11 +4,11 @@ import dev.millrace.model.catalog.CatalogQuery;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// Keeps all garbage while a backup reads a snapshot, whose files may be deleted meanwhile. The
-/// hold is a general record, so it outlasts a change of the leader.
+/// Suspends garbage collection while a backup reads a snapshot whose files may be deleted in the
+/// meantime. The hold is a general record, so it survives a leader change.
 ///
-/// A backup takes the hold before its snapshot, and a collector asks after it has listed garbage.
-/// So a chunk that is freed is in no snapshot that is being read.
+/// A backup takes the hold before its snapshot, and the collector checks for the hold after listing
+/// garbage. A chunk that is freed is therefore never part of a snapshot that is being read.
 public final class GarbageHold {
 
   public static final String KIND = "garbage-hold";
@@ -16,10 +16,10 @@ public final class GarbageHold {
 
   private GarbageHold() {}
 
-  /// Adds the backup to other readers.
+  /// Wraps `others` so that all chunks count as being read while a backup has the hold.
   ///
-  /// @param full whether a disk needs the space. The store then comes first, and the backup begins
-  ///   a new snapshot when it misses a chunk
+  /// @param full whether a disk needs the space. If so, the hold is ignored, and the backup starts
+  ///   a new snapshot when it finds a chunk missing
   public static ChunkReaders around(ChunkReaders others, Catalog catalog, BooleanSupplier full) {
     return chunks ->
         !chunks.isEmpty()

@@ -7,22 +7,24 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.task.TaskOrder;
 
-/// What a balancer asks of the leading master because it has no keys itself. Thread-safe; calls
-/// block, and fail with UNAVAILABLE or TIMEOUT when no master leads. See decision 32.
+/// The key operations that a balancer delegates to the leader, because the balancer has no keys of
+/// its own. Thread-safe; calls block, and fail with UNAVAILABLE or TIMEOUT if there is no leader.
+/// See decision 32.
 public interface JobKeys {
   /// A random key for the output of a new job, wrapped by the master key.
   WrappedKey newSessionKey();
 
-  /// The value for [TaskOrder#withKeys]. Only the present process of `host` can open it.
+  /// Returns a task's keys for [TaskOrder#withKeys], encrypted so that only the current process of
+  /// `host` can decrypt them.
   ///
-  /// @throws dev.millrace.base.MillraceException STALE_EPOCH when this balancer is not the primary;
-  ///   CANCELLED when the job has ended; ACCESS_DENIED when the order names a key of another job
+  /// @throws dev.millrace.base.MillraceException STALE_EPOCH if this balancer is not the primary;
+  ///   CANCELLED if the job has ended; ACCESS_DENIED if the order refers to another job's key
   Bytes sealedFor(NodeId host, TaskOrder order);
 
-  /// Returns when the chunks of a result are stored, and were written for its task. Does not block
-  /// for a result without chunks.
+  /// Verifies that a result's chunks are stored and were written for its task. Doesn't block if the
+  /// result has no chunks.
   ///
-  /// @throws dev.millrace.base.MillraceException ACCESS_DENIED for foreign chunks or wrong lengths;
-  ///   UNAVAILABLE when no node that answers has one of the chunks
+  /// @throws dev.millrace.base.MillraceException ACCESS_DENIED for chunks of another writer or
+  ///   wrong lengths; UNAVAILABLE if one of the chunks is on no responding node
   void verify(JobId job, TaskResult result);
 }

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 public final class JobSources {
   private JobSources() {}
 
-  /// An input of a job.
+  /// Finds a job's input.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION
   public static StoredVersion input(Catalog catalog, ObjectRef input) {
@@ -43,10 +43,11 @@ public final class JobSources {
         Failures.USER_ERRORS, () -> accepted(catalog, version, JobSources::input));
   }
 
-  /// Finds a version of a job that was accepted, also after a move. A request must not use this,
-  /// because its caller's rights were checked for the name that it gave.
+  /// Finds a version that an accepted job refers to, even if it has since been moved. Don't use
+  /// this to serve a request, because the caller's permissions were checked only for the name in
+  /// the request.
   ///
-  /// @param lookup one of the methods above
+  /// @param lookup one of this class's lookup methods, such as `input`
   public static StoredVersion accepted(
       Catalog catalog, ObjectRef ref, BiFunction<Catalog, ObjectRef, StoredVersion> lookup) {
     for (ObjectRef tried = ref; ; ) {
@@ -63,7 +64,7 @@ public final class JobSources {
   }
 
   private static ObjectRef present(Catalog catalog, ObjectRef ref) {
-    // A master of release 0.3 refuses a balancer these records, and has none.
+    // A master of release 0.3 has no such records, and denies a balancer access to them.
     return Failures.emptyOn(Failures.USER_ERRORS, () -> FormerName.present(catalog::query, ref))
         .orElse(ref);
   }

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The workers of a single machine: its own, and those of volunteers. Thread-safe.
+/// The workers of a standalone node: its own worker and those of volunteers. Thread-safe.
 public final class LocalWorkers implements Workers {
   @GuardedBy("this")
   private final List<Worker> workers = new ArrayList<>();

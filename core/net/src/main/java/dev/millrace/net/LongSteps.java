@@ -16,7 +16,7 @@ public final class LongSteps {
 
   private LongSteps() {}
 
-  /// Whether an unfinished step is so old that no orphans may be deleted for now.
+  /// Whether any unfinished step is so old that the deletion of orphans must be postponed.
   public static boolean areRunning(Catalog catalog, Clock clock) {
     long acceptedBefore = clock.currentMillis() - LONG.toMillis();
     return Page.<Job>stream(last ->

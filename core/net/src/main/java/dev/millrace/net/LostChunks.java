@@ -11,11 +11,11 @@ import dev.millrace.model.catalog.CatalogQuery;
 import java.util.List;
 import java.util.Set;
 
-/// Knows which chunks can't be read. Whatever skips or reuses stored bytes asks here first. No
-/// bytes are read, so damage counts only after a read or a scrub has found it. Thread-safe; calls
-/// block.
+/// Reports which chunks are known to be unreadable. Code that skips or reuses stored data checks
+/// here first. No data is read, so damage is reported only after a read or a scrub has found it.
+/// Thread-safe; calls block.
 public interface LostChunks {
-  /// Knows of no loss.
+  /// Reports no lost chunks.
   LostChunks NONE =
       new LostChunks() {
         @Override
@@ -35,13 +35,13 @@ public interface LostChunks {
   /// The chunks that have no good copy, or too few shards, on the disks that are present.
   Set<ChunkId> among(List<Extent> chunks);
 
-  /// Whether content has such a chunk.
+  /// Whether any chunk of this content is lost.
   default boolean affect(Content content) {
     return content instanceof Content.Chunked(Manifest manifest)
         && !among(manifest.extents()).isEmpty();
   }
 
-  /// Whether a version has such a chunk. False for a version that does not exist.
+  /// Whether any chunk of this version is lost. Returns false if the version doesn't exist.
   default boolean affect(ObjectRef ref, Catalog catalog) {
     try {
       return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version

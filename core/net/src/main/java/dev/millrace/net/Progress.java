@@ -8,13 +8,14 @@ public final class Progress {
   private volatile long lastNanos = startNanos;
   private volatile long longestNanos;
 
-  /// Notes that the call is going on.
+  /// Records that the call has made progress.
   public void note() {
     longestNanos = longestSilenceNanos();
     restart();
   }
 
-  /// Ends a wait that was not for the other end.
+  /// Restarts the timer after a wait that the peer didn't cause, without counting that wait as
+  /// silence.
   public void restart() {
     lastNanos = Clock.system().nanoTime();
   }

@@ -2,10 +2,10 @@ package dev.millrace.net;
 
 import java.time.Duration;
 
-/// How much a node's disk or line holds it back.
+/// The latency that a node's disk or network link adds to writes.
 ///
-/// @param delay of a small write just now
-/// @param lasting whether the delay is too long or too steady for a busy moment
+/// @param delay the current latency of a small write
+/// @param lasting whether the delay is too long or too steady to be a brief load peak
 public record Slowness(Duration delay, boolean lasting) {
   public static final Slowness NONE = new Slowness(Duration.ZERO, false);
 

@@ -15,8 +15,8 @@ import dev.millrace.model.catalog.CatalogQuery;
 import java.util.List;
 import java.util.Optional;
 
-/// The files that a step may read: its binds, as they were when its job was accepted. See decision
-/// 254.
+/// The files that a step may read: the paths bound to it, as they were when its job was accepted.
+/// See decision 254.
 public final class StepSnapshot {
   private StepSnapshot() {}
 
@@ -32,7 +32,8 @@ public final class StepSnapshot {
 
   /// Lists a page of the snapshot.
   ///
-  /// @throws MillraceException ACCESS_DENIED unless the request's prefix lies in one of the binds
+  /// @throws MillraceException ACCESS_DENIED unless the request's prefix is within one of the bound
+  ///   paths
   public static ListPage list(Catalog catalog, Job job, ListRequest request) {
     BucketName bucket = request.bucket();
     List<Step.Bind> binds =

@@ -5,12 +5,13 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import java.time.Duration;
 
-/// The storage nodes that can be reached. Thread-safe.
+/// Provides the [ChunkService] of each storage node, and tells how well the node can be reached.
+/// Thread-safe.
 @FunctionalInterface
 public interface StorageNodes {
-  /// The node's chunks.
+  /// Returns a node's chunk service.
   ///
-  /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the node is unknown
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE if the node is unknown
   ChunkService chunks(NodeId node);
 
   /// How well a node can be reached, the best first.
@@ -21,12 +22,12 @@ public interface StorageNodes {
     OWN_DISKS,
     SAME_MACHINE,
     NETWORK,
-    /// The leading master does not hear it, this node gets no connection to it, or its line crawls.
-    /// It may still answer.
+    /// The leader gets no heartbeats from the node, this node can't connect to it, or its network
+    /// link is very slow. It may still respond.
     SILENT
   }
 
-  /// What this process knows of a node now. Does not block.
+  /// Returns the node's reachability as currently known to this process. Does not block.
   default Reachability reach(NodeId node) {
     return Reachability.SELF;
   }
@@ -51,9 +52,10 @@ public interface StorageNodes {
     return true;
   }
 
-  /// The context of a call that begins now.
+  /// Creates the context for a call that starts now.
   ///
-  /// @param timeoutNanos how long it may make no progress, unless the node is [Reachability#SELF]
+  /// @param timeoutNanos how long the call may go without progress. Ignored if the node is
+  ///   [Reachability#SELF]
   default ChunkContext context(NodeId node, long epoch, long timeoutNanos) {
     Duration timeout = Clock.system().stretch(Duration.ofNanos(timeoutNanos));
     return reach(node) == Reachability.SELF

@@ -2,9 +2,9 @@ package dev.millrace.net;
 
 import dev.millrace.model.catalog.CatalogQuery;
 
-/// The pause of a store that was restored from a backup. It lasts until an administrator confirms
-/// the restore. Meanwhile the store does nothing by itself that deletes files, starts jobs or
-/// contacts another system, because it may be a trial beside the original, or weeks out of date.
+/// The paused state of a store that was restored from a backup, which lasts until an administrator
+/// confirms the restore. A paused store doesn't delete files, start jobs or contact other systems
+/// on its own, because it may be a trial restore running beside the original, or weeks out of date.
 public final class StorePause {
 
   /// The store is paused while this general record exists.

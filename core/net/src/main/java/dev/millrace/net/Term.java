@@ -1,9 +1,9 @@
 package dev.millrace.net;
 
-/// One period in which this master leads. Duties that must run once run within a term, and are
-/// fenced by it. Thread-safe.
+/// One period during which this master is the leader. Background tasks that must run on only one
+/// node run within a term, and are fenced by it. Thread-safe.
 public interface Term {
-  /// Grows when the catalog is restored, or recovered from one master.
+  /// A counter that increases when the catalog is restored, or recovered from a single master.
   long lineage();
 
   /// The Raft term. It grows within a lineage.
@@ -13,7 +13,8 @@ public interface Term {
   /// with NOT_LEADER when the term is over. Closing it does nothing.
   Catalog catalog();
 
-  /// Returns when a majority has confirmed, after this call began, that the term still lasts.
+  /// Blocks until a quorum has confirmed, after the start of this call, that the term is still
+  /// current.
   ///
   /// @throws dev.millrace.base.MillraceException NOT_LEADER, UNAVAILABLE
   void confirm();

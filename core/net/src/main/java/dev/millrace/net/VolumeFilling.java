@@ -4,13 +4,13 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import java.util.function.Consumer;
 
-/// Gives a volume of a restored catalog its members, so that its chunks can be written again.
+/// Assigns members to a volume of a restored catalog, so that its chunks can be written back.
 @FunctionalInterface
 public interface VolumeFilling {
 
-  /// Places and opens a volume, runs the writer with its row, and seals it. After a failure the
-  /// call may be repeated.
+  /// Places and opens a volume, passes its catalog row to `writer`, and then seals the volume. The
+  /// call may be repeated after a failure.
   ///
-  /// @param bytes the size of its chunks
+  /// @param bytes the total size of the volume's chunks
   void fill(VolumeId volume, long bytes, Consumer<Volume> writer);
 }

@@ -11,16 +11,16 @@ import dev.millrace.model.VolumeId;
 import java.util.Optional;
 import java.util.Set;
 
-/// Where writers get volumes to write to. The leading master decides where volumes are and which of
-/// them take writes. Thread-safe; calls block. See decision 24.
+/// Leases writable volumes to writers. The leader decides where volumes are placed and which of
+/// them accept writes. Thread-safe; calls block. See decision 24.
 public interface VolumeLeases {
-  /// A lease of a volume that takes writes. Calls that follow each other get different volumes
-  /// where there are several, so that all disks have work.
+  /// Leases a writable volume. Consecutive calls get different volumes where possible, to spread
+  /// the load over all disks.
   ///
-  /// @param avoid nodes that have just failed the caller: their volumes are given out only when
-  ///   there is no other
-  /// @throws dev.millrace.base.MillraceException DISK_FULL when no volume takes writes and none can
-  ///   be made; UNAVAILABLE
+  /// @param avoid nodes on which the caller's writes have just failed. Their volumes are used only
+  ///   if there are no others
+  /// @throws dev.millrace.base.MillraceException DISK_FULL if no volume accepts writes and none can
+  ///   be created; UNAVAILABLE
   VolumeLease open(StoragePolicy policy, Set<NodeId> avoid);
 
   /// Leases a volume as [#open] does, for a single small chunk. Callers that come at the same time
@@ -29,26 +29,25 @@ public interface VolumeLeases {
     return open(policy, avoid);
   }
 
-  /// Leases a volume as [#open] does, without the nodes that this writer can't reach, even where a
-  /// copy is missing then.
+  /// Leases a volume like [#open], but excludes the nodes that `writer` can't reach, even if that
+  /// leaves fewer copies than the policy requires.
   default VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
     return open(policy, avoid);
   }
 
-  /// Tells that a member did not take a chunk. What becomes of the volume is the leading master's
-  /// decision; the caller asks for another lease. Does not fail.
+  /// Reports that a member failed to store a chunk. The leader decides what happens to the volume,
+  /// and the caller requests another lease. Never fails.
   ///
-  /// @param reason the code of the member's failure
+  /// @param reason the member's error code
   void report(VolumeLease lease, NodeId member, ErrorCode reason);
 
-  /// The policy of a bucket for which none was chosen: as many copies as there are nodes that fail
-  /// apart, three at most.
+  /// The policy for buckets that have none of their own: one copy per failure domain, up to three.
   StoragePolicy defaultPolicy();
 
-  /// Refuses a policy that no bucket can have here. Only a cluster stores stripes.
+  /// Rejects a policy that this store can't provide. Erasure coding requires a cluster.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT outside a cluster; PRECONDITION_FAILED in one that
-  ///   is too small
+  /// @throws MillraceException INVALID_ARGUMENT on a standalone node; PRECONDITION_FAILED if the
+  ///   cluster is too small
   default void admit(StoragePolicy policy) {
     if (policy instanceof StoragePolicy.Erasure) {
       throw MillraceException.invalid(
@@ -57,8 +56,8 @@ public interface VolumeLeases {
     }
   }
 
-  /// What the worst of these volumes lacks of the copies that a policy asks for. Only a cluster
-  /// counts copies.
+  /// How far the least replicated of these volumes falls short of the policy. Always empty on a
+  /// standalone node.
   default Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
     return Optional.empty();
   }
@@ -69,7 +68,7 @@ public interface VolumeLeases {
         || (shortfall(policy, manifest.volumes()).isEmpty() && !losses().affect(content));
   }
 
-  /// What is known to be lost of the chunks in the volumes.
+  /// The chunks that are known to be lost.
   default LostChunks losses() {
     return LostChunks.NONE;
   }

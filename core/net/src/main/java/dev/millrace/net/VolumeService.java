@@ -8,16 +8,16 @@ import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.List;
 
-/// What only the leading master may ask of a storage node: to hold volumes. Thread-safe; calls
-/// block.
+/// Manages the volumes of one storage node. Only the leader may call these operations. Thread-safe;
+/// calls block.
 ///
-/// A node knows the epoch of each of its volumes, through restarts too. An order that names an
-/// older one is refused with STALE_EPOCH and changes nothing; the same order may be given again,
-/// which is what a leader does that got no answer. Other failures are those of [ChunkService].
+/// A node remembers each volume's epoch across restarts. A request with an older epoch is rejected
+/// with STALE_EPOCH and changes nothing. Requests are idempotent, so a leader that got no response
+/// repeats them. Other failures are as for [ChunkService].
 public interface VolumeService {
   NodeId node();
 
-  /// The node's disks and the room on them.
+  /// The node's disks and their free space.
   List<DiskInfo> disks();
 
   /// The node's disks and volumes, after a check that their files are still there.
@@ -28,34 +28,39 @@ public interface VolumeService {
     return inventory().volumes().containsKey(volume);
   }
 
-  /// Lets the volume take writes that name this epoch, and no others; makes it if it isn't there.
+  /// Opens the volume for writes with exactly this epoch, and creates the volume if it doesn't
+  /// exist.
   void open(VolumeId volume, long epoch);
 
-  /// Lets the volume take no more writes, until it is opened again. Returns when every write that
-  /// was admitted before has been answered: from then on its chunks stay the same, but for deletes.
+  /// Closes the volume to writes until it is opened again. Returns once every write that was
+  /// already admitted has completed. From then on, only deletes change the volume's chunks.
   void seal(VolumeId volume, long epoch);
 
-  /// Copies chunks from another node into their volume, which must be open here. Each is verified
-  /// on the way, and read back. Those that are here already are read, and replaced if they are
-  /// damaged: after a failure the same call goes on where it ended. The volume may grow beyond its
-  /// full size.
+  /// Copies chunks from another node into their volume, which must be open on this node. Each chunk
+  /// is verified in transit and read back. Chunks that already exist here are read, and replaced if
+  /// they are damaged, so repeating a failed call resumes it. The volume may grow beyond its size
+  /// limit.
   ///
-  /// @return those that are still missing, because `from` doesn't have them whole
+  /// @return the chunks that are still missing, because `from` has no intact copy
   ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from);
 
-  /// Gets chunks from other nodes as [#pull] does, but cuts, joins or decodes them on the way.
+  /// Fetches chunks from other nodes like [#pull], but splits them into shards, joins them or
+  /// decodes them as needed.
   ///
-  /// @param volume of whole chunks, or of the shards of one position
-  /// @param sources other parts of the same volume of the catalog, the best first
-  /// @return those that are still missing, because too little is left of them
+  /// @param volume the destination, which holds either whole chunks or the shards of one stripe
+  ///   position
+  /// @param sources other parts of the same catalog volume, in order of preference
+  /// @return the chunks that are still missing, because too little of them remains
   ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources);
 
-  /// Which chunks of a volume are here and not known to be damaged; none of one that isn't here.
+  /// Returns the chunks of a volume that this node stores and doesn't know to be damaged. The set
+  /// is empty if the node doesn't have the volume.
   ///
-  /// @param expected does not change the answer. The closer it is, the less crosses the network
+  /// @param expected a hint that doesn't affect the result. The more accurate it is, the less data
+  ///   crosses the network
   ChunkSet census(VolumeId volume, ChunkSet expected);
 
-  /// Deletes chunks that nothing may name any more, in any epoch.
+  /// Deletes chunks that can never be referenced again. It works in any epoch.
   void free(VolumeId volume, ChunkSet chunks);
 
   /// Deletes a volume with all its chunks. After a failure any part of them may be left.

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What a balancer needs to know about volunteers, and what it finds out. Thread-safe; calls block.
+/// The balancer's access to the stored data about volunteers: their permissions, verdicts and
+/// reputations. Thread-safe; calls block.
 public interface VolunteerLedger {
   /// The ledger of a balancer that no volunteer can reach.
   VolunteerLedger NONE =
@@ -41,6 +42,7 @@ public interface VolunteerLedger {
   /// Stores verdicts, and returns the reputations of all volunteers whose tokens are valid.
   Map<VolunteerId, Reputation> record(List<Verdict> verdicts);
 
-  /// Stores whose unchecked pieces a job's result has, if any, before the result is published.
+  /// Records which volunteers, if any, contributed unchecked pieces to a job's result. It is called
+  /// before the result is published.
   void noteUnchecked(JobId job, Set<VolunteerId> volunteers);
 }

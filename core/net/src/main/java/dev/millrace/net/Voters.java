@@ -5,30 +5,32 @@ import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Problem;
 import java.util.List;
 
-/// The voters of the catalog's Raft group, as the leading master sees and changes them.
-/// Thread-safe; calls block, and fail with NOT_LEADER at another master.
+/// Lets the leader list and change the voters of the catalog's Raft group. Thread-safe; calls
+/// block, and fail with NOT_LEADER on other masters.
 ///
-/// There is no call to add one: a node that has the role of a master asks for its seat itself.
+/// There is no method to add a voter, because a node with the master role asks to become one
+/// itself.
 public interface Voters {
   List<MasterStatus> list();
 
-  /// Takes a node's seat away. Does nothing when it has none. When it is the leader itself, it
-  /// hands over and fails with NOT_LEADER, so that the caller asks the new leader.
+  /// Removes a node from the voters. Does nothing if it isn't one. If the node is the leader, it
+  /// hands over leadership and fails with NOT_LEADER, so that the caller asks the new leader.
   ///
-  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED for the last voter, when the
-  ///   others that answer would be no majority, and while another change is under way
+  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if the node is the last voter,
+  ///   if the remaining responsive voters wouldn't form a quorum, or if another change is in
+  ///   progress
   void remove(NodeId node);
 
   List<Problem> problems();
 
-  /// The feature format in force. It decides what may be written, so that nodes of an older version
-  /// can read it.
+  /// The cluster's current format version. It limits what may be written, so that nodes of an older
+  /// release can still read the data.
   int format();
 
-  /// Raises the feature format for good; does nothing when it is that high. The caller has made
-  /// sure that all nodes know it.
+  /// Permanently raises the format version, unless it is already that high. The caller must have
+  /// checked that all nodes support it.
   ///
-  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED when the leader does not know
-  ///   it
+  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if the leader doesn't support
+  ///   the format
   void raiseFormat(int next);
 }

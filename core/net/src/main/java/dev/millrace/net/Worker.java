@@ -17,15 +17,16 @@ import dev.millrace.model.task.WorkerOffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs tasks, in this process or in another. Orders, reports and states are values: an order only
-/// names a program, and the worker looks it up. Thread-safe; no call waits for a task, and a call
-/// waits for the network only where that is said.
+/// Runs tasks, in this process or another. Orders, reports and states are plain values: an order
+/// contains only a program's name, which the worker looks up. Thread-safe. No method waits for a
+/// task, and only the methods that say so wait for the network.
 ///
-/// An attempt that was taken ends with one report, [TaskReport.Finished] or [TaskReport.Failed].
-/// The worker keeps a result until it is released, so that another balancer can adopt it.
+/// Every accepted attempt ends with exactly one [TaskReport.Finished] or [TaskReport.Failed]
+/// report. The worker keeps each result until it is released, so that another balancer can adopt
+/// it.
 public interface Worker extends AutoCloseable {
-  /// What the worker can take now. Tasks beyond [WorkerOffer#places] wait, in the order in which
-  /// they were taken.
+  /// The worker's current capacity. Tasks beyond [WorkerOffer#places] are queued in the order in
+  /// which they were accepted.
   WorkerOffer offer();
 
   /// Checks a program's arguments, and says how its jobs are planned. For a command it tests the
@@ -40,15 +41,15 @@ public interface Worker extends AutoCloseable {
   /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM
   InstructionInfo instruction(String name);
 
-  /// Sets the receiver of all further reports, and replaces the earlier one. Reports come from the
-  /// worker's threads, those of one attempt in order.
+  /// Sets the receiver of all further reports, replacing the previous one. Reports are delivered on
+  /// the worker's threads, and in order for each attempt.
   void reportTo(Consumer<TaskReport> balancer);
 
-  /// Takes a task. The same order again changes nothing while its attempt is under way.
+  /// Accepts a task. Repeating an order has no effect while its attempt is running.
   Acknowledgement start(TaskOrder order);
 
-  /// Asks an attempt to stop. It fails soon, unless it is finished before. Nothing happens when it
-  /// is not under way.
+  /// Asks an attempt to stop. The attempt fails soon afterwards, unless it finishes first. Does
+  /// nothing if the attempt isn't in progress.
   void cancel(AttemptId attempt);
 
   /// The attempts that are under way.
@@ -60,7 +61,8 @@ public interface Worker extends AutoCloseable {
     return List.of();
   }
 
-  /// Forgets results and leaves their chunks alone, because they are recorded or may be.
+  /// Forgets results but keeps their chunks, because the results are or may be recorded in the
+  /// catalog.
   void release(List<AttemptId> attempts);
 
   /// Forgets results and frees their chunks. An attempt that is under way is cancelled, and what it
@@ -70,11 +72,11 @@ public interface Worker extends AutoCloseable {
   /// Cancels the attempts of a job that has ended, and forgets its results and its keys.
   void endJob(JobId job);
 
-  /// The results that it keeps, and the attempts under way that were not cancelled. An attempt can
-  /// be listed with its result and be reported as well.
+  /// Lists the retained results, and the attempts in progress that haven't been cancelled. An
+  /// attempt may both appear here with its result and be reported.
   List<HeldAttempt> held();
 
-  /// Cancels what runs and waits for it to stop.
+  /// Cancels all running tasks and waits for them to stop.
   @Override
   void close();
 }

@@ -5,13 +5,13 @@ import java.util.Optional;
 
 /// The workers that a balancer can use. Thread-safe.
 public interface Workers {
-  /// Hears how the workers change. The calls about one worker come in order, and in order with its
-  /// reports. A listener may call the methods of a worker that don't block.
+  /// Receives changes to the set of workers. Calls about one worker arrive in order, also relative
+  /// to its reports. A listener may call a worker's non-blocking methods.
   interface Listener {
     /// A worker has joined or returned, or its offer has changed.
     void offered(Worker worker);
 
-    /// A worker has stopped answering, or answers again.
+    /// A worker has stopped responding, or is responding again.
     void suspected(NodeId node, boolean suspect);
 
     /// A worker is gone, or its process has started again. None of its attempts will be reported.

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// A whole answer of an S3 server.
+/// A complete response from an S3 server, held in memory.
 ///
-/// @param refusal absent for a success
-/// @param headers by their names in lower case
+/// @param refusal the error, or empty on success
+/// @param headers keyed by lower-case name
 public record Document(Bytes body, Optional<Refusal> refusal, Map<String, String> headers) {
-  /// Whether the document comes from MinIO. A proxy replaces the header `Server`, and passes on the
-  /// others.
+  /// Whether the response comes from MinIO. Several headers are checked, because a proxy replaces
+  /// `Server` but passes on the others.
   public boolean ofMinio() {
     return headers.getOrDefault("server", "").startsWith("MinIO")
         || headers.getOrDefault("x-amz-id-2", "").matches("[0-9a-f]{64}")
@@ -29,7 +29,8 @@ public record Document(Bytes body, Optional<Refusal> refusal, Map<String, String
     return refusal.filter(reason).isPresent();
   }
 
-  /// Reads it as XML. A refusal is thrown, and other XML is BAD_INPUT.
+  /// Parses the body as XML. An error response is thrown as its failure, and unexpected XML as
+  /// BAD_INPUT.
   public <T> T read(String root, Function<XmlElement, T> read) {
     if (refusal.isPresent()) {
       throw refusal.get().failure();

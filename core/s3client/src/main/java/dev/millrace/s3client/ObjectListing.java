@@ -17,14 +17,15 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// The keys under a prefix of a bucket. Each call asks the server, and holds one page in memory.
+/// Lists the keys under a prefix in a remote bucket. Each call queries the server, and holds one
+/// page in memory at a time.
 ///
-/// @param server answers a request, as [S3Client#document] does
-/// @param versioned whether versions are listed. Servers without versions can't list them
+/// @param server sends a request, like [S3Client#document]
+/// @param versioned whether to list versions, which servers without versioning can't do
 public record ObjectListing(
     Function<Request, Document> server, String bucket, String prefix, boolean versioned) {
-  /// @param next the parameters of the next page; none on the last
-  /// @param unfinished the key whose versions may go on there
+  /// @param next the query parameters for the next page; empty on the last page
+  /// @param unfinished the key whose versions may continue on the next page
   private record Page(
       List<ListedVersion> entries, Map<String, String> next, Optional<String> unfinished) {}
 
@@ -33,7 +34,7 @@ public record ObjectListing(
     return pages().flatMap(page -> page.entries().stream());
   }
 
-  /// Collects the entries of each key, and gives them to `action` when they are complete.
+  /// Groups the entries by key, and passes each group to `action` once it is complete.
   public <K> void forEachKey(
       Function<String, K> begin, BiConsumer<K, ListedVersion> add, Consumer<K> action) {
     Map<String, K> keys = new LinkedHashMap<>();
@@ -91,7 +92,7 @@ public record ObjectListing(
     xml.text("NextVersionIdMarker")
         .filter(id -> !id.isEmpty())
         .ifPresent(id -> next.put("version-id-marker", id));
-    // MinIO adds the state of its listing to the key.
+    // MinIO appends its listing state to the key marker.
     return new Page(
         entries, next, Optional.of(marker.replaceFirst("\\[minio_cache:[^\\[\\]]*]$", "")));
   }

@@ -8,11 +8,11 @@ import dev.millrace.s3client.protocol.XmlElement;
 import java.util.Map;
 import java.util.Optional;
 
-/// An answer of the server that is not a success.
+/// An error response from an S3 server.
 ///
-/// @param code the error code of S3; empty when the answer has none
-/// @param region where the server says that the bucket is
-/// @param storageClass that of an object which must be restored before it can be read
+/// @param code the S3 error code, or an empty string if the response has none
+/// @param region the bucket's region, if the server reports it
+/// @param storageClass the storage class of an object that must be restored before it can be read
 public record Refusal(
     int status,
     String code,
@@ -34,12 +34,12 @@ public record Refusal(
     }
   }
 
-  /// Whether the server does not have this operation at all.
+  /// Whether the server doesn't support this operation at all.
   public boolean notImplemented() {
     return status == 501 || status == 405 || code.equals("NotImplemented");
   }
 
-  /// Whether the key is valid, but may not do this.
+  /// Whether the access key is valid, but lacks permission for this request.
   public boolean denied() {
     return status == 403 && !archived() && failure().code() == ErrorCode.BAD_INPUT;
   }
@@ -49,7 +49,7 @@ public record Refusal(
     return code.equals("InvalidObjectState");
   }
 
-  /// Whether the refusal says that a setting, or the lock of a version, is not set.
+  /// Whether the error only means that a bucket setting, or a version's lock, isn't set.
   public boolean unset() {
     return code.matches("NoSuch(?!(Bucket|Key|Version)$).+|.+NotFound(Error)?");
   }
@@ -63,8 +63,8 @@ public record Refusal(
             "SlowDown.*|ServiceUnavailable|InternalError|RequestTimeout|OperationAborted");
   }
 
-  /// The failure for the user. It is BAD_INPUT when it may concern only what was asked for, and
-  /// ACCESS_DENIED when every other request would fail too.
+  /// Converts the error to an exception for the user. Its code is BAD_INPUT if the problem may
+  /// affect only this request, and ACCESS_DENIED if every other request would fail too.
   public MillraceException failure() {
     return switch (code) {
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->
@@ -107,7 +107,7 @@ public record Refusal(
     return new MillraceException(kind, said() + ": " + remedy);
   }
 
-  /// The answer in words, for a message.
+  /// Describes the response for an error message.
   public String said() {
     return "the server returned "
         + status

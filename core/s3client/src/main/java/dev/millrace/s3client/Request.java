@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /// A request to an S3 server.
 ///
-/// @param path the bucket and the key, not encoded, and without a first slash
-/// @param headers names in lower case
+/// @param path the bucket and key, not encoded and without a leading slash
+/// @param headers with names in lower case
 public record Request(
     String method,
     String path,
@@ -21,7 +21,7 @@ public record Request(
     return new Request(method, path, query, Map.of(), Optional.empty());
   }
 
-  /// A request for one version. `more` has further parameters of its query.
+  /// Creates a request for one version, with the additional query parameters in `more`.
   public static Request of(
       String method, String bucket, ListedVersion version, Map<String, String> more) {
     Map<String, String> query = new HashMap<>(more);

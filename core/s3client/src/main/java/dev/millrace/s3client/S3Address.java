@@ -9,12 +9,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A place at an S3 server: `http[s]://HOST[:PORT][/BUCKET[/PREFIX]]`.
+/// A location on an S3 server: `http[s]://HOST[:PORT][/BUCKET[/PREFIX]]`.
 ///
-/// @param server without a path
-/// @param bucket absent for all buckets
+/// @param server the server's URL, without a path
+/// @param bucket empty for all buckets
 public record S3Address(Url server, Optional<String> bucket, String prefix) {
-  /// Among the variables of a backup target, the time as of which it is read, in milliseconds.
+  /// The backup target variable that gives the point in time, in milliseconds, as of which the
+  /// target is read.
   public static final String AS_OF = "as-of";
 
   private static final Pattern PATH = Pattern.compile("(?:/(?:([^/?#]+)(?:/([^?#]*))?)?)?");
@@ -36,7 +37,7 @@ public record S3Address(Url server, Optional<String> bucket, String prefix) {
     }
   }
 
-  /// The URL in one form for all its spellings, where the prefix is a folder.
+  /// Returns the canonical form of the URL, treating the prefix as a folder.
   public String asFolder() {
     return (server.origin() + "/" + bucket.orElse("") + "/" + UriCoding.encodePath(prefix))
         .replaceFirst("/+$", "");

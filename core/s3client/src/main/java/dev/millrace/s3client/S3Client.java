@@ -33,24 +33,26 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/// The client for another S3 server. It names the bucket in the path, and follows no redirect.
+/// A client for an external S3 server. It uses path-style addressing, and doesn't follow redirects.
 /// Thread-safe.
 ///
-/// A request is repeated for about three minutes while its refusal is [Refusal#temporary] or its
-/// connection breaks. A server that has never answered gets only a few attempts, because its
-/// address may be wrong. A server that can't be reached is UNAVAILABLE.
+/// A request is retried for about three minutes while its error is [Refusal#temporary] or its
+/// connection breaks. A server that has never responded gets only a few attempts, because its
+/// address may be wrong. An unreachable server is reported as UNAVAILABLE.
 public final class S3Client {
   /// The pauses between this many attempts take about three minutes.
   static final int ATTEMPTS = 41;
 
-  /// The number of attempts for a server that has never answered, and for attempts that each take
-  /// [#IDLE_TIMEOUT].
+  /// The number of attempts for a server that has never responded, and for attempts that each run
+  /// into [#IDLE_TIMEOUT].
   static final int FEW_ATTEMPTS = 5;
 
-  /// MinIO also answers 503 for one damaged object, so only this many in a row mean an outage.
+  /// How many consecutive requests must exhaust their retries to indicate an outage. One isn't
+  /// enough, because MinIO also responds with 503 for a single damaged object.
   private static final int MAX_GIVEN_UP = 8;
 
-  /// A server that has sent the status 200 early reports a later failure in the body.
+  /// Matches an error document. A server that has already sent status 200 reports a later failure
+  /// in the body.
   private static final Pattern ERROR = Pattern.compile("\\s*+(<\\?xml[^>]*>)?\\s*+<Error[\\s>]");
 
   private static final int ERROR_BYTES = (int) (64 * ByteUnits.KIB);
@@ -59,12 +61,12 @@ public final class S3Client {
   /// This limit is enough for a listing of 1,000 percent-encoded keys of 1,024 bytes.
   private static final int DOCUMENT_BYTES = (int) (16 * ByteUnits.MIB);
 
-  /// What the server answers.
+  /// A server's response, whose body hasn't been read yet.
   ///
-  /// @param headers names in lower case; each character of a value is one byte
-  /// @param refusal absent for a success
+  /// @param headers with names in lower case; each character of a value is one byte
+  /// @param refusal the error, or empty on success
   public record Reply(Map<String, String> headers, InputStream body, Optional<Refusal> refusal) {
-    /// Throws a refusal.
+    /// Returns this response if it is a success, and otherwise throws its error.
     public Reply required() {
       if (refusal.isPresent()) {
         throw refusal.get().failure();
@@ -72,13 +74,14 @@ public final class S3Client {
       return this;
     }
 
-    /// Returns a header's value, or an empty text when the answer lacks it.
+    /// Returns a header's value, or an empty string if the response doesn't have it.
     public String header(String name) {
       return headers.getOrDefault(name, "");
     }
   }
 
-  /// Takes an answer, and closes its body or passes it on. An `IOException` repeats the request.
+  /// Processes a response, and either closes its body or passes it on. An `IOException` causes the
+  /// request to be retried.
   public interface Reader<T> {
     T read(Reply reply) throws IOException;
   }
@@ -93,9 +96,9 @@ public final class S3Client {
   /// Where requests go: the server, or its IP address.
   private volatile Url endpoint;
 
-  /// Makes no connection yet.
+  /// Creates a client without connecting.
   ///
-  /// @param pause waits before another attempt, and may throw to give up
+  /// @param pause waits before a retry, and may throw to give up
   public S3Client(Url server, ServerAccess access, Clock clock, Consumer<Duration> pause) {
     this.server = server;
     this.endpoint = server;
@@ -115,8 +118,8 @@ public final class S3Client {
                     .toList());
   }
 
-  /// The request that makes a bucket in the region of this client. AWS refuses it when it names no
-  /// region, except in `us-east-1`, where it must name none.
+  /// Returns the request that creates a bucket in this client's region. AWS requires it to name the
+  /// region, except in `us-east-1`, where it must not.
   public Request newBucket(String bucket) {
     String region = access.signer().region();
     return Request.put(
@@ -135,17 +138,18 @@ public final class S3Client {
     return server.origin() + "/" + bucket;
   }
 
-  /// Whether the server has ever answered. If so, a failure comes only after minutes of attempts.
+  /// Whether the server has ever responded. If so, a request fails only after minutes of retries.
   public boolean hasAnswered() {
     return answered;
   }
 
-  /// A few attempts with the pauses of this client, for a caller that reads a body by itself.
+  /// Returns a retry policy with a few attempts and this client's pauses, for callers that read a
+  /// body themselves.
   public Retry fewAttempts() {
     return Retry.forOutage(FEW_ATTEMPTS, pause);
   }
 
-  /// Sends a request whose answer fits into memory.
+  /// Sends a request whose response fits into memory.
   public Document document(Request request) {
     return send(
         request,
@@ -169,7 +173,8 @@ public final class S3Client {
     return send(request, reply -> reply);
   }
 
-  /// Sends a request, and gives its answer to `reader`. That may be a refusal which has not passed.
+  /// Sends a request, and passes its response to `reader`. The response may be an error, including
+  /// a temporary one that outlasted all retries.
   public <T> T send(Request request, Reader<T> reader) {
     var attempts = new AtomicInteger();
     var silences = new AtomicInteger();
@@ -204,7 +209,7 @@ public final class S3Client {
     ExternalHttpClient.Reply reply = access.client().send(signed(request, to), IDLE_TIMEOUT);
     answered = true;
     Map<String, String> headers = reply.headers();
-    // An object may hold the text of an error, but an error has no ETag.
+    // An object's content may look like an error document, but an error response has no ETag.
     if (reply.success() && headers.containsKey("etag")) {
       return new Reply(headers, reply.body(), Optional.empty());
     }
@@ -233,7 +238,7 @@ public final class S3Client {
     if (failure instanceof SSLException) {
       remedy = "check that it supports HTTPS, and set AWS_CA_BUNDLE to its certificate file";
     } else if (request.body().isPresent()) {
-      // A server that refuses an upload may close the connection before its answer can be read.
+      // A server that rejects an upload may close the connection before its response can be read.
       remedy = "check that the server is running, and that the bucket is not full";
     } else if (through.isEmpty()) {
       remedy = "check the URL and that the server is running, and try again";
@@ -252,7 +257,8 @@ public final class S3Client {
     String query = RequestSigner.query(request.query());
     URI url = URI.create(to.origin() + path + (query.isEmpty() ? "" : "?" + query));
     Map<String, String> headers = new HashMap<>(request.headers());
-    // AWS takes an object for a bucket with object lock, and a retention, only with a checksum.
+    // AWS requires a checksum for uploads to a bucket with object lock, and for setting a
+    // retention.
     request
         .body()
         .ifPresent(body ->

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
-/// The credentials for an S3 server, and the client that reaches it. They come from the variables
-/// of the AWS tools and of the proxy, and from nowhere else.
+/// The credentials for an S3 server, and the HTTP client that reaches it. Both are configured only
+/// from the standard AWS and proxy environment variables.
 public record ServerAccess(RequestSigner signer, ExternalHttpClient client) {
   static final String USUAL_REGION = "us-east-1";
 

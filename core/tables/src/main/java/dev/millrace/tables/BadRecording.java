@@ -2,9 +2,10 @@ package dev.millrace.tables;
 
 import dev.millrace.base.Text;
 
-/// A recording that can't be analysed. It fails alone, and its report has the message.
+/// Thrown when a recording or other table file can't be read or analysed. Only that file fails, and
+/// its report shows the message.
 public final class BadRecording extends RuntimeException {
-  /// @param what the file, or the place in it
+  /// @param what the file, or the location in it
   public BadRecording(String what, String why, String remedy) {
     super(Text.printable(what + ": " + why + ": " + remedy, 1000));
   }

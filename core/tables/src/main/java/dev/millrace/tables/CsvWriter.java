@@ -21,7 +21,8 @@ public final class CsvWriter {
     this.out = out;
   }
 
-  /// Adds a text. One that a spreadsheet would take for a formula gets an apostrophe before it.
+  /// Adds a text cell. Text that a spreadsheet would interpret as a formula is prefixed with an
+  /// apostrophe.
   public CsvWriter text(String text) {
     if (addPlain(text)) {
       return this;
@@ -39,7 +40,8 @@ public final class CsvWriter {
     return cell(cell);
   }
 
-  /// Adds a text that is ASCII and needs neither quotes nor an apostrophe. False for most others.
+  /// The fast path, which adds ASCII text that needs neither quotes nor an apostrophe. Returns
+  /// false, without adding a cell, if the text may need them.
   private boolean addPlain(String text) {
     int at = reserve(text.length());
     for (int i = 0; i < text.length(); i++) {
@@ -103,7 +105,8 @@ public final class CsvWriter {
     return endCell(at + bytes.length);
   }
 
-  /// Makes space for a cell, a decimal and the end of the row. Returns where the cell begins.
+  /// Reserves space for a cell, one decimal place and the line end. Returns the offset at which the
+  /// cell starts.
   private int reserve(int bytes) {
     if (length + bytes + ",.0\n".length() > row.length) {
       row = Arrays.copyOf(row, 2 * row.length + bytes);

@@ -49,15 +49,15 @@ public final class DateOrder {
     last = date;
   }
 
-  /// Whether more dates are not needed.
+  /// Whether enough dates have been seen to decide.
   public boolean settled() {
     return unclear.count() == 0 || !onlyValid.isEmpty() || continuous.size() == 1;
   }
 
-  /// The order.
+  /// Returns the inferred order.
   ///
-  /// @param warnings gets what was assumed
-  /// @throws OpenDoubts when the dates do not show it
+  /// @param warnings receives any assumption that was made
+  /// @throws OpenDoubts if the dates are ambiguous
   public TimeFormat decide(String file, Consumer<String> warnings) {
     if (yearMayBeFirst && continuous.equals(Set.of(TimeFormat.YEAR_FIRST))) {
       return TimeFormat.YEAR_FIRST;

@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A date and time as it is written, before the order of day, month and year is known. The time of
-/// day may stand before, in or after the date.
+/// A parsed date and time whose order of day, month and year may not be known yet. The time of day
+/// may appear before, within or after the date.
 ///
-/// @param numbers the three numbers of the date, as they are written
-/// @param fixedOrder present when the text itself shows the order
-/// @param timed whether it has a time of day
+/// @param numbers the date's three numbers, in the order in which they were written
+/// @param fixedOrder present if the text itself shows the order
+/// @param timed whether the text includes a time of day
 public record DateText(
     List<Integer> numbers,
     Optional<TimeFormat> fixedOrder,
@@ -30,12 +30,12 @@ public record DateText(
     Optional<ZoneOffset> offset) {
   public static final long DAY_MICROS = 86_400_000_000L;
 
-  /// Stands for a text that is not a time.
+  /// The value returned for text that isn't a valid time.
   public static final long NONE = Long.MIN_VALUE;
 
   private static final int MAX_CHARS = 80;
 
-  /// Each digit is the highest that may stand in its place.
+  /// The template for an ISO timestamp. Each digit is the highest one allowed in its position.
   private static final String ISO_SHAPE = "9999-19-39T29:59:59";
 
   private static final String TIME =
@@ -50,7 +50,7 @@ public record DateText(
               + TIME
               + "(?: ?(?:UTC|GMT)?(?<offset>[-+]\\d\\d?(?::?\\d\\d)?)(?![-./\\d]))?");
 
-  /// A time after a date, with other marks than colons or with none.
+  /// Matches a date followed by a time whose separators aren't colons, or that has no separators.
   private static final Pattern OTHER_MARKS =
       Pattern.compile(
           "(.{7,}?\\d)[ T_-](\\d\\d?)([-._h]?)(\\d\\d)(?:\\3(\\d\\d))?(?<=\\d[-._h]\\d\\d|\\d{4})((?:\\.\\d+)?Z?)");
@@ -80,7 +80,7 @@ public record DateText(
           .map(Pattern::compile)
           .toList();
 
-  /// The hours from UTC of the zones whose abbreviations have one meaning.
+  /// The UTC offsets, in hours, of the time zone abbreviations that are treated as unambiguous.
   private static final Map<String, Integer> ZONES =
       Map.ofEntries(
           Map.entry("z", 0),
@@ -98,7 +98,7 @@ public record DateText(
           Map.entry("pst", -8),
           Map.entry("pdt", -7));
 
-  /// Whether a text is a date, a time of day, or the time of a stopwatch.
+  /// Whether text is a date, a time of day, or an elapsed time in minutes and seconds.
   public static boolean isTime(String text) {
     return timeOfDay(text) >= 0 || minutesAndSeconds(text) >= 0 || parse(text) != null;
   }
@@ -181,9 +181,9 @@ public record DateText(
         + 1;
   }
 
-  /// Reads the most common form, `2027-03-15T22:00:00.5Z`, many times faster than [#parse].
+  /// Parses the most common form, `2027-03-15T22:00:00.5Z`, many times faster than [#parse].
   ///
-  /// @return as [#in]; [#NONE] for any other form
+  /// @return microseconds since 1970, as from [#in], or [#NONE] for any other form
   public static long iso(String text) {
     int end = text.length() - (text.endsWith("Z") ? 1 : 0);
     int whole = ISO_SHAPE.length();
@@ -251,8 +251,9 @@ public record DateText(
     return Long.parseLong(Objects.requireNonNullElse(match.group(group), "0"));
   }
 
-  /// The microseconds since 1970 in an order, without the offset, or [#NONE] when that gives no
-  /// date. Years of two digits are 1969 to 2068.
+  /// Interprets the date in the given order, and returns its microseconds since 1970, ignoring the
+  /// offset. Returns [#NONE] if the date is invalid in that order. Two-digit years mean 1969 to
+  /// 2068.
   public long in(TimeFormat stated) {
     TimeFormat order = fixedOrder.orElse(stated);
     boolean yearFirst = order == TimeFormat.YEAR_FIRST;

@@ -28,7 +28,7 @@ public final class DecimalMark {
     this.dialect = dialect;
   }
 
-  /// Counts a row, also one that does not fit its header.
+  /// Counts a row, even if it doesn't fit its header.
   public void addRow(Table.Row row) {
     rows++;
     String text = row.line().text();
@@ -47,14 +47,14 @@ public final class DecimalMark {
     }
   }
 
-  /// Whether more rows are not needed.
+  /// Whether enough rows have been seen to decide.
   public boolean settled() {
     return dialect.decimal().isPresent()
         || dialect.separatedBy(",")
         || points.count() + commas.count() > 0;
   }
 
-  /// The mark, or the likelier one while there is a [#doubt].
+  /// The decimal mark, or the likelier one if there is an open question ([#doubt]).
   public char mark() {
     return dialect.decimal().map("comma"::equals).orElse(commas.count() > points.count())
         ? ','

@@ -2,11 +2,11 @@ package dev.millrace.tables;
 
 import java.util.Optional;
 
-/// How a table is written. What is absent is found in the file.
+/// A table's format settings. Those that are absent are detected from the file.
 ///
 /// @param separator one character. A space stands for any run of spaces and tabs
 /// @param decimal `point` or `comma`
-/// @param sheet of a workbook
+/// @param sheet the name of the sheet to read from a workbook
 public record Dialect(
     Optional<String> separator,
     Optional<String> decimal,

@@ -3,10 +3,10 @@ package dev.millrace.tables;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A question that a file leaves open.
+/// A question for the user about how to interpret an ambiguous file.
 ///
 /// @param id the setting that the answer changes
-/// @param question with the line and the value that raise it
+/// @param question the question, including the line and the value that raised it
 public record Doubt(String id, String question, List<Choice> choices) {
   /// One possible answer.
   public record Choice(String value, String meaning) {}
@@ -26,8 +26,8 @@ public record Doubt(String id, String question, List<Choice> choices) {
             .collect(Collectors.joining(" or "));
   }
 
-  /// The question about one of several files, and how to answer it. An answer that could change how
-  /// the others are read names the file.
+  /// Formats the question about one of several files, and how to answer it. If the answer could
+  /// change how the other files are read, the suggested option names this file.
   public String messageAmongOthers(String file) {
     boolean harmless =
         id.equals("clock.zone")
@@ -38,7 +38,7 @@ public record Doubt(String id, String question, List<Choice> choices) {
         : message(file + ":") + ". A name with * answers for several files";
   }
 
-  /// A word as a shell takes it.
+  /// Quotes a word for the shell, if necessary.
   public static String quoted(String word) {
     return word.matches("[\\w.:/=+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }

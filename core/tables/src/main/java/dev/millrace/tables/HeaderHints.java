@@ -2,24 +2,25 @@ package dev.millrace.tables;
 
 import java.util.Locale;
 
-/// What a reader of tables knows about their headers. The defaults know nothing.
+/// The caller's knowledge about likely column names, which helps to find a table's header. The
+/// default methods assume nothing.
 public interface HeaderHints {
-  /// Whether a header usually has this name.
+  /// Whether this is a typical column name.
   default boolean expects(String name) {
     return false;
   }
 
-  /// Whether a name is that of a measurement for which the table is read.
+  /// Whether this is the name of a measurement that the caller wants to read.
   default boolean isMeasurement(String name) {
     return false;
   }
 
-  /// Whether a cell may stand in a row of units under the names.
+  /// Whether a cell could belong to a row of units under the column names.
   default boolean isUnit(String cell) {
     return false;
   }
 
-  /// A text that is equal for two names of one column.
+  /// Normalizes a name, so that different spellings of one column's name are equal.
   default String key(String name) {
     return name.toLowerCase(Locale.ROOT);
   }

@@ -11,8 +11,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.commons.compress.archivers.zip.ZipFile;
 
-/// Turns the cells of a workbook that have the type `d` into texts. They have dates in ISO 8601
-/// (ECMA-376, part 1, 18.18.11), and the library refuses that type.
+/// Converts a workbook's cells of type `d` to text cells. They contain ISO 8601 dates (ECMA-376,
+/// part 1, 18.18.11), and the workbook library rejects that type.
 final class IsoDateCells {
   /// The bytes of ` t="d`. The name of no other type begins with that letter.
   private static final long ATTRIBUTE = 0x20_74_3d_22_64L;
@@ -53,7 +53,8 @@ final class IsoDateCells {
     return entry.startsWith("xl/worksheets/");
   }
 
-  /// Copies and closes a sheet, and returns whether it has such a cell.
+  /// Copies a sheet while replacing the type, closes the input, and returns whether there was any
+  /// such cell.
   private static boolean replace(InputStream in, OutputStream out) throws IOException {
     try (in) {
       byte[] block = new byte[1 << 16];

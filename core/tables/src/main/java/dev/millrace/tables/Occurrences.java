@@ -2,7 +2,8 @@ package dev.millrace.tables;
 
 import dev.millrace.base.Text;
 
-/// How often something was seen in a table, and where first. Not thread-safe.
+/// Counts the occurrences of something in a table, and remembers the first for use in messages. Not
+/// thread-safe.
 public final class Occurrences {
   private long count;
   private String text = "";
@@ -23,7 +24,7 @@ public final class Occurrences {
     return text;
   }
 
-  /// A clause that quotes the first one.
+  /// A phrase that quotes the first occurrence and its line number.
   public String place() {
     return "line " + line + " has '" + text + "'";
   }

@@ -3,7 +3,8 @@ package dev.millrace.tables;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A recording that can't be analysed until its questions are answered.
+/// Thrown when a file is ambiguous, and can't be read until the user has answered the questions
+/// about it.
 public final class OpenDoubts extends RuntimeException {
   private final List<Doubt> doubts;
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 
-/// The cells of a row of text that has no quotes. A cell becomes a string only when it is asked
-/// for, because most are read as numbers.
+/// The cells of a text row that contains no quotes. Strings are created only on demand, because
+/// most cells are read as numbers.
 public final class PlainCells extends AbstractList<String> implements RandomAccess {
   private final String row;
   private int[] ends = new int[8];
@@ -24,7 +24,8 @@ public final class PlainCells extends AbstractList<String> implements RandomAcce
     ends[size++] = row.length();
   }
 
-  /// The number in a cell of any row, or NaN.
+  /// Parses a cell as a number, or returns NaN. It accepts any row, but avoids creating a string
+  /// for a `PlainCells` row.
   public static double number(List<String> cells, int index, char mark) {
     double number =
         cells instanceof PlainCells plain
@@ -33,7 +34,7 @@ public final class PlainCells extends AbstractList<String> implements RandomAcce
     return Double.isNaN(number) ? Numbers.parse(cells.get(index), mark) : number;
   }
 
-  /// Whether a cell of any row has this text.
+  /// Whether a cell has this text. It accepts any row, like the method above.
   public static boolean has(List<String> cells, int index, String text) {
     return (cells instanceof PlainCells plain
             && plain.ends[index] - plain.start(index) == text.length()

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a table from its first line on, empty ones too. Not thread-safe.
+/// Reads a table's rows from its first line on, including empty ones. Not thread-safe.
 public interface Rows extends Closeable {
-  /// The most lines and characters of a row of text.
+  /// The maximum number of lines and characters in one text row.
   record Bounds(int lines, int chars) {
     /// A stray quote in a recording must not swallow its later rows.
     public static final Bounds RECORDING = new Bounds(20, 1 << 18);
@@ -44,7 +44,7 @@ public interface Rows extends Closeable {
     return null;
   }
 
-  /// One row. A row of text without quotes is split by the thread that asks for its cells.
+  /// One row. A text row without quotes is split lazily, by the thread that asks for its cells.
   final class Line {
     private final long number;
     private final String text;
@@ -71,7 +71,7 @@ public interface Rows extends Closeable {
       return line;
     }
 
-    /// The number of its first line in the file, from 1.
+    /// The 1-based number of the row's first line in the file.
     public long number() {
       return number;
     }
@@ -88,7 +88,7 @@ public interface Rows extends Closeable {
       return cells;
     }
 
-    /// A cell before [Rows#trim], and with the file's own line ends.
+    /// Returns a cell as written: before [Rows#trim], and with the file's own line endings.
     public String written(int index) {
       if (written != null) {
         return written.get(index);
@@ -100,7 +100,7 @@ public interface Rows extends Closeable {
       if (!text.isEmpty() && (Character.isLetterOrDigit(text.charAt(0)) || text.charAt(0) == '-')) {
         return false;
       }
-      // Programs write this for an empty cell in a table of one column.
+      // Programs write a pair of quotes for an empty cell in a single-column table.
       return !text.equals("\"\"") && cells().stream().allMatch(String::isEmpty);
     }
   }
@@ -114,7 +114,7 @@ public interface Rows extends Closeable {
       return false;
     }
 
-    /// What is known of how the table is written.
+    /// The table's format settings, as far as they are known.
     default Dialect dialect() {
       return new Dialect(
           Optional.empty(), Optional.of("point"), Optional.empty(), Optional.empty());

@@ -7,18 +7,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The rows under one header: which of them fit it, and where their cells go in the whole table.
+/// The layout of the rows under one header. It decides which rows fit the header, and maps their
+/// cells to the columns of the whole table.
 ///
-/// @param columns the table's column for each cell
-/// @param leastCells less than the number of columns when most rows leave their last cells out
-/// @param paddedCells the length of rows that may end in further empty cells, or [#ANY]
-/// @param tableWidth the number of columns under all headers
-/// @param inPlace whether each column of the table has the cell at its own position
+/// @param columns the table column for each cell position
+/// @param leastCells the minimum cells per row, which is less than the number of columns if most
+///   rows omit their last cells
+/// @param paddedCells the length at which a row may end in extra empty cells, or [#ANY]
+/// @param tableWidth the number of columns under all headers together
+/// @param inPlace whether the cells are already in the table's column order
 record Section(
     List<Integer> columns, int leastCells, int paddedCells, int tableWidth, boolean inPlace) {
   static final int ANY = -1;
 
-  /// The section under the first header. A column without a name counts when it has content.
+  /// Returns the section under the first header. An unnamed column is included if it has content.
   static Section first(TableStart start, Dialect dialect) {
     List<List<String>> rows = start.data().stream().map(Rows.Line::cells).toList();
     List<List<String>> own =
@@ -44,7 +46,7 @@ record Section(
             .filter(cells -> cells.size() == usual && TableStart.filledWidth(cells) <= width)
             .count();
     long shorter = own.stream().filter(cells -> cells.size() < width && cells.size() > 1).count();
-    // Empty cells at the end are harmless, unless a decimal comma may have pushed them there.
+    // Trailing empty cells are harmless, unless a decimal comma may have shifted the cells.
     return new Section(
         IntStream.range(0, width).boxed().toList(),
         shorter * 2 > own.size() && shorter > 2 ? 2 : width,

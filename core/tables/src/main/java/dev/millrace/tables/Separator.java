@@ -10,14 +10,14 @@ final class Separator {
   private static final int LINES = 1000;
   private static final Pattern DECIMAL_COMMA = Pattern.compile("[-\u2212]?\\d+(?:,\\d+)?");
 
-  /// Matches a number with a decimal comma that can't be two whole numbers, which would be written
-  /// in another way.
+  /// Matches a number with a decimal comma that can't be two integers, because integers wouldn't be
+  /// written as `-0` or with a leading zero.
   private static final Pattern ONE_NUMBER = Pattern.compile("[-\u2212]0,\\d+|.*,0\\d+");
 
   private Separator() {}
 
-  /// The character that cuts the most lines into one number of cells. A comma comes late, because
-  /// it can be a decimal mark, and a space last.
+  /// Returns the character that splits the most lines into the same number of cells. A comma has
+  /// low priority, because it can be a decimal mark, and a space has the lowest.
   static char of(String head) {
     List<String> lines = head.lines().filter(line -> !line.isBlank()).limit(LINES).toList();
     if (lines.stream().filter(DECIMAL_COMMA.asMatchPredicate()).count() * 10 > lines.size() * 8L
@@ -42,8 +42,8 @@ final class Separator {
     return linesOfOneWidth(uncut, ' ') * 2 > lines.size() ? ' ' : best;
   }
 
-  /// Whether a character only separates the values within cells: the lines that have it all have as
-  /// many commas as a line of names before them.
+  /// Whether a character only separates values within cells. That is assumed if all lines that
+  /// contain it have as many commas as the header line before them.
   private static boolean isOnlyInCells(List<String> lines, char character) {
     int first = 0;
     while (first < lines.size() && lines.get(first).indexOf(character) < 0) {

@@ -5,7 +5,7 @@ import dev.millrace.base.Check;
 import java.io.BufferedInputStream;
 import java.io.InputStream;
 
-/// One file with random access. Not thread-safe.
+/// A file that can be read at any position. Not thread-safe.
 public interface Source {
   /// The file's name, without folders.
   String name();

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a file under one list of columns, although the file may have further headers with
-/// other columns in another order. Immutable.
+/// A file's rows under a single list of columns, even if later headers in the file have different
+/// columns or a different order. Immutable.
 public final class Table {
   public static final int MAX_COLUMNS = 4096;
   private static final int MAX_PASSES = 8;
@@ -28,8 +28,8 @@ public final class Table {
   private final List<String> keys;
   private final Set<String> knownKeys;
 
-  /// Says that a header in the middle has further columns. [#withAllColumns] gives the table that
-  /// has them.
+  /// Thrown when a header in the middle of the file has additional columns. [#withAllColumns]
+  /// returns a table that includes them.
   public static final class MoreColumns extends RuntimeException {
     private final List<String> names;
 
@@ -38,7 +38,7 @@ public final class Table {
     }
   }
 
-  /// A row that is not empty. Any one thread may use it.
+  /// A non-empty row. It may be used by any one thread.
   public static final class Row {
     private final Rows.Line line;
     private final @Nullable Section section;
@@ -57,7 +57,7 @@ public final class Table {
       return section != null;
     }
 
-    /// A cell for each column of the table. The result is null unless it is a row of data that fits
+    /// Returns one cell for each column of the table, or null unless this is a data row that fits
     /// its header.
     public @Nullable List<String> cells() {
       return section == null ? null : section.arrange(line.cells());
@@ -102,8 +102,8 @@ public final class Table {
     return new Table(file, opener, start, hints, first, List.copyOf(names));
   }
 
-  /// R writes the number of each row before its cells, and no name for it. It has quotes, or a time
-  /// follows.
+  /// Detects R's row names: R writes each row's number before its cells, with no column name for
+  /// it. The number is either quoted or followed by a time.
   private static boolean hasRowNames(TableStart start) {
     return !start.names().isEmpty()
         && start.data().stream()
@@ -249,7 +249,8 @@ public final class Table {
             || (cells.size() > 1 && cells.stream().anyMatch(hints::expects)));
   }
 
-  /// Most rows begin with a digit or have a time, and need not be split to tell.
+  /// A quick test that avoids splitting most rows: data rows usually start with a digit or contain
+  /// a time.
   private static boolean isPlainlyData(String text) {
     if (Character.isDigit(text.charAt(0))) {
       return true;

@@ -25,13 +25,13 @@ public final class TableFile {
 
   private TableFile() {}
 
-  /// Whether a file in a folder is taken for a table. That includes spreadsheets that can't be
-  /// read, so that they fail with a remedy and are not left out silently.
+  /// Whether a file in a folder is treated as a table. This includes unsupported spreadsheet
+  /// formats, so that they fail with a remedy instead of being skipped silently.
   public static boolean isTable(String fileName) {
     return NAME.matcher(fileName).matches();
   }
 
-  /// Finds what is not stated of encoding and separator.
+  /// Opens a table, and detects its encoding and separator unless they are specified.
   public static Rows.Opener of(Source file, Dialect stated) throws IOException {
     return of(file, stated, Rows.Bounds.RECORDING);
   }
@@ -79,7 +79,7 @@ public final class TableFile {
     return new BadRecording(file, "it is damaged or ends too early", "store the whole file again");
   }
 
-  /// The bytes of a file, decompressed where its first bytes ask for that.
+  /// Returns a file's contents, decompressed if its first bytes show a compression format.
   public static InputStream unpacked(Source file) throws IOException {
     InputStream in = file.stream(0);
     if (isGzip(file)) {
@@ -106,7 +106,7 @@ public final class TableFile {
   }
 
   public static boolean isZstd(Source file) {
-    // A file of Zstandard may begin with a frame that is to be skipped.
+    // A Zstandard file may start with a skippable frame.
     return HexFormat.of().formatHex(file.bytes(0, 4)).matches("28b52ffd|5.2a4d18");
   }
 

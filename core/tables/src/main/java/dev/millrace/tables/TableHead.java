@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The first rows of a table with any content, as queries and previews read it. Unlike a recording,
-/// it may have free text and rows without numbers.
+/// The first rows of a general-purpose table, as queries and previews read it. Unlike a recording,
+/// such a table may contain free text and rows without numbers.
 ///
-/// @param rows those that are not empty; at least one
-/// @param first the first of them after the title
+/// @param rows the non-empty rows; at least one
+/// @param first the first of those rows after the title
 public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line first) {
   private static final int MAX_ROWS = 1000;
   private static final int MAX_CHARS = 1 << 19;
@@ -20,11 +20,12 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   /// A comment, or the label of a setting.
   private static final Pattern REMARK = Pattern.compile("(?s)#.*\\S\\s.*|.*[:=]");
 
-  /// Finds what is not stated of encoding and separator, and the end of the title.
+  /// Reads the first rows, detects the encoding and separator unless they are specified, and finds
+  /// the end of the title.
   ///
-  /// @param check throws when the work is cancelled
-  /// @throws BadRecording when the file is empty, damaged or no text
-  /// @throws OpenDoubts when a workbook has several sheets
+  /// @param check throws if the work is cancelled
+  /// @throws BadRecording if the file is empty, damaged or not text
+  /// @throws OpenDoubts if a workbook has several sheets
   public static TableHead of(Source file, Dialect stated, Runnable check) throws IOException {
     var reader = new Reader(file, stated.encoding(), check);
     Rows.Opener found = TableFile.of(file, stated, Rows.Bounds.FREE_TEXT);
@@ -49,15 +50,16 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
     return REMARK.matcher(row.cells().getFirst()).matches();
   }
 
-  /// Whether an empty line stands before the row at this index, which is at least 1.
+  /// Whether an empty line precedes the row at this index, which must be at least 1.
   public static boolean followsGap(List<Rows.Line> rows, int index) {
     return index < rows.size()
         && rows.get(index).number()
             > rows.get(index - 1).number() + rows.get(index - 1).text().lines().count();
   }
 
-  /// [TableStart] looks for the header of a recording, whose rows all have numbers. In other tables
-  /// it can take rows of text for a title, so a row as wide as the table ends the title here.
+  /// Finds the first row after the title. [TableStart] looks for the header of a recording, whose
+  /// rows all contain numbers, so in other tables it can mistake text rows for a title. Here, any
+  /// row as wide as the table ends the title.
   private static Rows.Line firstRow(List<Rows.Line> rows, TableStart start) {
     int title = Math.min(start.title().size(), rows.size() - 1);
     int width = filledWidth(rows.get(title).cells());
@@ -83,7 +85,8 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
           Rows.Bounds.FREE_TEXT);
     }
 
-    /// A recording has no free text, in which spaces and semicolons can outnumber the separator.
+    /// Corrects the detected separator. Detection is designed for recordings, whereas in free text,
+    /// spaces and semicolons can outnumber the real separator.
     Rows.Opener corrected(Rows.Opener found) throws IOException {
       String separator = found.dialect().separator().orElseThrow();
       List<Rows.Line> rows = head(found);
@@ -119,7 +122,8 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
       return rectangular().orElse(found);
     }
 
-    /// The lines of long cells mislead [Separator], which knows no rows.
+    /// Looks for a separator that gives all rows the same width. Multi-line cells mislead
+    /// [Separator], which sees lines rather than rows.
     private Optional<Rows.Opener> rectangular() throws IOException {
       for (String separator : List.of(",", "\t", ";", "|")) {
         Rows.Opener table = open(Optional.of(separator));

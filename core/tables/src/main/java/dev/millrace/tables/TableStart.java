@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The first rows of a table, divided into its title, its header and its data.
+/// The first rows of a table, divided into its title, header and data.
 ///
-/// @param names as they are written; none when the table has no header
-/// @param units the row under the names; none when the table has no such row
+/// @param names the column names as written; empty if the table has no header
+/// @param units the row of units under the names; empty if there is none
 /// @param lastLine the number of the last line before the data, or 0
 public record TableStart(
     List<Rows.Line> title,
@@ -31,7 +31,8 @@ public record TableStart(
 
   private static final Pattern DATA_SECTION = Pattern.compile("(?i)\\[\\w*data]");
 
-  /// The first cell of a line of settings, such as `Range=`, unless it announces the names.
+  /// Matches the first cell of a settings line, such as `Range=`, unless that line introduces the
+  /// column names.
   private static final Pattern SETTING = Pattern.compile("(?i)(?!channel|column|label).+=");
 
   /// Reads the first rows.
@@ -47,8 +48,9 @@ public record TableStart(
     return names.stream().anyMatch(hints::expects) && names.stream().anyMatch(hints::isMeasurement);
   }
 
-  /// A block of settings can be longer than the table, or look like one. The header is then the row
-  /// that has an expected name and a measurement, and under it a row of values that fits.
+  /// Looks for a better header after a block of settings, which can be longer than the table or
+  /// look like one. The real header is then a row with an expected name and a measurement, followed
+  /// by a matching row of values. Returns this instance if there is none.
   public TableStart orAfterSettings(
       String file, Rows.Opener table, HeaderHints hints, Runnable check) throws IOException {
     if (hasKnownHeader(hints)) {
@@ -76,8 +78,8 @@ public record TableStart(
     return this;
   }
 
-  /// Whether the rows before a later header are not part of its table, as those under an earlier
-  /// header are.
+  /// Whether the rows before a later header are a title, rather than data under an earlier header
+  /// of the same table.
   private boolean isTitleOf(TableStart later, HeaderHints hints) {
     if (later.data.size() < 2
         || (!names.isEmpty()
@@ -161,7 +163,7 @@ public record TableStart(
             data.subList(rows, data.size()));
   }
 
-  /// The cells of a header, without the mark of a comment.
+  /// Returns a header's cells, without any leading comment marker.
   static List<String> names(Rows.Line header) {
     List<String> names = new ArrayList<>(header.cells());
     if (names.getFirst().equals("#") && header.text().matches("# +\\w.*")) {
@@ -195,14 +197,16 @@ public record TableStart(
         .orElse(0);
   }
 
-  /// Finds the shape that most rows have, and then the names above the first run of such rows.
+  /// The search for the header. It finds the shape that most rows have, and then the column names
+  /// above the first run of such rows.
   private static final class Search {
     private final List<Rows.Line> rows;
     private final HeaderHints hints;
     private final int rowCells;
     private final int filledCells;
 
-    /// The column in which most rows have their first value; -1 in a table of texts.
+    /// The column in which most rows have their first number or time, or -1 if the table contains
+    /// only text.
     private final int valueColumn;
 
     private final int runStart;
@@ -221,7 +225,7 @@ public record TableStart(
               .mapToInt(TableStart::filledWidth)
               .max()
               .orElse(0);
-      // A monitor whose sensors are off goes on writing rows that have only their time.
+      // A patient monitor whose sensors are off keeps writing rows that contain only a time.
       int[] wider =
           IntStream.range(0, rows.size())
               .filter(this::isData)
@@ -279,8 +283,8 @@ public record TableStart(
           .orElse(best);
     }
 
-    /// Rates a row as a header, with 0 for a row that can't be one. One with an expected name ranks
-    /// above all others.
+    /// Scores a row as a header candidate, with 0 for a row that can't be one. A row with an
+    /// expected name outranks all others.
     private int score(int row, boolean afterData) {
       List<String> cells = names(rows.get(row));
       List<String> names = cells.stream().filter(cell -> !cell.isEmpty()).toList();
@@ -335,7 +339,8 @@ public record TableStart(
               || cells.stream().anyMatch(hints::isUnit));
     }
 
-    /// A recorder writes a header at each start, and the first may have fewer names.
+    /// Whether a row is an earlier header of the same table. A recorder writes a header each time
+    /// it starts, and the first may have fewer names.
     private boolean isEarlierHeader(int row, List<String> later) {
       List<String> names = names(rows.get(row));
       Set<String> keys = later.stream().map(hints::key).collect(Collectors.toSet());

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads CSV (RFC 4180) with any separator and any line ends. Spaces around a cell are removed.
+/// Reads CSV (RFC 4180) with any separator and any line endings. Spaces around a cell are removed.
 ///
-/// A line whose quote is not closed within the [Rows.Bounds] is one row of one cell, and the lines
-/// after it are read as usual. So one damaged line loses no other.
+/// If a line's quote isn't closed within the [Rows.Bounds], that line becomes a row with one cell,
+/// and the following lines are read normally. One damaged line therefore doesn't affect any other.
 final class TextRows implements Rows {
-  /// A line that was read in search of a closing quote, with the line end before it.
+  /// A line that was read ahead while looking for a closing quote, with the line ending that
+  /// precedes it.
   private record Ahead(String lineEnd, String line) {}
 
   private final String file;
@@ -101,7 +102,7 @@ final class TextRows implements Rows {
     return cells;
   }
 
-  /// How a text ends.
+  /// The state in which the scan of a row ends.
   private enum End {
     WHOLE,
     IN_QUOTES,
@@ -109,7 +110,7 @@ final class TextRows implements Rows {
     DAMAGED
   }
 
-  /// Adds the cells of a row, with the spaces around them.
+  /// Splits a row into `cells`, without trimming them.
   private static End scan(String written, char separator, List<String> cells) {
     String row = separator == ' ' ? written.strip().replace('\t', ' ') : written;
     for (int at = 0; at <= row.length(); ) {
@@ -144,7 +145,8 @@ final class TextRows implements Rows {
     return at;
   }
 
-  /// The next line, cut at the bound. It sets [#lineEnd] to the end of the line before.
+  /// Reads the next line, truncated to the bound, and sets [#lineEnd] to the previous line's
+  /// ending.
   private @Nullable String readLine() {
     partial.setLength(0);
     lineEnd = afterReturn ? "\r" : "\n";

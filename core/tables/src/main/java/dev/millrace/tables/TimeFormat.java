@@ -4,8 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The ways to write a time that have a name. Any other `clock.format` is a pattern of
-/// [DateTimeFormatter].
+/// The named time formats. Any other `clock.format` value is a [DateTimeFormatter] pattern.
 public enum TimeFormat {
   NANOSECONDS(Kind.ELAPSED, 1e-3),
   MICROSECONDS(Kind.ELAPSED, 1),
@@ -14,7 +13,7 @@ public enum TimeFormat {
   MINUTES(Kind.ELAPSED, 60e6),
   HOURS(Kind.ELAPSED, 3600e6),
   DAYS(Kind.ELAPSED, 86_400e6),
-  /// The number of a sample, at a rate that is known.
+  /// A sample index, at a known sampling rate.
   SAMPLES(Kind.ELAPSED),
   EPOCH_NANOSECONDS(Kind.EPOCH, 1e-3),
   EPOCH_MICROSECONDS(Kind.EPOCH, 1),
@@ -24,8 +23,9 @@ public enum TimeFormat {
   SPREADSHEET_DAYS(Kind.DATE, 86_400e6),
   /// Minutes and seconds, such as `3:19.5`.
   MINUTES_AND_SECONDS(Kind.ELAPSED),
-  /// A step back of more than half a day passes midnight. A shorter one is a question, which the
-  /// next three answer.
+  /// A time without a date. A backward step of more than half a day means that midnight has passed.
+  /// A shorter one is ambiguous, and the user resolves it by choosing one of the next three
+  /// formats.
   TIME_OF_DAY(Kind.TIME_OF_DAY),
   TIME_OF_DAY_OLDEST_FIRST(Kind.TIME_OF_DAY),
   TIME_OF_DAY_NEWEST_FIRST(Kind.TIME_OF_DAY),

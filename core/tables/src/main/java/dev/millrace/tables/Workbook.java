@@ -27,10 +27,11 @@ import org.dhatim.fastexcel.reader.Row;
 import org.dhatim.fastexcel.reader.Sheet;
 import org.jspecify.annotations.Nullable;
 
-/// One sheet of an xlsx file. A formula gives the value that was saved with it, or its own text
-/// when the writer has not computed it.
+/// Reads one sheet of an xlsx file. A formula cell yields its saved value, or the formula's text if
+/// the writing program didn't compute it.
 final class Workbook implements Rows.Opener {
-  /// The library holds the file and its table of texts in memory.
+  /// The size limit, which is needed because the library keeps the file and its shared strings in
+  /// memory.
   private static final int MAX_BYTES = 32 << 20;
 
   private static final long MAX_SHEET_BYTES = 2L << 30;
@@ -38,10 +39,10 @@ final class Workbook implements Rows.Opener {
   private static final int DAY_MILLIS = 86_400_000;
   private static final MathContext SHOWN_DIGITS = new MathContext(15);
 
-  /// A smaller time is a duration, unless its format shows only a day.
+  /// A time value below this is treated as a duration, unless its format shows only a date.
   private static final int LONGEST_DURATION_DAYS = 1000;
 
-  /// The parts of a cell's format that do not say what its number means.
+  /// Matches the literal parts of a cell format, which say nothing about the number's meaning.
   private static final Pattern LITERALS =
       Pattern.compile("\"[^\"]*\"|\\[(?![hms]+])[^]]*]|[\\\\_].");
 
@@ -126,8 +127,9 @@ final class Workbook implements Rows.Opener {
     }
   }
 
-  /// In the place of a formula's value, openpyxl saves an empty one and XlsxWriter saves 0. In a
-  /// workbook that was computed, both are results.
+  /// Returns a cell's value, or its formula if that was never computed. In place of a result,
+  /// openpyxl saves an empty value and XlsxWriter saves 0. In a workbook that was computed, both
+  /// are real results.
   private String valueOrFormula(Cell cell) {
     if (cell.getFormula() == null) {
       return text(cell);

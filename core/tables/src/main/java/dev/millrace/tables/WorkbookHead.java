@@ -22,7 +22,7 @@ import org.dhatim.fastexcel.reader.Row;
 ///
 /// @param sheets the names of all sheets
 public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
-  /// The largest file.
+  /// The maximum file size for a preview.
   public static final int MAX_BYTES = 8 << 20;
 
   private static final int MAX_UNPACKED_BYTES = 32 << 20;
@@ -30,9 +30,9 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
   private static final int MAX_SHEETS = 1000;
   private static final Pattern CELL_ADDRESS = Pattern.compile("[A-Z]{1,3}[0-9]+");
 
-  /// Reads the first rows, or returns nothing when the workbook is damaged or too large, or lacks
-  /// the sheet with this index. The library holds all its texts in memory, so one is read at a
-  /// time.
+  /// Reads the first rows, or returns empty if the workbook is damaged, is too large, or has no
+  /// sheet with this index. Only one workbook is read at a time, because the library keeps all its
+  /// strings in memory.
   public static synchronized Optional<WorkbookHead> read(
       Supplier<byte[]> file, int sheet, int mostRows, int mostColumns) {
     byte[] content = file.get();
@@ -85,7 +85,8 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
     return true;
   }
 
-  /// The library takes memory for all columns before a cell, however far the cell claims to be.
+  /// Whether a part of the workbook has a cell address that is invalid or out of range. The library
+  /// allocates memory for all columns before a cell, however large its column number is.
   static boolean hasFarCell(InputStream part) {
     XMLInputFactory factory = XMLInputFactory.newFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
@@ -100,7 +101,7 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
         }
       }
     } catch (XMLStreamException _) {
-      // Pictures are parts too.
+      // Not every part is XML: images are parts too.
     }
     return false;
   }

@@ -1,5 +1,11 @@
-/// Finds how a table is written, and reads its rows: compression, encoding, separator, title,
-/// headers, decimal mark and dates. It knows nothing of what the columns mean.
+/// Reads CSV files and workbooks, detecting their compression, encoding, separator, title, headers,
+/// decimal mark and date order. This package knows nothing about what the columns mean.
+///
+/// Start with `TableFile`, which opens a `Source` as `Rows`. `TableStart` separates the title and
+/// header from the data, and `Table` then yields the rows under one list of columns. Queries and
+/// previews use `TableHead` instead. `DecimalMark` and `DateOrder` infer how values are written. If
+/// a file is ambiguous, the package asks the user by throwing `OpenDoubts`, and if it is
+/// unreadable, it throws `BadRecording`.
 @NullMarked
 package dev.millrace.tables;
 

@@ -15,15 +15,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Small chunks of one volume that are stored or read by one call. In a body, the table comes
-/// first. The sealed frames of the chunks follow in the same order. Numbers are big-endian.
+/// Small chunks of one volume that are stored or read in a single call. The encoded body starts
+/// with a table, followed by the chunks' encrypted frames in the same order. Numbers are
+/// big-endian.
 ///
 /// ```
 /// an entry of the table:
 /// | id in the volume: 8 | plaintext bytes: 4 | header bytes: 4 | recovery header |
 /// ```
 ///
-/// @param chunks of one frame each
+/// @param chunks the chunks, each of which has a single frame
 public record ChunkBatch(List<SealedChunk> chunks) {
   public static final int MAX_CHUNKS = 64;
 
@@ -46,7 +47,7 @@ public record ChunkBatch(List<SealedChunk> chunks) {
     Check.that(sizeBytes <= MAX_BYTES, "batch of %d bytes", sizeBytes);
   }
 
-  /// Whether a chunk is small enough.
+  /// Whether a chunk is small enough to be part of a batch.
   public static boolean takes(SealedChunk chunk) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES;
   }
@@ -90,9 +91,9 @@ public record ChunkBatch(List<SealedChunk> chunks) {
     return table.array();
   }
 
-  /// Reads a batch into new buffers. They take at most `sizeBytes`.
+  /// Reads a batch into new buffers, which together take at most `sizeBytes`.
   ///
-  /// @return empty when the table does not describe `count` chunks with `sizeBytes` together
+  /// @return empty if the table doesn't describe `count` chunks that total `sizeBytes`
   public static Optional<ChunkBatch> read(
       InputStream source, VolumeId volume, int count, long sizeBytes) throws IOException {
     if (count < 1 || count > MAX_CHUNKS || sizeBytes > MAX_BYTES) {

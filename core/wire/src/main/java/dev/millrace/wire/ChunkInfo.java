@@ -3,7 +3,7 @@ package dev.millrace.wire;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.ChunkId;
 
-/// What a volume knows about a chunk without its key.
+/// The chunk metadata that a volume can provide without the chunk's key.
 ///
 /// @param recovery the recovery header as it was written, see [SealedChunk]
 public record ChunkInfo(ChunkId id, int plainBytes, Bytes recovery) {}

@@ -12,12 +12,13 @@ public final class Crc {
     return (int) crc.getValue();
   }
 
-  /// Corrects the single byte of `bytes[offset, offset+length)` whose change makes `crc` match.
-  /// Returns its index, or -1 and changes nothing when no single byte is enough.
+  /// Tries to repair a single damaged byte in `bytes[offset, offset+length)`, by finding the change
+  /// that makes `crc` match. Returns the byte's index within the range, or returns -1 and changes
+  /// nothing if no single-byte change works.
   ///
-  /// A wrong correction of a range as short as a header is unlikely. Several bytes must be damaged
-  /// in such a way that the result differs from another valid header in only one byte (1 in
-  /// 100,000). The wrong header must then also pass the caller's checks of the fields.
+  /// A wrong correction is unlikely in a range as short as a header. Several bytes would have to be
+  /// damaged so that the result differs from another valid header in only one byte (1 in 100,000),
+  /// and that header would also have to pass the caller's field checks.
   public static int correctByte(byte[] bytes, int offset, int length, int crc) {
     for (int i = offset; i < offset + length; i++) {
       byte found = bytes[i];

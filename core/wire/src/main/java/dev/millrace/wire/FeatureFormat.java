@@ -1,59 +1,59 @@
 package dev.millrace.wire;
 
-/// The one number that says what a cluster may write. Each log entry names one, and the highest so
-/// far is in force. Only `millrace upgrade finish` raises it.
+/// The feature format, a single version number that determines what a cluster may write. Every log
+/// entry carries one, and the highest so far is the active format. Only `millrace upgrade finish`
+/// raises it.
 ///
-/// A new command, or a new layout of anything on a disk, needs a new number, and may be written
-/// only when that number is in force. `FeatureFormatTest` has the layouts of each number.
+/// A new command, or any new on-disk layout, needs a new number, and may be written only once that
+/// number is active. `FeatureFormatTest` records the layouts of each number.
 public final class FeatureFormat {
 
-  /// From this format on versions are noted for the job that made them.
+  /// Adds a record of the versions that each job created.
   public static final int DESCENDANTS = 1;
 
-  /// From this format on answers that are files are recorded.
+  /// Adds recording of job results that consist of files.
   public static final int FILES = 2;
 
-  /// From this format on versions have file attributes.
+  /// Adds file attributes to versions.
   public static final int ATTRIBUTES = 3;
 
-  /// From this format on the time at which an entry is executed never goes back.
+  /// Guarantees that the time at which log entries are executed never goes backwards.
   public static final int TIME = 4;
 
-  /// From this format on commands have ids, and volumes have epochs.
+  /// Adds command ids and volume epochs.
   public static final int IDS = 5;
 
-  /// From this format on there are the commands of a cluster.
+  /// Adds the commands that a cluster needs.
   public static final int CLUSTER = 6;
 
-  /// From this format on the jobs of a cluster run on all its workers.
+  /// Lets a cluster's jobs run on all its workers.
   public static final int JOBS = 7;
 
-  /// From this format on there are general records, commands with a condition on a key, programs
-  /// with settings, striped volumes, and what S3 adds to buckets and versions.
+  /// Adds general records, commands that are conditional on a key, program settings, erasure-coded
+  /// volumes, and the S3 features of buckets and versions.
   public static final int RECORDS = 8;
 
-  /// From this format on the catalog counts jobs, and has an index of them by owner and of those
-  /// that have not ended. It also keeps the sources of each job, can redact a job, and counts and
-  /// limits what buckets and accounts hold. Imported versions have their origin.
+  /// Adds job counts, indexes of jobs by owner and of unfinished jobs, the sources of each job, job
+  /// redaction, usage totals and quotas for buckets and accounts, and the origin of imported
+  /// versions.
   public static final int INDEXES = 9;
 
-  /// From this format on the catalog moves keys, and records their former names. Commands may have
-  /// environments and rows.
+  /// Adds moving keys and recording their former names, and environments and rows for commands.
   public static final int MOVES = 10;
 
-  /// From this format on there is what release 0.5 adds, such as commands that reduce by key.
+  /// Adds the features of release 0.5, such as commands that reduce by key.
   public static final int RELEASE_05 = 11;
 
-  /// The format of what release 0.6 adds, such as sandbox levels.
+  /// Adds the features of release 0.6, such as sandbox levels.
   public static final int RELEASE_06 = 12;
 
-  /// The format of what release 0.7 adds, such as jobs that publish only if their output is
-  /// unchanged.
+  /// Adds the features of release 0.7, such as jobs that publish only if their output is unchanged.
   public static final int RELEASE_07 = 13;
 
   private FeatureFormat() {}
 
-  /// The highest format that this version knows. Older ones are read and executed as they were.
+  /// The highest format that this release supports. Entries in older formats are read and executed
+  /// with their original behaviour.
   public static int newest() {
     return RELEASE_07;
   }

@@ -6,17 +6,19 @@ import dev.millrace.model.BucketName;
 import java.util.List;
 import java.util.Optional;
 
-/// The person or program that makes a call, with the rights that were in force when the call was
-/// authenticated. Do not keep it for longer than a request.
+/// The person or program that makes a call, with the permissions that applied when the call was
+/// authenticated. Don't keep it for longer than one request.
 ///
-/// @param id of the account. It is random, and never given to another account. It is empty for a
-///   caller that is not signed in
-/// @param grants its own and those of its groups
-/// @param address of the client's machine, for throttling and the audit log; empty in this process
-/// @param credential the id of the session or token that was shown; empty when there is none
-/// @param limit of that credential. `role` and `grants` are already cut down to it
-/// @param policy of that credential, in the language of AWS. Only access keys for S3 have one
-/// @param confidential whether the request came by HTTPS or from this machine. S3 does not set it
+/// @param id the account id, which is random and never reused. It is empty for a caller that is not
+///   signed in
+/// @param grants the grants of the account and of its groups
+/// @param address the client machine's address, for throttling and the audit log; empty for an
+///   in-process caller
+/// @param credential the id of the session or token that was presented, or empty
+/// @param limit the restriction on that credential, which is already applied to `role` and `grants`
+/// @param policy that credential's policy, in the AWS policy language. Only S3 access keys have one
+/// @param confidential whether the request came over HTTPS or from this machine. The S3 endpoint
+///   doesn't set it
 public record Caller(
     String id,
     String name,
@@ -28,7 +30,7 @@ public record Caller(
     Optional<KeyLimit> limit,
     Optional<String> policy,
     boolean confidential) {
-  /// The holder of the home or of its token. No account can have this name.
+  /// The caller that owns the home or holds its administrator token. No account can have this name.
   public static final Caller HOME =
       new Caller("home", "(home)", Role.ADMINISTRATOR, true, List.of(), "");
 
@@ -50,7 +52,7 @@ public record Caller(
     this(id, name, role, mayRunCommands, grants, address, credential, limit, policy, false);
   }
 
-  /// A caller with all rights of its account.
+  /// Creates a caller with all of its account's permissions.
   public Caller(
       String id,
       String name,
@@ -71,7 +73,7 @@ public record Caller(
         Optional.empty());
   }
 
-  /// A caller that has shown no credential.
+  /// Creates a caller that presented no credential.
   public Caller(
       String id,
       String name,
@@ -82,7 +84,7 @@ public record Caller(
     this(id, name, role, mayRunCommands, grants, address, "");
   }
 
-  /// A caller that is not signed in, and has no rights.
+  /// Returns a caller that is not signed in and has no permissions.
   public static Caller anonymous(String address) {
     return new Caller("", "(anonymous)", Role.USER, false, List.of(), address);
   }
@@ -105,9 +107,9 @@ public record Caller(
         id, name, role, mayRunCommands, grants, address, credential, limit, policy, other);
   }
 
-  /// Refuses a caller whose credential has a limit.
+  /// Rejects a caller whose credential is restricted by a limit or a policy.
   ///
-  /// @param what is asked for, for the message
+  /// @param what the requested action, for the error message
   /// @throws MillraceException ACCESS_DENIED
   public void requireUnlimited(String what) {
     if (limit.isPresent() || policy.isPresent()) {
@@ -126,12 +128,12 @@ public record Caller(
     return !id.isEmpty();
   }
 
-  /// Whether this is the home's token, at any address.
+  /// Whether this caller uses the home's administrator token, from any address.
   public boolean home() {
     return id.equals(HOME.id);
   }
 
-  /// Whether the caller has a right on a key, or on all keys with this prefix.
+  /// Whether the caller has a permission on a key, or on all keys with this prefix.
   public boolean may(Right right, BucketName bucket, String key) {
     return administrator() || grants.stream().anyMatch(grant -> grant.allows(right, bucket, key));
   }

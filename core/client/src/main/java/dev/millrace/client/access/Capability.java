@@ -4,19 +4,19 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/// What a user may do unless an administrator withholds it.
+/// An action that a user may perform unless an administrator withholds it.
 public enum Capability {
-  /// Making buckets.
+  /// Creating buckets.
   BUCKETS,
   /// Setting policies, ACLs and locks, and configuring or removing a bucket.
   OWNING,
-  /// Opening files to everyone by a policy or an ACL.
+  /// Making files public through a policy or an ACL.
   PUBLIC,
-  /// Destroying versions, also by a rule, at every front door.
+  /// Destroying versions through any frontend, including by a rule.
   DESTROY;
 
-  /// Returns the capabilities that exist only in S3. Accounts from the console and from a sign-in
-  /// begin without them.
+  /// Returns the capabilities that apply only to S3. Accounts that are created in the console or by
+  /// a sign-in start without them.
   public static Set<Capability> ofS3() {
     return EnumSet.of(BUCKETS, OWNING, PUBLIC);
   }

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Rights on a bucket, or on one of its folders.
+/// Permissions on a bucket or one of its folders.
 ///
 /// @param prefix empty for the whole bucket; otherwise it ends with `/`
 public record Grant(String bucket, String prefix, Set<Right> rights) {
@@ -13,7 +13,7 @@ public record Grant(String bucket, String prefix, Set<Right> rights) {
     rights = Collections.unmodifiableSet(new TreeSet<>(rights));
   }
 
-  /// Whether this gives a right on a key, or on all keys with this prefix.
+  /// Whether this grants a permission on a key, or on all keys with this prefix.
   public boolean allows(Right right, BucketName name, String key) {
     return rights.contains(right) && bucket.equals(name.value()) && key.startsWith(prefix);
   }

@@ -9,11 +9,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// What a limited access key or token may do at most. Its account must have the right too.
+/// The most that a restricted access key or token may do. Its account must also have each
+/// permission.
 ///
 /// @param bucket absent for all buckets
-/// @param prefix a folder of that bucket; empty for all of it
-/// @param rights never [Right#SHARE]: a link or an ACL would outlive the key
+/// @param prefix a folder in that bucket, or empty for the whole bucket
+/// @param rights never includes [Right#SHARE], because a link or an ACL would outlive the key
 public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> rights) {
   /// Adds a missing `/` to the prefix.
   public KeyLimit {
@@ -26,10 +27,10 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
         prefix.isEmpty() ? "" : new ObjectKey(prefix.endsWith("/") ? prefix : prefix + "/").value();
   }
 
-  /// Reads a limit as people write it. There is no limit when both parts are absent.
+  /// Parses a restriction from user input. Returns empty if both arguments are absent.
   ///
   /// @param place `BUCKET` or `BUCKET/PREFIX`
-  /// @param rights as for [Right#parseAll]. All four stand for the three that a limit can have
+  /// @param rights as for [Right#parseAll]. If all four permissions are given, `share` is dropped
   public static Optional<KeyLimit> parse(Optional<String> place, Optional<String> rights) {
     Set<Right> named = Right.parseAll(rights.orElse("all"));
     if (named.size() == Right.values().length) {
@@ -45,12 +46,12 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
                 named));
   }
 
-  /// Whether some of this bucket is within the limit.
+  /// Whether the restriction permits access to any part of this bucket.
   public boolean reaches(BucketName name) {
     return !name.system() && bucket.orElse(name).equals(name);
   }
 
-  /// Whether a right on a key, or on all keys with this prefix, is within the limit.
+  /// Whether the restriction allows a permission on a key, or on all keys with this prefix.
   public boolean allows(Right right, BucketName name, String key) {
     return rights.contains(right) && reaches(name) && key.startsWith(prefix);
   }

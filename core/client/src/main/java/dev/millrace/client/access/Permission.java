@@ -3,16 +3,16 @@ package dev.millrace.client.access;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 
-/// Who may call an operation at all. Rights on files are checked in addition.
+/// Who may call an operation at all. Permissions on individual files are checked separately.
 public enum Permission {
   ANYONE,
-  /// Every account, and the home's token.
+  /// Any account, or the home's administrator token.
   SIGNED_IN,
   ADMINISTRATOR;
 
-  /// Lets a caller pass, or throws.
+  /// Throws unless the caller meets this requirement.
   ///
-  /// @param what is asked for, for the message
+  /// @param what the requested action, for the error message
   /// @throws MillraceException UNAUTHENTICATED, ACCESS_DENIED
   public void check(Caller caller, String what) {
     if (this != ANYONE && !caller.signedIn()) {

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What a caller may do with the files of a bucket or a folder.
+/// A permission on the files of a bucket or folder.
 public enum Right {
   READ,
   WRITE,
   DELETE,
-  /// Making links that give others the files. It needs [#READ] too.
+  /// Creating share links for the files. This also requires [#READ].
   SHARE;
 
   /// Parses `read,write`, or `all`.

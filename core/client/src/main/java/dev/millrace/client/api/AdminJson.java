@@ -15,7 +15,7 @@ import dev.millrace.model.ScrubSummary;
 import java.util.List;
 import java.util.Map;
 
-/// Nodes, disks, reports and failures as JSON.
+/// Converts nodes, disks, reports and errors to and from JSON.
 public final class AdminJson {
   private AdminJson() {}
 
@@ -45,7 +45,7 @@ public final class AdminJson {
         json.text("address"),
         json.objects("disks", AdminJson::disk),
         json.integer("slots"),
-        json.optionalNumber("volumes").orElse(0L), // An older node does not tell.
+        json.optionalNumber("volumes").orElse(0L), // Older nodes omit this.
         json.number("chunks"),
         json.number("storedBytes"),
         json.number("damagedChunks"));
@@ -152,7 +152,7 @@ public final class AdminJson {
         json.text("remedy"));
   }
 
-  /// A failure: its stable number, its name for people, its message.
+  /// Encodes an error with its stable code number, its name and its message.
   public static JsonObject error(ErrorCode code, String message) {
     return new JsonObject()
         .with("code", code.number())

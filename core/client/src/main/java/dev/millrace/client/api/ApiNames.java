@@ -5,7 +5,7 @@ public final class ApiNames {
   public static final String ROOT = "/api/v1";
   public static final String CLUSTER = ROOT + "/cluster";
 
-  /// The header with the metadata of a version, as a JSON object of texts, in base 64.
+  /// The header that carries a version's metadata, as a Base64-encoded JSON object of strings.
   public static final String METADATA = "x-millrace-metadata";
 
   /// The prefix of a header with one entry of metadata, for clients that can't easily write JSON.
@@ -23,20 +23,21 @@ public final class ApiNames {
   /// INCOMPLETE_BODY.
   public static final String EXPECTED_BYTES = "x-millrace-expected-bytes";
 
-  /// The header that names the [SharedFile] from which the node reads an upload. In a download its
-  /// value is [#NAMED_LATER]. It works only over the node's own socket. The answer consists of
-  /// [TransferLine]s.
+  /// The header that identifies the [SharedFile] from which the node reads an upload. In a
+  /// download, its value is [#NAMED_LATER]. It works only over the node's local socket. The
+  /// response consists of [TransferLine]s.
   public static final String SHARED_FILE = "x-millrace-file";
 
-  /// Announces that the caller will name a [SharedFile] for a download, or none. The caller does so
-  /// in the request's body, after the node has described the version in an interim answer (103).
+  /// Indicates that the caller will say later whether to use a [SharedFile] for a download. The
+  /// caller does so in the request body, after the node has described the version in an interim
+  /// (103) response.
   public static final String NAMED_LATER = "later";
 
-  /// The media type of an answer that consists of [TransferLine]s.
+  /// The media type of a response that consists of [TransferLine]s.
   public static final String LINES = "application/x-ndjson";
 
-  /// The header with the id of the version in an answer. In an upload, it has the id that the
-  /// caller has chosen.
+  /// The header that carries the version id in a response. In an upload request, it carries the id
+  /// that the caller has chosen.
   public static final String VERSION = "x-millrace-version";
 
   /// A long poll takes at most this long; a client that wants more asks again.
@@ -45,8 +46,8 @@ public final class ApiNames {
   /// The header that is `true` in an upload that must fail rather than be stored with fewer copies.
   public static final String REQUIRE_FULL = "x-millrace-require-full";
 
-  /// The header of a download whose caller prefers a read plan when the part has at least this many
-  /// bytes. Such an answer is [#JSON], which the bytes of an object never are.
+  /// The header with which a download asks for a read plan if the range has at least this many
+  /// bytes. A plan has the content type [#JSON], which object content never has.
   public static final String PLAN_FROM_BYTES = "x-millrace-plan-from-bytes";
 
   /// The header that marks a download of an exact version as a part, for
@@ -55,7 +56,8 @@ public final class ApiNames {
 
   public static final String JSON = "application/json";
 
-  /// The path at which a gateway proves its authority. See [BearerToken#proofOf].
+  /// The path at which a gateway proves that its certificate authority is genuine. See
+  /// [BearerToken#proofOf].
   public static final String AUTHORITY_PROOF = "/.well-known/millrace-authority";
 
   private ApiNames() {}

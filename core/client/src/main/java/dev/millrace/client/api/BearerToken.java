@@ -19,8 +19,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import javax.crypto.Mac;
 
-/// The secret that opens a node's API: 256 random bits, written as 64 hexadecimal digits, kept in a
-/// file that only its owner reads.
+/// The secret that grants access to a node's API. It consists of 256 random bits, written as 64
+/// hexadecimal digits, and is kept in a file that only its owner can read.
 public final class BearerToken {
   private static final int BYTES = 32;
   private static final String SCHEME = "Bearer ";
@@ -74,9 +74,9 @@ public final class BearerToken {
                 "token " + file + ": the file is missing: start the node with 'millrace up'"));
   }
 
-  /// Reads the token in `file`, or puts a new one there, whole or not at all, with mode 0600.
+  /// Reads the token in `file`, or atomically creates the file with a new token and mode 0600.
   ///
-  /// @throws MillraceException as [#read], or IO_ERROR
+  /// @throws MillraceException as [#read] does, or IO_ERROR
   public static BearerToken readOrCreate(Path file) {
     Optional<BearerToken> there = readIfThere(file);
     if (there.isPresent()) {
@@ -87,7 +87,7 @@ public final class BearerToken {
     return token;
   }
 
-  /// Puts this token into `file`, whole or not at all, with mode 0600.
+  /// Atomically writes this token to `file`, with mode 0600.
   ///
   /// @throws MillraceException IO_ERROR
   public void write(Path file) {
@@ -120,19 +120,19 @@ public final class BearerToken {
     }
   }
 
-  /// The value of the `Authorization` header that shows this token.
+  /// Returns the `Authorization` header value that presents this token.
   public String authorization() {
     return SCHEME + text;
   }
 
-  /// Whether an `Authorization` header shows this token. Takes the same time wherever they differ.
+  /// Whether an `Authorization` header contains this token. The comparison takes constant time.
   public boolean shownBy(String authorization) {
     return MessageDigest.isEqual(
         authorization.getBytes(US_ASCII), (SCHEME + text).getBytes(US_ASCII));
   }
 
-  /// Proves that someone who has this token vouches for an authority, without revealing the token:
-  /// an HMAC-SHA256, in hexadecimal.
+  /// Returns a hexadecimal HMAC-SHA256 that proves that a holder of this token vouches for a
+  /// certificate authority, without revealing the token.
   public String proofOf(Fingerprint authority) {
     Mac mac = Digests.hmacSha256(text.getBytes(US_ASCII));
     return HexFormat.of()

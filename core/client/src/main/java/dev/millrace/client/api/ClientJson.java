@@ -9,7 +9,7 @@ import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.IssuedKey;
 import java.util.HexFormat;
 
-/// The keys of ZeroMQ clients, and what a gateway reports of these clients, as JSON.
+/// Converts ZeroMQ client keys, and a gateway's report on its ZeroMQ clients, to and from JSON.
 public final class ClientJson {
   private ClientJson() {}
 

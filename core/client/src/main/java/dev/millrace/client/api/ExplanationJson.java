@@ -3,7 +3,7 @@ package dev.millrace.client.api;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.JobId;
 
-/// Explanations as JSON.
+/// Converts an `Explanation` of a job's result to and from JSON.
 public final class ExplanationJson {
   private ExplanationJson() {}
 

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The field `imported` of [ApiNames#S3_ATTRIBUTES]. Neighbouring parts of one size are written
-/// once, as `COUNTxBYTES`, so that they fit into a header.
+/// Encodes the `imported` field of [ApiNames#S3_ATTRIBUTES]. Consecutive parts of the same size are
+/// run-length encoded as `COUNTxBYTES`, so that they fit in a header.
 public final class ImportJson {
   private static final int MAX_RUNS = 300;
 
   private ImportJson() {}
 
-  /// Whether a header has room for these sizes of parts.
+  /// Whether these part sizes fit in a header.
   public static boolean fits(List<Long> partBytes) {
     return partBytes.size() <= S3Attributes.Imported.MOST_PARTS
         && runs(partBytes).size() <= MAX_RUNS;

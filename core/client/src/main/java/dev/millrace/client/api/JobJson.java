@@ -33,8 +33,8 @@ import java.util.Set;
 
 /// Jobs as JSON.
 public final class JobJson {
-  /// Marks a request whose program is extended. Release 0.1 refuses this field and prints its name,
-  /// but it would ignore unknown fields of the program.
+  /// Marks a request whose program uses features that release 0.1 lacks. That release would ignore
+  /// unknown fields inside the program, but it rejects this top-level field and prints its name.
   private static final String NEWER = "needsRelease0.2";
 
   /// Marks a request whose program release 0.2 would misread, so that it refuses the request.
@@ -71,7 +71,8 @@ public final class JobJson {
 
   public static JsonObject of(JobRequest request) {
     JsonObject json = owned(request.owner());
-    // A command without --split must still run there. Its progress shows that it is cut by lines.
+    // A command without --split must still run on release 0.1, which splits it by lines and shows
+    // that in its progress.
     if (request.program().withoutAutoCut().extended()) {
       json.with(NEWER, true);
     }
@@ -108,7 +109,7 @@ public final class JobJson {
         .withObjects("prefixes", request.prefixes(), JobJson::of);
   }
 
-  /// The text of a request without inputs and output, as the definition of a rule has it.
+  /// Encodes a request without inputs or output, which is the form that a rule's definition stores.
   public static String withoutFiles(Program program, JobOptions options) {
     var request =
         new JobRequest(
@@ -160,7 +161,7 @@ public final class JobJson {
         local ? request.object("options").objects("localFolders", JobJson::only) : List.of());
   }
 
-  /// A new object with the owner, if there is one. Older nodes refuse the field.
+  /// Returns a new object that contains the owner, if there is one. Older nodes reject the field.
   private static JsonObject owned(Optional<JobOwner> owner) {
     JsonObject json = new JsonObject();
     owner.ifPresent(known ->
@@ -376,7 +377,7 @@ public final class JobJson {
             : Optional.empty());
   }
 
-  /// The constant that a node has named.
+  /// Parses the name of an enum constant that a node has sent.
   static <E extends Enum<E>> E named(String what, String name, E[] constants) {
     for (E constant : constants) {
       if (constant.name().equals(name)) {

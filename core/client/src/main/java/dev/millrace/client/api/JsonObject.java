@@ -23,9 +23,11 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON object with typed access: what is missing or of another type is INVALID_ARGUMENT and
-/// names the field. Over Jackson's parser and generator only: binding would load hundreds of
-/// classes, which the start of a command line cannot afford, and read records by reflection.
+/// A JSON object with typed accessors. A missing field or one of the wrong type fails with
+/// INVALID_ARGUMENT, and the message names the field.
+///
+/// This class uses only Jackson's streaming parser and generator. Data binding would use reflection
+/// and load hundreds of classes, which is too slow for command-line startup.
 public final class JsonObject {
   private static final int DEPTH = 32;
   private static final JsonFactory FACTORY =
@@ -51,11 +53,11 @@ public final class JsonObject {
     return parse(json, Long.MAX_VALUE);
   }
 
-  /// Reads one object from an untrusted sender, with a limit on memory. `{}` has two bytes, and
-  /// takes a hundred times as many on the heap.
+  /// Parses one object from an untrusted sender, with a memory limit. The limit matters because
+  /// `{}` is two bytes of JSON, but about a hundred times that on the heap.
   ///
-  /// @param mostHeapBytes the approximate limit on the heap that the object takes
-  /// @throws MillraceException INVALID_ARGUMENT; TOO_LARGE
+  /// @param mostHeapBytes the approximate maximum heap size of the parsed object
+  /// @throws MillraceException INVALID_ARGUMENT or TOO_LARGE
   public static JsonObject parse(byte[] json, long mostHeapBytes) {
     try (JsonParser parser = FACTORY.createParser(json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -71,7 +73,7 @@ public final class JsonObject {
     }
   }
 
-  /// Counts how much heap parsing may still take, by the sizes of the JDK's objects.
+  /// Tracks the remaining heap budget for parsing, based on the sizes of the JDK's objects.
   private static final class Room {
     private static final int VALUE_BYTES = 64;
     private static final int OBJECT_BYTES = 160;
@@ -96,7 +98,7 @@ public final class JsonObject {
     }
 
     void takeName(String name) {
-      left -= NAME_BYTES + name.length(); // one text for all objects with it
+      left -= NAME_BYTES + name.length(); // objects share one string per name
       check();
     }
 
@@ -184,8 +186,8 @@ public final class JsonObject {
     return put(name, values.stream().map(Integer::longValue).toList());
   }
 
-  /// Adds a list of objects. Each object is made when it is written, and not kept: there may be a
-  /// hundred thousand.
+  /// Adds a list of objects. There may be 100,000, so each is created only as it is written, and
+  /// not kept.
   public <T> JsonObject withObjects(
       String name, List<T> values, Function<? super T, JsonObject> write) {
     List<T> kept = List.copyOf(values);
@@ -305,7 +307,8 @@ public final class JsonObject {
     return map;
   }
 
-  /// Refuses fields of other names: they are misspelt rather than meant to be ignored.
+  /// Rejects any field that is not in `names`, because an unknown field is most likely a
+  /// misspelling.
   public JsonObject allow(Set<String> names) {
     for (String name : fields.keySet()) {
       if (!names.contains(name)) {

@@ -24,7 +24,8 @@ public final class ObjectHeaders {
 
   private ObjectHeaders() {}
 
-  /// All that is known of a version but its name, which the request says.
+  /// Returns the headers that describe a version. They omit its bucket and key, which are in the
+  /// request.
   public static Map<String, String> of(ObjectInfo object) {
     Map<String, String> fields = new HashMap<>();
     fields.put("ETag", '"' + object.etag() + '"');
@@ -45,10 +46,10 @@ public final class ObjectHeaders {
     return fields;
   }
 
-  /// Reads the description of a version from the answer to a download of `ref`.
+  /// Reads a version's description from the response headers of a download of `ref`.
   ///
-  /// @param fields names in lower case
-  /// @throws MillraceException UNAVAILABLE when they don't describe a version
+  /// @param fields the headers, with lower-case names
+  /// @throws MillraceException UNAVAILABLE if they don't describe a version
   public static ObjectInfo read(ObjectRef ref, Map<String, String> fields) {
     try {
       String etag = fields.getOrDefault("etag", "");

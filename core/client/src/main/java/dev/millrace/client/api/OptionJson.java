@@ -5,8 +5,8 @@ import dev.millrace.plugin.Option.Use;
 import dev.millrace.plugin.Option.Value;
 import java.util.Locale;
 
-/// Options of instructions as JSON. Of `least`, `most` and `choices` an object has what its `type`
-/// needs.
+/// Converts instruction options to and from JSON. The fields `least`, `most` and `choices` are
+/// present only if the option's `type` needs them.
 final class OptionJson {
   private enum Type {
     FLAG,

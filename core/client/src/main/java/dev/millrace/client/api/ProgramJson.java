@@ -162,7 +162,8 @@ final class ProgramJson {
     return new Program.Instruction(json.text("instruction"), json.texts("arguments"));
   }
 
-  /// Clients of release 0.1 can't list a job whose unit they don't know, so the others are formats.
+  /// Clients of release 0.1 can't list a job with an unknown unit, so newer units are sent in the
+  /// `format` field, with the closest old one in `unit`.
   private static JsonObject of(Cut cut) {
     Cut.Unit unit =
         switch (cut.unit()) {

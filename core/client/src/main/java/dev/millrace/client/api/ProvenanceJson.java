@@ -7,7 +7,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.VolunteerWork;
 import java.util.List;
 
-/// Where answers come from, as JSON.
+/// Converts a job's provenance to and from JSON.
 final class ProvenanceJson {
   private ProvenanceJson() {}
 

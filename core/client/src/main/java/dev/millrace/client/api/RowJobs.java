@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Makes the job that runs a command once for each row of a table.
+/// Builds the request for a job that runs a command once for each row of a table.
 ///
-/// Each row is an input whose label has its cells. All these inputs are one stored byte, which no
-/// command sees. It never changes, so a row is the same input in every job of an account.
+/// Each row becomes an input whose label encodes its cells. All these inputs refer to the same
+/// one-byte placeholder file, which commands never see. The file never changes, so a given row is
+/// the same input in all of an account's jobs.
 public final class RowJobs {
   private RowJobs() {}
 

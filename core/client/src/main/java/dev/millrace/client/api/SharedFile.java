@@ -15,13 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A file that both ends of a connection on one machine open: named by its path, proved by device
-/// and inode, since another process may see other files under the same path. In a header field it
-/// is a JSON object in base 64. See decision 7.
+/// A file that a client and a node on the same machine can both open. It is identified by its path
+/// and verified by its device and inode, because another process may see a different file at the
+/// same path. In a header, it is a Base64-encoded JSON object. See decision 7.
 ///
-/// @param path absolute
+/// @param path an absolute path
 public record SharedFile(Path path, long device, long inode) {
-  /// A longer field would not fit into the head of a request beside the longest key.
+  /// The maximum header length. A longer one would not fit in the request head together with the
+  /// longest key.
   public static final int FIELD_CHARS = 3_000;
 
   public SharedFile {
@@ -71,10 +72,10 @@ public record SharedFile(Path path, long device, long inode) {
     return Base64.getEncoder().encodeToString(json.bytes());
   }
 
-  /// Opens the file in this process. Fails with INVALID_ARGUMENT when it can't be opened, is not a
-  /// regular file, or is another file. Its bytes must then go over the connection. The call may
-  /// block for ever if a pipe or a device replaces the file after the check, so don't make it on a
-  /// thread that others wait for.
+  /// Opens the file in this process. Fails with INVALID_ARGUMENT if it can't be opened, is not a
+  /// regular file, or is a different file, in which case its content must be sent over the
+  /// connection. The call can block forever if a pipe or device replaces the file after the check,
+  /// so don't call it on a thread that others wait for.
   public FileChannel open(OpenOption option) {
     requireThere();
     Optional<DataFolders.Found> around = new DataFolders().around(path);
@@ -90,7 +91,7 @@ public record SharedFile(Path path, long device, long inode) {
       throw invalid(path.toString(), "the node cannot open it: " + why + ": send bytes", e);
     }
     try {
-      requireThere(); // what was opened is what was looked at
+      requireThere(); // the file may have been replaced since the first check
       return channel;
     } catch (MillraceException e) {
       try (channel) {

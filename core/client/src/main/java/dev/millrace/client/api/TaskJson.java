@@ -19,7 +19,7 @@ import java.util.TreeMap;
 
 /// Running tasks and their logs as JSON.
 public final class TaskJson {
-  /// The most offsets that fit into a URL. Further tasks send their output again.
+  /// The maximum number of offsets that fit in a URL. Tasks beyond this limit resend their output.
   private static final int MAX_OFFSETS = 200;
 
   private TaskJson() {}

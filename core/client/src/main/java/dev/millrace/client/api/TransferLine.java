@@ -4,23 +4,23 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectInfo;
 import java.util.Arrays;
 
-/// A line of the answer in which a node tells how far it is with a [SharedFile]: one JSON object.
-/// The last line says how the transfer ended.
+/// One JSON line of the response in which a node reports its progress on a [SharedFile]. The last
+/// line gives the outcome of the transfer.
 public sealed interface TransferLine {
   /// The progress of the transfer.
   ///
   /// @param bytes read or written so far
   record Moved(long bytes) implements TransferLine {}
 
-  /// The node read the file to its end, and stores it once the request's body ends; it stores
-  /// nothing when the connection breaks instead.
+  /// The node has read the whole file. It stores the file once the request body ends, and stores
+  /// nothing if the connection breaks instead.
   ///
-  /// @param bytes in all
+  /// @param bytes the total number of bytes read
   record Read(long bytes) implements TransferLine {}
 
   /// The node could not write to the file.
   ///
-  /// @param why as the system said it
+  /// @param why the operating system's error message
   record Unwritable(String why) implements TransferLine {}
 
   record Done(ObjectInfo version) implements TransferLine {}

@@ -43,8 +43,8 @@ public final class VersionJson {
     };
   }
 
-  /// The answer to `stat`, which also has the content headers. Tags are left out, because a policy
-  /// can withhold them from a reader.
+  /// Encodes the response to `stat`, which includes the content headers. Tags are omitted, because
+  /// a policy can hide them from a reader.
   public static JsonObject withHeaders(ObjectInfo object) {
     Map<String, String> headers = object.details().headers();
     return headers.isEmpty() ? of(object) : of(object).withTextMap("headers", headers);

@@ -11,7 +11,7 @@ import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.TaskAttempt;
 import java.util.Optional;
 
-/// Where jobs run, as JSON: their attempts, their nodes, and the balancers.
+/// Converts task attempts, per-node job statistics and balancer status to and from JSON.
 public final class WorkJson {
   private WorkJson() {}
 

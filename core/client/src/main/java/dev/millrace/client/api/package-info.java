@@ -1,5 +1,10 @@
-/// The shapes of the node's HTTP API, shared by both of its ends: JSON of each noun, header and
-/// parameter names, and the token. `docs/api.md` describes it for people.
+/// The HTTP API's JSON encodings, header names and bearer token, which the client and the server
+/// share. `docs/api.md` documents the API.
+///
+/// Start with `JsonObject`, the small JSON model on which the encodings are built. Each `…Json`
+/// class converts a group of model types: its `of` methods encode, and methods named after a type
+/// decode. `ApiNames` has the paths and header names. These conversions avoid reflection so that
+/// the command line starts quickly.
 @NullMarked
 package dev.millrace.client.api;
 

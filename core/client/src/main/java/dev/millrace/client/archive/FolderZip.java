@@ -32,15 +32,15 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// The files under a prefix as a ZIP archive that is written while it is sent. It holds the
-/// versions that were current when the folder was listed, uncompressed, under their paths below the
-/// prefix. No name is absolute or contains `..`. Belongs to one thread, which must close it.
+/// Streams the files under a prefix as an uncompressed ZIP archive. The archive contains the
+/// versions that were current when the folder was listed, under their paths relative to the prefix.
+/// No entry name is absolute or contains `..`. Not thread-safe, and must be closed.
 public final class FolderZip implements AutoCloseable {
-  /// The directory at the end of an archive stays in memory until it is written. A file counts as
-  /// its key plus this overhead.
+  /// The archive's central directory stays in memory until the end. Each file is estimated as the
+  /// length of its key plus this overhead.
   private static final int ENTRY_CHARS = 100;
 
-  /// The memory of one archive, which is enough for 100,000 files with keys of 100 characters.
+  /// The memory budget for one archive, which is enough for 100,000 files with 100-character keys.
   private static final int ARCHIVE_CHARS = 20_000_000;
 
   /// The memory that all archives of this process share.
@@ -71,11 +71,11 @@ public final class FolderZip implements AutoCloseable {
     this.files = files;
   }
 
-  /// Lists the folder.
+  /// Lists a folder in preparation for archiving it.
   ///
-  /// @param prefix empty, or with a `/` at its end
-  /// @throws MillraceException NO_SUCH_KEY when it does not exist, TOO_LARGE when it has too many,
-  ///   BUSY while other large archives are being written
+  /// @param prefix empty, or ending with `/`
+  /// @throws MillraceException NO_SUCH_KEY if the folder doesn't exist, TOO_LARGE if it has too
+  ///   many files, or BUSY while other large archives are being written
   public static FolderZip of(Files files, BucketName bucket, String prefix) {
     return of(files, bucket, prefix, List.of(), List.of(prefix));
   }
@@ -174,10 +174,10 @@ public final class FolderZip implements AutoCloseable {
     reservedChars += chars;
   }
 
-  /// Writes the archive to `sink`, which is not closed. After a failure the archive lacks its
-  /// directory, so that no program takes it for complete.
+  /// Writes the archive to `sink`, without closing it. After a failure, the central directory is
+  /// omitted, so that no program mistakes the archive for a complete one.
   ///
-  /// @throws MillraceException as [Files#get]
+  /// @throws MillraceException as [Files#get] does
   public void writeTo(OutputStream sink) {
     writeTo(sink, _ -> {});
   }

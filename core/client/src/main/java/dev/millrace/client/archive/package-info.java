@@ -1,4 +1,6 @@
-/// Stored folders as archives, for the front doors that offer them as one download.
+/// Streams stored folders as ZIP archives, for frontends that offer a folder as a single download.
+/// `FolderZip` first lists the files and reserves memory for the archive's directory, and then
+/// copies each file into the archive as it is sent.
 @NullMarked
 package dev.millrace.client.archive;
 

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// The file `known-servers` of a home: the certificates that a person has accepted. Each line has a
-/// server's address and a fingerprint. The file outlasts a login.
+/// The `known-servers` file of a home, which lists the server certificates that the user has
+/// accepted. Each line has a server address and a fingerprint. The file is kept after logout.
 public final class KnownServers {
   private final Path file;
 
@@ -47,7 +47,7 @@ public final class KnownServers {
         : CertificateTrust.of(server, find(server));
   }
 
-  /// A certificate holds for all paths.
+  /// Omits the URL's path, because a certificate applies to the whole server.
   private static String keyOf(URI server) {
     return server.getScheme() + "://" + server.getRawAuthority();
   }

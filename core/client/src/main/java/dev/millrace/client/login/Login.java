@@ -17,17 +17,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The session at a server to which all commands of a home go. The home's file `login` has it.
+/// A saved session on a remote server, to which all commands that use this home are sent. It is
+/// stored in the home's `login` file.
 ///
-/// @param server as [#server(String)] gives it
+/// @param server the address, as normalised by [#server(String)]
 public record Login(URI server, String user, BearerToken token) {
   /// The name of the file.
   public static final String FILE = "login";
 
   private static final int USUAL_PORT = 9001;
 
-  /// Reads an address that a person has typed. The result has a port, and has `http` only on
-  /// loopback. Without a scheme, the usual port is that of the API. A path is that of a proxy.
+  /// Parses and normalises a server address that a user typed. The result always has a port, and
+  /// uses `http` only for loopback. If there is no scheme, the port defaults to the API's. A path
+  /// is allowed, for servers behind a proxy.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static URI server(String text) {
@@ -36,7 +38,7 @@ public record Login(URI server, String user, BearerToken token) {
     String path = parts.length > 1 ? parts[1] : "";
     String authority = typed.replaceFirst("^https?://", "");
     String port = authority.matches(".*:\\d+") || !authority.equals(typed) ? "" : ":" + USUAL_PORT;
-    // The text is not repeated, because it may have a password.
+    // The error message doesn't repeat the address, which may contain a password.
     Url url =
         Url.parse(typed + path)
             .filter(it -> Hosts.isLoopback(it.host()))
@@ -69,9 +71,9 @@ public record Login(URI server, String user, BearerToken token) {
     }
   }
 
-  /// Refuses what needs a home of its own.
+  /// Checks that a home is not logged in, for commands that need direct access to a node's home.
   ///
-  /// @throws MillraceException PRECONDITION_FAILED when the home has a login
+  /// @throws MillraceException PRECONDITION_FAILED if the home has a login
   public static void requireNone(Path home) {
     Optional<Login> login = find(home);
     if (login.isPresent()) {

@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Files with mode 0600 whose lines have a name, a space and a value. All calls throw IO_ERROR.
+/// Reads and writes private (mode 0600) files whose lines consist of a name, a space and a value.
+/// I/O failures are thrown as IO_ERROR.
 final class LoginFiles {
   private LoginFiles() {}
 

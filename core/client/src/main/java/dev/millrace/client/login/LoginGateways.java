@@ -131,8 +131,8 @@ final class LoginGateways implements GatewaySource {
     }
   }
 
-  /// Whether the list is old, or another gateway has taken over. If so, the update is now this
-  /// thread's job.
+  /// Whether the list needs refreshing, because it is old or another gateway has taken over. If
+  /// this returns true, the calling thread must do the update.
   private synchronized boolean startsUpdate(URI gateway) {
     long nowMillis = clock.currentMillis();
     String updated = entries.getOrDefault(UPDATED, "");
@@ -165,7 +165,7 @@ final class LoginGateways implements GatewaySource {
     }
   }
 
-  /// @param current empty if the server doesn't know, which leaves the list as it is
+  /// @param current the server's gateway list. If it is empty, the saved list is kept
   private synchronized void save(Map<URI, String> current) {
     if (!current.isEmpty()) {
       followNamedServer(current);

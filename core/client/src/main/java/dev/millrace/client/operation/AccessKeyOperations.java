@@ -9,8 +9,8 @@ import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Optional;
 
-/// The access keys with which S3 clients sign. A key has the rights of its account, as far as its
-/// limit and its policy allow.
+/// Operations on the access keys with which S3 clients sign requests. A key has its account's
+/// permissions, narrowed by the key's limit and policy.
 public final class AccessKeyOperations {
   /// An access key, without its secret.
   public record AccessKey(
@@ -43,7 +43,8 @@ public final class AccessKeyOperations {
   /// Access keys, newest first.
   ///
   /// @param endpoint the URL of this gateway's S3 endpoint
-  /// @param ended the keys that a restore has ended, and that no one has made again or revoked
+  /// @param ended the keys that a restore invalidated, and that have not been recreated or revoked
+  ///   since
   public record AccessKeys(List<AccessKey> keys, String endpoint, List<AccessKey> ended) {
     public AccessKeys(List<AccessKey> keys, String endpoint) {
       this(keys, endpoint, List.of());
@@ -52,7 +53,8 @@ public final class AccessKeyOperations {
 
   /// A request for a key. `user` is as in [OfUser].
   ///
-  /// @param policy in the language of AWS, without principals. The key may do only what it allows
+  /// @param policy an AWS-style policy without principals. The key may do only what the policy
+  ///   allows
   public record CreateKey(
       Optional<String> user,
       String label,
@@ -78,7 +80,7 @@ public final class AccessKeyOperations {
   /// @param endpoint the URL of this gateway's S3 endpoint
   public record IssuedAccessKey(String accessKey, String secretKey, String endpoint, String user) {}
 
-  /// Names a key. `user` is as in [OfUser].
+  /// Identifies the key to revoke. `user` is as in [OfUser].
   public record RevokeKey(Optional<String> user, String accessKey) {}
 
   public static final Operation<OfUser, AccessKeys> LIST =

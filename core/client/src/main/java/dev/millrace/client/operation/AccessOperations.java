@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Who can reach which files, and the means to end that.
+/// Operations that report who can access which files, and revoke that access.
 public final class AccessOperations {
-  /// What gives access.
+  /// The mechanism that grants access.
   public enum Basis {
     /// A policy or an ACL that is not limited to named accounts.
     PUBLIC,
@@ -37,14 +37,14 @@ public final class AccessOperations {
     }
   }
 
-  /// One way in which someone can reach files.
+  /// One way in which someone can access files.
   ///
-  /// @param id for [#END]; absent when it is ended with the commands for accounts, clients,
-  ///   volunteers or backups
-  /// @param who the name of an account, or a description in parentheses
+  /// @param id the id to pass to [#END]. It is absent if the access must be revoked through the
+  ///   commands for accounts, clients, volunteers or backups
+  /// @param who an account name, or a description in parentheses
   /// @param place `BUCKET/KEY` or `BUCKET/PREFIX/`; empty for all buckets
-  /// @param suspended why it lets no one in at present, although it may again
-  /// @param policy the name of the policy of the account, or of one of its groups, that gives it
+  /// @param suspended why the entry currently grants no access, although it may again later
+  /// @param policy the name of the account or group policy that grants the access
   public record AccessEntry(
       Optional<String> id,
       String who,
@@ -69,8 +69,8 @@ public final class AccessOperations {
       rights = Collections.unmodifiableSet(new TreeSet<>(rights));
     }
 
-    /// Whether this matters after these accounts have lost rights: it lets one of them in, or it is
-    /// a policy or an ACL, which one of them may have set.
+    /// Whether this entry still matters after the given accounts have lost permissions, because it
+    /// gives one of them access, or is a policy or an ACL that one of them may have set.
     public boolean remainsAfter(List<String> accounts) {
       return suspended.isEmpty()
           && (accounts.contains(who)
@@ -80,33 +80,35 @@ public final class AccessOperations {
     }
   }
 
-  /// The entries, in the order of [Basis].
+  /// The access entries, in the order of [Basis].
   ///
-  /// @param denials the statements of policies that may take some of this away again
+  /// @param denials policy statements that may override some of this access
   public record AccessReport(List<AccessEntry> entries, List<String> denials) {}
 
-  /// Selects entries.
+  /// Selects access entries.
   ///
   /// @param place `BUCKET`, `BUCKET/PREFIX/` or `BUCKET/KEY`; absent for all buckets
-  /// @param user only what lets this account in, and its links
-  /// @param onlyS3 only policies and ACLs, which stay when their maker loses rights or is removed
+  /// @param user selects only this account's access and links
+  /// @param onlyS3 selects only policies and ACLs, which remain when their creator loses
+  ///   permissions or is removed
   public record ListAccess(Optional<String> place, Optional<String> user, boolean onlyS3) {}
 
-  /// Names an entry of the report about a place. The ACLs of files end only at that place.
+  /// Identifies the entry to revoke in the report for `place`. File ACLs are revoked only within
+  /// that place.
   public record EndAccess(String place, String id) {}
 
-  /// What is withheld.
+  /// The capabilities that are withheld from accounts.
   ///
-  /// @param fromUser in addition, from the account that the request has named
+  /// @param fromUser those that are additionally withheld from the account in the request
   public record Withheld(Set<Capability> fromAll, Set<Capability> fromUser) {}
 
-  /// A change to what is withheld from an account, or from all when `user` is absent. What both
-  /// sets name is withheld.
+  /// Changes the capabilities that are withheld from an account, or from all accounts if `user` is
+  /// absent. A capability that is in both sets is withheld.
   public record Withhold(Optional<String> user, Set<Capability> withhold, Set<Capability> allow) {}
 
-  /// What was done after a theft.
+  /// The result of revoking all credentials after a theft.
   ///
-  /// @param ended the number of records, by their kind
+  /// @param ended the number of revoked records, by kind
   public record EndedCredentials(int masterKeyNumber, long rewrapped, Map<String, Long> ended) {}
 
   public static final Operation<ListAccess, AccessReport> LIST =

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Signing in, accounts, groups and rights. Calls fail with NO_SUCH_RECORD for an unknown account,
-/// group or credential, and with RECORD_EXISTS for a name that is taken. Operations with a password
-/// can fail with TOO_MANY_REQUESTS.
+/// Operations for signing in and for managing accounts, groups and permissions. Calls fail with
+/// NO_SUCH_RECORD for an unknown account, group or credential, and with RECORD_EXISTS for a name
+/// that is taken. Operations that take a password can fail with TOO_MANY_REQUESTS.
 public final class AccountOperations {
   /// An account.
   ///
   /// @param mayRunCommands whether it may run shell commands in jobs. Administrators always may
-  /// @param grants its own, without those of its groups
+  /// @param grants the account's own grants, excluding those of its groups
   /// @param external absent for a local account
   /// @param policies the names of its own policies
   public record User(
@@ -99,8 +99,8 @@ public final class AccountOperations {
 
   /// A session or a personal token, without its secret.
   ///
-  /// @param label what its maker called a token, or the program that began a session
-  /// @param current whether this request was made with it
+  /// @param label the name that a token's creator gave it, or the program that started a session
+  /// @param current whether the current request was made with this credential
   public record Credential(
       String id,
       String user,
@@ -141,19 +141,19 @@ public final class AccountOperations {
   /// @param token its secret, 64 hexadecimal digits. It is not shown again
   public record Issued(String token, Credential credential) {}
 
-  /// Whether the first administrator has still to be made.
+  /// Whether the first administrator still needs to be created.
   public record Setup(boolean needed) {}
 
-  /// The secret of the one-time link; absent when there is an administrator.
+  /// The secret in the one-time setup link, or absent if an administrator already exists.
   public record SetupCode(Optional<String> code) {}
 
   public record FirstRun(String code, String name, String password, Optional<String> label) {}
 
-  /// A request for a session.
+  /// A request to sign in.
   ///
-  /// @param name or e-mail address, in any letter case
-  /// @param label the program that signs in
-  /// @param code of the second factor, or a recovery code
+  /// @param name the account name or email address, ignoring case
+  /// @param label the program that is signing in
+  /// @param code the second-factor code, or a recovery code
   public record SignIn(
       String name, String password, Optional<String> label, Optional<String> code) {
     public SignIn(String name, String password, Optional<String> label) {
@@ -161,14 +161,15 @@ public final class AccountOperations {
     }
   }
 
-  /// The caller.
+  /// The caller's own account.
   ///
-  /// @param grants its own and those of its groups
+  /// @param grants the grants of the account and of its groups
   public record Me(String name, Role role, boolean mayRunCommands, List<Grant> grants) {}
 
   public record ChangePassword(String password, String newPassword) {}
 
-  /// Names an account, or the caller's own when it is absent. Only administrators may name others.
+  /// Selects an account, or the caller's own if `user` is absent. Only administrators may select
+  /// another account.
   public record OfUser(Optional<String> user) {}
 
   /// A request for a token. `user` is as in [OfUser].
@@ -179,7 +180,7 @@ public final class AccountOperations {
     }
   }
 
-  /// Names a session or token. `user` is as in [OfUser].
+  /// Identifies the session or token to revoke. `user` is as in [OfUser].
   public record RevokeCredential(Optional<String> user, String id) {}
 
   /// A new account. Without a password it can only use tokens.
@@ -204,9 +205,10 @@ public final class AccountOperations {
 
   public record SetPassword(String name, String password) {}
 
-  /// Rights of the account or group `name` on a bucket or a folder.
+  /// Permissions on a bucket or folder for the account or group `name`.
   ///
-  /// @param prefix a folder; empty for the whole bucket. A missing `/` at its end is added
+  /// @param prefix a folder, or empty for the whole bucket. A trailing `/` is added if it is
+  ///   missing
   public record Rights(String name, BucketName bucket, String prefix, Set<Right> rights) {}
 
   public record Membership(String name, String user) {}

@@ -12,20 +12,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Analyses of monitor data, and their templates. A template travels as the text of its JSON.
+/// Operations for analyses of patient-monitor data and their templates. Templates are passed as
+/// JSON text.
 public final class AnalysisOperations {
-  /// One file of a recording. It is read under the last part of its key.
+  /// One file of a recording. By default, the analysis sees it under the last part of its key.
   ///
-  /// @param name another name to read it under
+  /// @param name a different file name to use
   public record Input(
       BucketName bucket, ObjectKey key, Optional<VersionId> version, Optional<String> name) {}
 
-  /// Starts the job for one recording. Needs the rights to read the inputs and to write the result.
+  /// Starts the analysis job for one recording. Requires permission to read the inputs and write
+  /// the result.
   ///
-  /// @param path the folder for the result, without a final `/`
-  /// @param inputs the main file first
-  /// @param template its JSON, or the name of a built-in one
-  /// @param volunteers absent for none
+  /// @param path the folder for the result, without a trailing `/`
+  /// @param inputs the recording's files, with the main file first
+  /// @param template a template's JSON, or the name of a built-in template
+  /// @param volunteers absent to use no volunteers
   public record Start(
       BucketName bucket,
       ObjectKey path,
@@ -37,18 +39,18 @@ public final class AnalysisOperations {
     }
   }
 
-  /// Asks for the recordings of a stored file, or of a folder and the folders in it.
+  /// Searches for recordings in a stored file, or in a folder and its subfolders.
   ///
-  /// @param path of a folder: empty, or with a final `/`
-  /// @param template its JSON, or the name of a built-in one
-  /// @param answers values for settings of the template
+  /// @param path a key, or a folder path that is empty or ends with `/`
+  /// @param template a template's JSON, or the name of a built-in template
+  /// @param answers values for the template's settings
   public record FindRecordings(
       BucketName bucket, String path, String template, Map<String, String> answers) {}
 
-  /// What [Start] needs for one recording.
+  /// The values that [Start] needs for one recording.
   ///
-  /// @param name of the folder for its result
-  /// @param template a position in [FoundRecordings#templates]
+  /// @param name the name of its result folder
+  /// @param template an index into [FoundRecordings#templates]
   public record FoundRecording(String name, List<Input> inputs, int template) {}
 
   /// The recordings, by name.
@@ -66,10 +68,10 @@ public final class AnalysisOperations {
 
   /// The analysis of one recording.
   ///
-  /// @param path the folder of its result, without a final `/`
-  /// @param template the name of its template
-  /// @param failure why it has FAILED
-  /// @param recording equal for the analyses of the same files with the same content
+  /// @param path the result folder, without a trailing `/`
+  /// @param template the template's name
+  /// @param failure the reason, if the analysis FAILED
+  /// @param recording an identifier shared by analyses of the same files with the same content
   public record Analysis(
       BucketName bucket,
       ObjectKey path,
@@ -93,16 +95,16 @@ public final class AnalysisOperations {
     }
   }
 
-  /// Selects among the analyses whose results the caller may read.
+  /// Filters the analyses whose results the caller may read.
   ///
-  /// @param under what `BUCKET/PATH` begins with
-  /// @param input `BUCKET/KEY` of a file that they have read; with a final `/`, of a folder
-  /// @param after `next` of the page before
+  /// @param under a prefix of the result's `BUCKET/PATH`
+  /// @param input the `BUCKET/KEY` of an input file, or of a folder if it ends with `/`
+  /// @param after the previous page's `next`
   public record Selection(Optional<String> under, Optional<String> input, Optional<String> after) {}
 
   public record AnalysisPage(List<Analysis> analyses, Optional<String> next) {}
 
-  /// Names an analysis. Needs the right to delete its result.
+  /// Identifies an analysis by its result folder. Requires permission to delete the result.
   public record OfResult(BucketName bucket, ObjectKey path) {}
 
   public enum Scope {
@@ -111,9 +113,9 @@ public final class AnalysisOperations {
     OWN
   }
 
-  /// A template that has a name. Those of administrators are SHARED with all users.
+  /// A named template. Administrators' templates are SHARED with all users.
   ///
-  /// @param revision 1 at first, and 1 more each time that it is replaced
+  /// @param revision starts at 1, and increases each time the template is replaced
   public record NamedTemplate(String name, Scope scope, long revision, String json) {}
 
   public record NamedTemplates(List<NamedTemplate> templates) {}

@@ -10,8 +10,8 @@ import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
-/// What needs a person: the list with which the console's first page begins. It is not an alarm
-/// system.
+/// Operations on the list of items that need the user's attention, which opens the console's home
+/// page. It is not an alarm system.
 public final class AttentionOperations {
   /// One call marks at most this many items.
   public static final int MOST_MARKED = 500;
@@ -29,14 +29,14 @@ public final class AttentionOperations {
     FULL_LINK
   }
 
-  /// One thing that needs the caller.
+  /// One item that needs the caller's attention.
   ///
-  /// @param id for [#MARK_SEEN]. It changes when there is something new to see
-  /// @param reference the id of the job or the link, or the name of the rule
-  /// @param name of the recording, the rule, the program, or the shared file or folder
-  /// @param folder in which a recording is, or that was shared or has got files
-  /// @param text what there is to know, as a phrase
-  /// @param severity of the worst finding of a recording that needs a look
+  /// @param id the id to pass to [#MARK_SEEN]. It changes when there is something new to see
+  /// @param reference the id of the job or link, or the name of the rule
+  /// @param name the name of the recording, rule, program, or shared file or folder
+  /// @param folder the folder that contains the recording, was shared or has received files
+  /// @param text a short description
+  /// @param severity the severity of the worst finding, for a recording that needs review
   public record Item(
       String id,
       Topic topic,
@@ -61,9 +61,10 @@ public final class AttentionOperations {
 
   /// The items that are not marked as seen.
   ///
-  /// @param recordings how many of them were found, also beyond those that are listed
+  /// @param recordings the number of recordings found, including any that are not listed
   /// @param more whether there may be recordings that were not counted
-  /// @param hasAnalyses whether anything in the caller's folders was analysed, with any outcome
+  /// @param hasAnalyses whether anything in the caller's folders has been analysed, with any
+  ///   outcome
   public record Items(List<Item> items, long recordings, boolean more, boolean hasAnalyses) {
     /// The items of a caller who has no other analyses.
     public Items(List<Item> items, long recordings, boolean more) {
@@ -71,11 +72,11 @@ public final class AttentionOperations {
     }
   }
 
-  /// Marks items. A recording is marked for everyone by a person who may write to its folder or to
-  /// its result. Everything else is marked for the caller alone. Fails with NO_SUCH_RECORD when no
-  /// id is known.
+  /// Marks items as seen. If the caller may write to a recording's folder or result, the recording
+  /// is marked for everyone. All other marks apply only to the caller. Fails with NO_SUCH_RECORD if
+  /// none of the ids is known.
   ///
-  /// @param undo whether the marks are taken back
+  /// @param undo whether to remove the marks instead
   public record Marks(List<String> ids, boolean undo) {}
 
   /// Names the job of an analysis.
@@ -84,11 +85,11 @@ public final class AttentionOperations {
   /// The person who has marked a recording for everyone.
   public record Seen(String user, long timeMillis) {}
 
-  /// The analysis of a job.
+  /// The analysis that a job produced.
   ///
-  /// @param path the folder of its result, or with `ofRecording` the key of its recording
-  /// @param ofRecording whether the caller reads it through [ResultOperations]
-  /// @param item its id, while it is on the caller's list
+  /// @param path the result folder, or the recording's key if `ofRecording` is true
+  /// @param ofRecording whether the caller reads the result through [ResultOperations]
+  /// @param item the id of its attention item, while that is on the caller's list
   public record Finding(
       BucketName bucket,
       ObjectKey path,

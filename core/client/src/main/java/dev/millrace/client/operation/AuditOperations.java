@@ -12,15 +12,15 @@ import java.util.stream.Stream;
 
 /// The audit log, and the export of records.
 public final class AuditOperations {
-  /// Something that a caller did.
+  /// One action in the audit log.
   ///
-  /// @param action in lower case with hyphens: `sign-in`, `download`
-  /// @param subject what it was done to
-  /// @param count how often the same was done within about a second
+  /// @param action in lower case with hyphens, such as `sign-in` or `download`
+  /// @param subject the object of the action
+  /// @param count how many identical actions occurred within about a second
   /// @param sources the files that a job or a copy read
   /// @param target where a job or a copy wrote
-  /// @param job that was started, or that made the file which was read
-  /// @param via in a search for a file: what an entry about another name has to do with it
+  /// @param job the job that was started, or that produced the file that was read
+  /// @param via when searching for a file, how an entry about another name relates to that file
   public record AuditEntry(
       long timeMillis,
       String user,
@@ -48,10 +48,10 @@ public final class AuditOperations {
     }
   }
 
-  /// Selects entries.
+  /// Selects audit log entries.
   ///
-  /// @param after [AuditPage#next] of the page before
-  /// @param limit a page ends soon after this many entries; 0 for 1,000
+  /// @param after [AuditPage#next] of the previous page
+  /// @param limit the approximate page size, which may be slightly exceeded, or 0 for 1,000
   /// @param file `BUCKET/KEY` or `BUCKET/PREFIX/`: only entries about these files, their earlier
   ///   names, their copies, and the results of jobs that read them
   /// @param untilMillis only entries before this time
@@ -81,7 +81,8 @@ public final class AuditOperations {
 
   public record Pruned(long entries) {}
 
-  /// How long entries stay. Without a time they stay until an administrator deletes them.
+  /// The audit log's retention period. If it is absent, entries are kept until an administrator
+  /// deletes them.
   public record AuditRule(Optional<Long> keepMillis) {}
 
   /// A request to verify the hash chain.
@@ -89,11 +90,11 @@ public final class AuditOperations {
   /// @param head an earlier [Verification#head], which the chain must still contain
   public record VerifyAudit(Optional<String> head) {}
 
-  /// What a verification has found.
+  /// The result of verifying the audit log's hash chain.
   ///
-  /// @param head `NUMBER:HASH` of the newest block, to be noted outside of Millrace
-  /// @param problems the first ones; empty when the chain is intact
-  /// @param unproven what the verification can't show
+  /// @param head the newest block as `NUMBER:HASH`, which should be recorded outside Millrace
+  /// @param problems the first problems found, or empty if the chain is intact
+  /// @param unproven what the verification could not establish
   public record Verification(
       boolean intact, long entries, String head, List<String> problems, List<String> unproven) {}
 

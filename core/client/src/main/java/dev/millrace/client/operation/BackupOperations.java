@@ -8,16 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Backups of the whole store. A target is named by its address: the absolute path of a folder at a
-/// master, or `http[s]://HOST[:PORT]/BUCKET[/PREFIX]`.
+/// Operations for backing up the whole store. A target is identified by its address: either the
+/// absolute path of a folder on a master, or `http[s]://HOST[:PORT]/BUCKET[/PREFIX]`.
 public final class BackupOperations {
 
-  /// A request to use a target.
+  /// A request to add a backup target.
   ///
-  /// @param variables for an S3 server, by the names of the AWS tools, such as `AWS_ACCESS_KEY_ID`
-  /// @param recoveryKey for a target that already has backups of this store
-  /// @param disk the name of a disk that takes turns with others at this path
-  /// @param keepFiles takes a target over although it records the erasure of files of this store
+  /// @param variables settings for an S3 server, named as for the AWS tools, such as
+  ///   `AWS_ACCESS_KEY_ID`
+  /// @param recoveryKey needed for a target that already has backups of this store
+  /// @param disk the name of a disk that is rotated with others at this path
+  /// @param keepFiles adopts a target even though it records that some of this store's files were
+  ///   erased
   public record AddTarget(
       String target,
       Map<String, String> variables,
@@ -34,30 +36,30 @@ public final class BackupOperations {
     }
   }
 
-  /// A target that is ready.
+  /// A target that is ready for backups.
   ///
-  /// @param recoveryKey that of a new target. It is not shown again
+  /// @param recoveryKey the recovery key of a new target, which is not shown again
   public record AddedTarget(String target, Optional<String> recoveryKey, List<String> warnings) {}
 
   public record OfTarget(String target) {}
 
   public record OfDisk(String target, String disk) {}
 
-  /// One of the disks that take turns at a target.
+  /// One of the disks in a target's rotation.
   ///
-  /// @param readBackMillis when all its data had last been read back
+  /// @param readBackMillis when all its data was last verified
   public record DiskStatus(
       String name, Optional<Long> lastGoodMillis, Optional<Long> readBackMillis) {}
 
-  /// What the store knows of a target.
+  /// The status of a backup target.
   ///
-  /// @param lastGoodMillis the moment of its newest complete snapshot
-  /// @param failure why its last backup failed, or what a verification has found since
-  /// @param readBackMillis when all data of one of its disks had last been read back
-  /// @param disks empty unless several take turns
-  /// @param unerasedDisks the names of the disks that can still give erased files back, also of an
-  ///   only one
-  /// @param onStoreDisk whether it is known to share a disk with the store
+  /// @param lastGoodMillis the time of its newest complete snapshot
+  /// @param failure why its last backup failed, or what a later verification found
+  /// @param readBackMillis when all data on one of its disks was last verified
+  /// @param disks empty unless several disks are rotated
+  /// @param unerasedDisks the names of the disks from which erased files can still be restored,
+  ///   even if the target has only one disk
+  /// @param onStoreDisk whether the target is known to share a disk with the store
   /// @param errorInfo the code and details of `failure`
   public record TargetStatus(
       String target,
@@ -117,32 +119,33 @@ public final class BackupOperations {
     DAILY
   }
 
-  /// When backups are made, and which snapshots stay.
+  /// When backups run, and which snapshots are kept.
   ///
-  /// @param keep such as `7d,4w,12m`. A request without it leaves it as it is
+  /// @param keep a retention rule such as `7d,4w,12m`. A request that omits it leaves it unchanged
   public record BackupSchedule(BackupInterval interval, Optional<String> keep) {}
 
   public enum BackupAction {
     RUN,
     VERIFY,
     PRUNE,
-    /// Runs, prunes, and verifies a sample.
+    /// Runs a backup, prunes old snapshots, and verifies a sample of the data.
     SCHEDULED,
     /// Copies the files of a restored cluster from the target.
     FILL,
-    /// Puts files of a snapshot back into the store.
+    /// Restores files from a snapshot into the store.
     GET
   }
 
-  /// A request for a task.
+  /// A request to start a backup task.
   ///
-  /// @param readPercent the share of the data that a verification reads; absent for all
-  /// @param keep what a prune keeps; absent for the rule of the schedule
-  /// @param dryRun a prune only says what it would remove
-  /// @param forget a prune gives up only the snapshot with this id, which is damaged or of another
-  ///   store, or the [#MISSING] ones
-  /// @param files what a `GET` puts back
-  /// @param force `forget` takes the parts that can't be read for lost
+  /// @param readPercent the percentage of the data that a verification reads, or absent for all of
+  ///   it
+  /// @param keep the retention rule for a prune, or absent to use the schedule's
+  /// @param dryRun makes a prune only report what it would remove
+  /// @param forget makes a prune drop only the snapshot with this id, which is damaged or belongs
+  ///   to another store, or only the [#MISSING] snapshots
+  /// @param files the files that a `GET` restores
+  /// @param force makes `forget` treat unreadable parts as lost
   public record StartBackupTask(
       BackupAction action,
       String target,
@@ -153,7 +156,8 @@ public final class BackupOperations {
       Optional<SnapshotFileOperations.GetFiles> files,
       Optional<Boolean> force) {
 
-    /// The snapshots that the store has written, and that have vanished from the target.
+    /// The value of `forget` that selects snapshots that the store wrote but that are no longer in
+    /// the target.
     public static final String MISSING = "missing";
 
     public static StartBackupTask get(String target, SnapshotFileOperations.GetFiles files) {
@@ -200,12 +204,12 @@ public final class BackupOperations {
     }
   }
 
-  /// What a task has done.
+  /// The result of a backup task.
   ///
-  /// @param snapshot the id of the one that it made or restored
-  /// @param figures by names such as `addedBytes`
-  /// @param failures empty for a success
-  /// @param plan what putting files back does to the store
+  /// @param snapshot the id of the snapshot that it created or restored
+  /// @param figures statistics by name, such as `addedBytes`
+  /// @param failures empty if the task succeeded
+  /// @param plan how restoring files affects the store
   public record BackupReport(
       Optional<String> snapshot,
       Map<String, Long> figures,
@@ -225,10 +229,10 @@ public final class BackupOperations {
     }
   }
 
-  /// Work on a target. A store does one task at a time.
+  /// A running or finished task on a backup target. A store runs one such task at a time.
   ///
-  /// @param totalBytes an estimate; 0 while there is none
-  /// @param report present once it has ended
+  /// @param totalBytes an estimate, or 0 if none is available yet
+  /// @param report present once the task has ended
   public record BackupTask(
       String id,
       StartBackupTask request,
@@ -238,11 +242,10 @@ public final class BackupOperations {
 
   public record OfBackupTask(String id) {}
 
-  /// A restore that no administrator has confirmed yet.
+  /// A restored store that is paused until an administrator confirms the restore.
   ///
-  /// @param filled false while the files of a cluster are still to be copied from the target
-  /// @param suspended the first thousand of the accounts and the buckets whose access is switched
-  ///   off
+  /// @param filled false while a cluster's files still have to be copied from the target
+  /// @param suspended the first 1,000 accounts and buckets whose access is disabled
   public record PausedStore(
       String target,
       String snapshot,
@@ -250,10 +253,10 @@ public final class BackupOperations {
       boolean filled,
       List<String> suspended) {}
 
-  /// The backups of the store.
+  /// The status of the store's backups.
   ///
-  /// @param lastGoodMillis the newest of all targets
-  /// @param task the one that runs, or else the one that ended last
+  /// @param lastGoodMillis the time of the newest complete snapshot in any target
+  /// @param task the running task, or otherwise the last one that ended
   public record BackupStatus(
       List<TargetStatus> targets,
       Optional<Long> lastGoodMillis,
@@ -261,11 +264,11 @@ public final class BackupOperations {
       Optional<BackupTask> task,
       Optional<PausedStore> paused) {}
 
-  /// One moment of the store.
+  /// A summary of one snapshot.
   ///
-  /// @param versions of users' files, without delete markers
-  /// @param missingChunks those that the store could not read, and the parts that the target has
-  ///   lost since, as far as its last task has found them
+  /// @param versions the number of versions of users' files, excluding delete markers
+  /// @param missingChunks the chunks that the store could not read, plus any parts that the target
+  ///   has since lost, as of its last task
   public record SnapshotSummary(
       String id,
       String target,
@@ -284,10 +287,10 @@ public final class BackupOperations {
   public record SealedTarget(
       String target, int masterKeyNumber, String wrappedKey, String variables) {}
 
-  /// A confirmation of a restore.
+  /// Confirms a restore.
   ///
-  /// @param restoreAccess whether what is [PausedStore#suspended] works again
-  /// @param dryRun only says what would expire
+  /// @param restoreAccess whether to re-enable the accounts and buckets in [PausedStore#suspended]
+  /// @param dryRun only reports what would expire
   public record ResumeStore(boolean restoreAccess, Optional<Boolean> dryRun) {
     public ResumeStore(boolean restoreAccess) {
       this(restoreAccess, Optional.empty());

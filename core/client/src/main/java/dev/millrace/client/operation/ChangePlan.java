@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What a change of many files does. Dialogs, dry runs and closing reports are worded from it. See
-/// decision 185.
+/// The consequences of a bulk change to files. Dialogs, dry runs and final reports all take their
+/// wording from it. See decision 185.
 ///
-/// @param items in the order of their consequences
+/// @param items ordered by consequence
 public record ChangePlan(List<Item> items) {
   /// What happens to a file, a link or a person.
   public enum Consequence {
@@ -57,9 +57,10 @@ public record ChangePlan(List<Item> items) {
     }
   }
 
-  /// All that has one consequence.
+  /// The files, links or people that share one consequence.
   ///
-  /// @param names the first ones, as printable text. A detail may follow a name in parentheses
+  /// @param names the first few names, as printable text. A name may be followed by a detail in
+  ///   parentheses
   public record Item(Consequence consequence, long count, List<String> names) {
     /// The heading, the count and the names, as one sentence.
     public String text() {
@@ -76,14 +77,16 @@ public record ChangePlan(List<Item> items) {
     return items.stream().filter(it -> it.consequence == consequence).mapToLong(Item::count).sum();
   }
 
-  /// All that goes beyond bringing missing files back. A person should see it first.
+  /// Returns every consequence other than restoring missing files. The user should see these before
+  /// the change is made.
   public List<Item> warnings() {
     return items.stream().filter(it -> it.consequence != Consequence.ADDED).toList();
   }
 
   /// Counts any number of files, and keeps the first names. Thread-safe.
   public static final class Builder {
-    /// The most bytes of names in one item. A plan must fit into the record of a backup's task.
+    /// The maximum total size of the names in one item, because a plan must fit in a backup task's
+    /// record.
     private static final int NAME_BYTES = 3000;
 
     private static final class Tally {

@@ -7,25 +7,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The main figures of many analyses, as `cohort.csv` has them.
+/// Operations that return the key statistics of many analyses, as found in `cohort.csv`.
 public final class CohortOperations {
   /// One call takes at most this many results.
   public static final int MOST_RESULTS = 1000;
 
-  /// The results to sum up. The audit log gets one entry for each bucket.
+  /// The results to summarise. The audit log gets one entry per bucket.
   public record OfResults(List<OfResult> results) {}
 
-  /// The summaries by `BUCKET/PATH`. A result is left out if it has no report that the caller may
-  /// read.
+  /// The summaries, keyed by `BUCKET/PATH`. A result is omitted if it has no report that the caller
+  /// may read.
   ///
-  /// @param answered how many of the results, from the first on, fitted into this answer
+  /// @param answered how many of the requested results, counting from the first, fitted in this
+  ///   response
   public record RecordingSummaries(Map<String, RecordingSummary> byResult, int answered) {}
 
-  /// What the report of one recording says in short.
+  /// A summary of one recording's report.
   ///
-  /// @param file the name of its main file
-  /// @param failure why it could not be analysed
-  /// @param persons at least one, which has no name if the recording names no one
+  /// @param file the name of the recording's main file
+  /// @param failure why the recording could not be analysed
+  /// @param persons at least one entry, which has no name if the recording doesn't identify anyone
   public record RecordingSummary(
       String file,
       Optional<String> failure,
@@ -34,13 +35,13 @@ public final class CohortOperations {
       List<String> warnings,
       List<PersonSummary> persons) {}
 
-  /// The figures of one person in one recording.
+  /// The statistics for one person in one recording.
   ///
-  /// @param from a date and time, or seconds if the recording has no calendar
-  /// @param coverage the share of the time that has values, from 0 to 1
-  /// @param priority 0 if nothing stands out. Higher ones come first
-  /// @param reasons why it needs a look or could not be judged, the most important one first
-  /// @param assessment absent in the answers of release 0.3.0
+  /// @param from a date and time, or a number of seconds if the recording has no absolute times
+  /// @param coverage the fraction of the time that has values, from 0 to 1
+  /// @param priority 0 if nothing stands out. Higher values are listed first
+  /// @param reasons why the recording needs review or could not be assessed, most important first
+  /// @param assessment absent in responses from release 0.3.0
   public record PersonSummary(
       String name,
       Optional<String> from,
@@ -65,16 +66,17 @@ public final class CohortOperations {
     }
   }
 
-  /// Whether a person's recording needs a look. It is neither a diagnosis nor an alarm.
+  /// Whether a person's recording needs review. This is neither a diagnosis nor an alarm.
   ///
-  /// @param headline the outcome in words: the worst finding, or why there is no judgement, or what
-  ///   was checked
-  /// @param findings the worst one first. Mild ones alone do not call for a look
-  /// @param obstacles why the data can't show that nothing else stands out
-  /// @param checked the signs that have limits and enough values
-  /// @param worstEpisode in words, if any sign has an episode
-  /// @param notChecked the channels that have values, but that nothing has judged
-  /// @param sparkline of the sign with the worst finding, or else of the first one with limits
+  /// @param headline the outcome in words: the worst finding, why no assessment was possible, or
+  ///   what was checked
+  /// @param findings worst first. Mild findings alone don't require review
+  /// @param obstacles why the data can't rule out further findings
+  /// @param checked the vital signs that have limits and enough values
+  /// @param worstEpisode a description of the worst episode, if any vital sign has one
+  /// @param notChecked the channels that have values but were not assessed
+  /// @param sparkline for the vital sign with the worst finding, or otherwise the first one with
+  ///   limits
   public record Assessment(
       Outcome outcome,
       String headline,
@@ -103,7 +105,7 @@ public final class CohortOperations {
           Optional.empty());
     }
 
-    /// The severity of the worst finding, if that calls for a look.
+    /// The severity of the worst finding, if it is severe enough to need review.
     public Optional<Severity> severity() {
       return findings.stream()
           .findFirst()
@@ -119,17 +121,18 @@ public final class CohortOperations {
     }
   }
 
-  /// The extremes of a sign in up to 48 equal steps of time. The lists have the same length.
+  /// The minimum and maximum of a vital sign in each of up to 48 equal time steps. The lists have
+  /// the same length.
   ///
-  /// @param steps the numbers of the steps that have values, rising from 0
+  /// @param steps the zero-based indexes of the steps that have values, in ascending order
   public record Sparkline(
       String sign, List<Integer> steps, List<Double> lows, List<Double> highs) {}
 
-  /// Something that a recording shows.
+  /// A finding in a recording.
   ///
   /// @param sign the name of a vital sign, `ECG` or `NEWS2`
-  /// @param text such as `SpO2 under 90 for 6 h 02 min; lowest 61 at 03:14`
-  /// @param seconds its place in the charts, if it has one
+  /// @param text a description such as `SpO2 under 90 for 6 h 02 min; lowest 61 at 03:14`
+  /// @param seconds its position on the charts' time axis, if it has one
   public record Finding(Severity severity, String sign, String text, Optional<Double> seconds) {}
 
   /// How far and how long something was beyond its limit, in rising order.

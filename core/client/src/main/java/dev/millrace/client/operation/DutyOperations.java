@@ -4,7 +4,7 @@ import dev.millrace.client.access.Permission;
 import java.util.List;
 import java.util.Optional;
 
-/// The work that the nodes do in the background.
+/// Operations that report on the nodes' recurring background tasks (duties).
 public final class DutyOperations {
 
   /// The state of a duty.
@@ -25,11 +25,12 @@ public final class DutyOperations {
     UNKNOWN
   }
 
-  /// One duty at one node. A node that could not be asked has one entry, with the name `*`.
+  /// The status of one background task on one node. An unreachable node has a single entry, named
+  /// `*`.
   ///
-  /// @param node its brief id
-  /// @param failures since the last success; absent when that is unknown
-  /// @param lastError the cause of the last of these failures, or why the state is unknown
+  /// @param node the node's short id
+  /// @param failures the number of failures since the last success, or absent if unknown
+  /// @param lastError the cause of the latest failure, or why the state is unknown
   /// @param overdue true if a run has stopped making progress. The state is then `FAILING`, which
   ///   earlier clients understand. Nodes before release 0.6 omit it
   public record DutyStatus(

@@ -9,16 +9,17 @@ import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Optional;
 
-/// Erasing files for good, with all that Millrace has made from them.
+/// Operations that permanently erase files, together with everything that Millrace has derived from
+/// them.
 public final class EraseOperations {
-  /// How closely something belongs to the named files. An erasure takes the groups up to one of
-  /// them.
+  /// How closely an item is related to the files being erased. An erasure destroys all groups up to
+  /// a chosen one.
   public enum Group {
-    /// The item comes from the named files alone.
+    /// The item derives only from the named files.
     OWN,
-    /// The item also comes from other files.
+    /// The item also derives from other files.
     MIXED,
-    /// The item may come from the named files, and Millrace has no proof.
+    /// The item may derive from the named files, but Millrace can't prove it.
     POSSIBLE;
 
     public boolean within(Group limit) {
@@ -26,13 +27,14 @@ public final class EraseOperations {
     }
   }
 
-  /// A request to erase. Fails with NO_SUCH_KEY when nothing is found, unless `upTo` is POSSIBLE.
+  /// A request to erase files. Fails with NO_SUCH_KEY if nothing is found, unless `upTo` is
+  /// POSSIBLE.
   ///
-  /// @param upTo the last group that is destroyed
-  /// @param except files and folders that are neither destroyed nor followed
-  /// @param storedUntilMillis the value that a dry run has returned. What was stored under the name
-  ///   after it stays
-  /// @param ticket of the [Answer] before
+  /// @param upTo the last group to destroy
+  /// @param except files and folders that are neither destroyed nor traced further
+  /// @param storedUntilMillis the cutoff that a dry run returned. Anything stored under the name
+  ///   after it is kept
+  /// @param ticket the ticket from the previous [Answer]
   public record Erase(
       KeyScope target,
       Group upTo,
@@ -45,10 +47,10 @@ public final class EraseOperations {
     }
   }
 
-  /// Something that belongs to the named files.
+  /// An item that is related to the files being erased.
   ///
-  /// @param kind `version`, `job`, `analysis`, `link`, `upload` or `cache`. What is listed apart
-  ///   can also be a `result` that only backups have, or an [#INPUT]
+  /// @param kind `version`, `job`, `analysis`, `link`, `upload` or `cache`. An item that is kept
+  ///   can also be a `result` that exists only in backups, or an [#INPUT]
   /// @param name `BUCKET/KEY`, or the id of a job or a link
   /// @param liveElsewhere whether it is the current version of a file outside the target
   public record Item(
@@ -59,10 +61,10 @@ public final class EraseOperations {
       Group group,
       String reason,
       boolean liveElsewhere) {
-    /// The kind of a version from which a named file was made. No group destroys it.
+    /// The kind for a version from which a named file was derived. Such an item is never destroyed.
     public static final String INPUT = "input";
 
-    /// Makes an item that is not the current version of another file.
+    /// Creates an item that is not the current version of another file.
     public Item(
         String kind,
         String name,
@@ -78,15 +80,16 @@ public final class EraseOperations {
   ///
   /// @param kind `locked`, `excepted`, `moved`, `uncompared`, `untraced`, `cache`, `disks`,
   ///   `catalog`, `backup` or `audit`
-  /// @param untilMillis absent when `what` says it, or no end is known
+  /// @param untilMillis how long it will remain. It is absent if `what` explains this, or no end is
+  ///   known
   public record Remain(String kind, String what, Optional<Long> untilMillis) {}
 
-  /// What an erasure did, or would do.
+  /// What an erasure did, or would do in a dry run.
   ///
-  /// @param items what is destroyed
-  /// @param apart what stays, because its group was not asked for
-  /// @param complete whether a last search has found nothing that can still be read. Never for a
-  ///   dry run
+  /// @param items the items that are destroyed
+  /// @param apart the items that are kept because their group was not requested
+  /// @param complete whether a final search found nothing that can still be read. Always false for
+  ///   a dry run
   public record Erasure(
       String target,
       boolean dryRun,
@@ -106,8 +109,8 @@ public final class EraseOperations {
     }
   }
 
-  /// The answer to [Erase], which has the erasure once it has ended. Until then, send the request
-  /// again with the ticket.
+  /// The response to [Erase], which contains the erasure once it has finished. Until then, resend
+  /// the request with the ticket.
   public record Answer(String ticket, Optional<Erasure> erasure) {}
 
   public static final Operation<Erase, Answer> ERASE =

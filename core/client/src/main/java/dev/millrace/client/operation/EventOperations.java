@@ -5,7 +5,7 @@ import dev.millrace.model.BucketName;
 import java.util.List;
 import java.util.Optional;
 
-/// The webhooks to which buckets may send their events, and the test of alerts.
+/// Operations that manage the webhooks to which buckets send events, and that test alert delivery.
 public final class EventOperations {
   /// A webhook. Its text form leaves out the secrets.
   ///
@@ -17,14 +17,14 @@ public final class EventOperations {
     }
   }
 
-  /// A target, and how its deliveries stand.
+  /// An event target and its delivery status.
   ///
-  /// @param server the scheme, host and port of its URL; empty when a restore has removed the
+  /// @param server the scheme, host and port of its URL, or empty if a restore has removed the
   ///   target
-  /// @param waiting the changes of its buckets that are not dealt with, also those that no filter
-  ///   selects
-  /// @param lost the changes that were dropped from a full backlog, since the last acknowledgement
-  /// @param failure of the last attempt
+  /// @param waiting the number of unprocessed changes in its buckets, including those that no
+  ///   filter selects
+  /// @param lost the number of changes dropped from a full backlog since the last acknowledgement
+  /// @param failure the error from the last delivery attempt
   public record EventTarget(
       String name,
       String arn,
@@ -43,10 +43,10 @@ public final class EventOperations {
   /// @param force whether to remove the notifications that use it, with their backlog
   public record RemoveEventTarget(String name, boolean force) {}
 
-  /// What became of a test notice.
+  /// The outcome of a test alert.
   ///
-  /// @param node the master that has sent it
-  /// @param channel `webhook`, `mail`, or `none` at a master that has tried neither
+  /// @param node the master that sent it
+  /// @param channel `webhook` or `mail`, or `none` for a master that tried neither
   public record AlertOutcome(String node, String channel, boolean sent, Optional<String> failure) {}
 
   public record AlertOutcomes(List<AlertOutcome> channels) {}

@@ -8,22 +8,25 @@ import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 
-/// Questions about a stored file that need the cluster's view.
+/// Operations that report where a file's copies are stored, and which versions are lost.
 public final class FileOperations {
   public record OfFile(BucketName bucket, ObjectKey key) {}
 
-  /// A machine that holds a file, or a part of it.
+  /// A machine that stores all or part of a file.
   ///
-  /// @param on false when the cluster has lost contact with it
+  /// @param on false if the cluster has lost contact with it
   public record Holder(String machine, boolean on) {}
 
-  /// The copies of a file's current version, by the catalog. The disks are not read.
+  /// The copies of a file's current version, according to the catalog. The disks are not read.
   ///
-  /// @param copies on machines that are on, of the part of the file that has the fewest
-  /// @param wanted by the bucket's policy. A file of up to 4 KiB has a copy on each master instead
-  /// @param holders empty outside of a cluster
-  /// @param needed for a read: 1, or more when `copies` and `wanted` count the shards of stripes
-  /// @param popularity absent unless it was downloaded by a link lately
+  /// @param copies the number of copies on reachable machines, for the part of the file that has
+  ///   the fewest
+  /// @param wanted the number that the bucket's policy requires. A file of up to 4 KiB instead has
+  ///   one copy on each master
+  /// @param holders empty outside a cluster
+  /// @param needed the number required for a read: 1, or more if `copies` and `wanted` count
+  ///   erasure-coded shards
+  /// @param popularity absent unless the file was recently downloaded through a link
   public record Copies(
       int copies, int wanted, List<Holder> holders, int needed, Optional<Popularity> popularity) {
     /// Describes the copies of a file that was not downloaded by a link lately.
@@ -44,9 +47,10 @@ public final class FileOperations {
   /// A machine with parts of a popular file in its cache.
   public record Cache(String machine, long bytes) {}
 
-  /// How popular a file's current version is. Outside of a cluster nothing is counted.
+  /// The popularity of a file's current version, which is tracked only in a cluster.
   ///
-  /// @param requests its downloads by share links, since the last hour without any
+  /// @param requests the number of downloads through share links since the file last went an hour
+  ///   without one
   public record Popularity(long requests, List<Cache> caches) {}
 
   public static final Operation<OfFile, Copies> COPIES =

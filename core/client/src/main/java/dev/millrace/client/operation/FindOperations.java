@@ -11,14 +11,14 @@ import java.util.Optional;
 public final class FindOperations {
   /// A request for one step of a search.
   ///
-  /// @param words as in [dev.millrace.model.search.NameQuery]; absent for all names
+  /// @param words as in [dev.millrace.model.search.NameQuery]; absent to match all names
   /// @param in `BUCKET` or `BUCKET/PREFIX`; absent for everything that the caller may read, except
-  ///   the buckets of Millrace itself
-  /// @param sinceMillis the earliest time of a file's current version. With it or `beforeMillis`,
-  ///   matches without a time are left out
-  /// @param after [Found#next] of the step before
-  /// @param limit the step ends at the key with which it has this many matches; 0 for the most,
-  ///   1,000
+  ///   system buckets
+  /// @param sinceMillis the earliest time of a file's current version. If this or `beforeMillis` is
+  ///   given, matches without a time are omitted
+  /// @param after [Found#next] of the previous step
+  /// @param limit the step ends at the key that brings it to this many matches. 0 means the
+  ///   maximum, 1,000
   /// @param deleted true to search the trash instead of the current files. The time of a match is
   ///   then the time of its deletion, and it has no size
   public record Find(
@@ -58,10 +58,11 @@ public final class FindOperations {
     }
   }
 
-  /// A file, or a folder, which has no size and no time.
+  /// A matching file or folder. A folder has no size or time.
   ///
-  /// @param path a key; for a folder it is empty or ends with `/`
-  /// @param share the id of a colleague's share, if the caller can read the file only through it
+  /// @param path a key, or a folder path that is empty or ends with `/`
+  /// @param share the id of a colleague's share, if that is the only way the caller can read the
+  ///   file
   public record Match(
       BucketName bucket,
       String path,

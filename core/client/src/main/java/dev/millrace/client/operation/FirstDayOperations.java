@@ -6,15 +6,16 @@ import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Optional;
 
-/// What an administrator's first steps need to know. No operation returns a key.
+/// Operations behind the setup checklist for a new administrator. None of them returns a key.
 public final class FirstDayOperations {
-  /// The state of the steps that no other operation tells.
+  /// The state of the setup steps that no other operation reports.
   ///
-  /// @param keyFile on this gateway's machine; absent when the keys come from the environment
-  /// @param keyNumber of the master key in use
-  /// @param keySaved whether someone has confirmed a copy that has this key
-  /// @param publicUrl with which this gateway's links begin
-  /// @param hidden whether someone has put the list away since then
+  /// @param keyFile the master key file on this gateway's machine, or absent if the keys come from
+  ///   the environment
+  /// @param keyNumber the number of the current master key
+  /// @param keySaved whether someone has confirmed a backup copy that includes this key
+  /// @param publicUrl the base URL of this gateway's links
+  /// @param hidden whether someone has since dismissed the checklist
   public record FirstDay(
       Optional<String> keyFile,
       int keyNumber,
@@ -22,8 +23,8 @@ public final class FirstDayOperations {
       String publicUrl,
       boolean hidden) {}
 
-  /// Says that the key file was copied. Fails with PRECONDITION_FAILED when `keyNumber` is not the
-  /// one in use.
+  /// Confirms that the key file has been backed up. Fails with PRECONDITION_FAILED if `keyNumber`
+  /// is not the current key.
   public record KeySaved(int keyNumber, boolean hideList) {}
 
   public static final Operation<None, FirstDay> STATE =

@@ -5,15 +5,16 @@ import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Optional;
 
-/// What every user may know about the machines.
+/// Health summaries that any signed-in user may read.
 public final class HealthOperations {
-  /// The state of the machines.
+  /// The health of the store and its machines.
   ///
-  /// @param healthy as `millrace health` says: all files have their copies, and nothing needs a
-  ///   person
-  /// @param cluster false for one machine, which keeps one copy of each file
-  /// @param domains the failure domains that keep data, lost ones included; usually machines
-  /// @param copiesComplete whether all files have their copies, whatever else needs a person
+  /// @param healthy as reported by `millrace health`: all files have their copies, and nothing
+  ///   needs an operator's attention
+  /// @param cluster false for a single machine, which keeps one copy of each file
+  /// @param domains the number of failure domains (usually machines) that store data, including
+  ///   lost ones
+  /// @param copiesComplete whether all files have their copies, regardless of other problems
   public record Health(
       boolean healthy,
       boolean cluster,

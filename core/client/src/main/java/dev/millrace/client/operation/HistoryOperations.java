@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a listing does not show of the past of files. Each operation leaves out the names that the
-/// caller may not read.
+/// Operations that report the parts of a file's history that a listing doesn't show, such as moves
+/// and destroyed versions. They omit names that the caller may not read.
 public final class HistoryOperations {
-  /// The most keys or versions in one request.
+  /// The maximum number of keys or versions in one request.
   public static final int BATCH = 100;
 
   /// Versions or delete markers, each with its id.
   public record OfVersions(List<ObjectRef> versions) {}
 
-  /// Who has stored or deleted them, by their ids. One that the audit log lacks is left out.
+  /// The account that created each version or delete marker, keyed by version id. Versions that the
+  /// audit log doesn't record are omitted.
   public record Authors(Map<String, String> byVersion) {}
 
   /// Asks for the keys from or to which a file has moved with its history after a time.
@@ -35,19 +36,19 @@ public final class HistoryOperations {
       boolean arrivals,
       Optional<ObjectKey> after) {}
 
-  /// A page of keys, in their order. It is empty after the last.
+  /// A page of keys, in order. An empty page marks the end.
   public record MovedKeys(List<ObjectKey> keys) {}
 
   /// Asks what has happened to keys after a time.
   public record OfPast(BucketName bucket, List<ObjectKey> keys, long sinceMillis) {}
 
-  /// The history that a key had, and that has moved away.
+  /// A key's former history, which has since been moved to another name.
   ///
-  /// @param to `BUCKET/KEY`, or a description for a caller who may not read there
-  /// @param existed whether it showed a file at that time
-  /// @param version that file, unless it is gone or the caller may not read it
+  /// @param to the new `BUCKET/KEY`, or a description if the caller may not read that location
+  /// @param existed whether the key had a current file at the requested time
+  /// @param version that file, unless it no longer exists or the caller may not read it
   /// @param restored whether the key has that content again
-  /// @param later the entries that were added to it after that time
+  /// @param later the entries that were added to the history after the requested time
   public record Departure(
       String to,
       boolean existed,
@@ -55,13 +56,16 @@ public final class HistoryOperations {
       boolean restored,
       List<VersionId> later) {}
 
-  /// What has happened to one key. The maps are by the ids of its versions and delete markers.
+  /// What has happened to one key since the requested time. The maps are keyed by the ids of its
+  /// versions and delete markers.
   ///
-  /// @param formerNames of the entries that have moved here, as in [Departure#to]
-  /// @param gaps directly below entries. One that begins at 0 is only suspected. The key
-  ///   [HistoryGap#UNRECORDED] says that the history began before gaps were recorded
-  /// @param renamedFrom a name that a plain move has left for this one, and whose version is gone
-  /// @param misdated whether the first entry after that time is dated in the future
+  /// @param formerNames the previous names of entries that were moved here, formatted like
+  ///   [Departure#to]
+  /// @param gaps the gap directly before each entry. A gap that starts at 0 is only suspected. The
+  ///   key [HistoryGap#UNRECORDED] means that the history started before gaps were recorded
+  /// @param renamedFrom the source of a plain move to this name, if the source's version no longer
+  ///   exists
+  /// @param misdated whether the first entry after the requested time is dated in the future
   public record Past(
       Map<String, String> formerNames,
       Optional<Departure> departure,

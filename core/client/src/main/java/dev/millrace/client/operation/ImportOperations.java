@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What `import s3` needs in addition to puts.
+/// The operations that `import s3` needs in addition to ordinary puts.
 public final class ImportOperations {
   /// A bucket that an import writes to.
   ///
@@ -24,7 +24,7 @@ public final class ImportOperations {
   /// A key that gets a delete marker.
   public record Marker(BucketName bucket, ObjectKey key) {}
 
-  /// What a bucket must be able to keep before versions are imported.
+  /// The features that a bucket must support before versions can be imported into it.
   public record ImportNeeds(BucketName bucket, boolean versions, boolean locks) {}
 
   /// Asks for the versions of a key.
@@ -58,7 +58,7 @@ public final class ImportOperations {
   public record ImportedDetails(
       BucketName bucket, ObjectKey key, VersionId id, Map<String, String> tags, ObjectLock lock) {}
 
-  /// The settings of a bucket that an import carries over.
+  /// The bucket settings that an import copies.
   public enum BucketSetting {
     SUSPENDED_VERSIONING,
     DEFAULT_RETENTION,
@@ -69,11 +69,11 @@ public final class ImportOperations {
     BUCKET_TAGS
   }
 
-  /// Asks to carry settings over.
+  /// A request to copy a bucket's settings from the source.
   ///
-  /// @param source the name of the bucket there
+  /// @param source the source bucket's name
   /// @param settings a `SourceSettings` as JSON
-  /// @param skipped the settings that stay as they are
+  /// @param skipped the settings to leave unchanged
   /// @param shared whether the bucket has files that were not imported
   public record SettingsImport(
       BucketName bucket,
@@ -83,7 +83,7 @@ public final class ImportOperations {
       boolean shared,
       boolean dryRun,
       Optional<PolicyOperations.Dialect> dialect) {
-    /// Makes a request for a source with the dialect of AWS.
+    /// Creates a request for a source that uses the AWS dialect.
     public SettingsImport(
         BucketName bucket,
         String source,
@@ -95,14 +95,14 @@ public final class ImportOperations {
     }
   }
 
-  /// A setting that was not the same on both sides.
+  /// A setting that differed between the source and the destination.
   ///
-  /// @param refusal why it is not carried over; absent when it is
+  /// @param refusal why it is not copied, or absent if it is
   public record SettingDifference(BucketSetting setting, Optional<String> refusal) {}
 
-  /// The answer to a [SettingsImport].
+  /// The response to a [SettingsImport].
   ///
-  /// @param versions whether the bucket has versioning, enabled or suspended
+  /// @param versions whether the bucket has versioning, either enabled or suspended
   /// @param locks whether it has object lock
   public record SettingDifferences(
       List<SettingDifference> differences, boolean versions, boolean locks) {}

@@ -13,10 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Share links, for those who make them. Making or changing one needs the rights to read and to
-/// share. Calls fail with NO_SUCH_RECORD for an unknown link, and for the link of another account.
+/// Operations for creating and managing share links. Creating or changing a link requires the read
+/// and share permissions. Calls fail with NO_SUCH_RECORD for an unknown link, or one that belongs
+/// to another account.
 public final class LinkOperations {
-  /// How long a link works unless its maker chooses: seven days.
+  /// The default lifetime of a link, which is seven days.
   public static final long USUAL_LIFE_MILLIS = 7 * 86_400_000L;
 
   /// Whether a link works.
@@ -25,23 +26,25 @@ public final class LinkOperations {
     EXPIRED,
     /// The link's limit of downloads is reached.
     USED_UP,
-    /// The link's file or its bucket is deleted, or its maker is disabled or lacks a right.
+    /// The link's file or bucket has been deleted, or its creator is disabled or lacks a required
+    /// permission.
     SUSPENDED
   }
 
-  /// A link.
+  /// A share link.
   ///
-  /// @param id names it in lists and in the audit log, and does not open it
-  /// @param url the secret that opens it. Only its maker gets it
-  /// @param path a key; for a folder it is empty or ends with `/`
+  /// @param id identifies the link in lists and in the audit log, but doesn't grant access
+  /// @param url the secret URL that grants access. Only the link's creator receives it
+  /// @param path a key, or a folder path that is empty or ends with `/`
   /// @param version absent for the newest version, and for a folder
-  /// @param deleted whether it is suspended because its file or folder is deleted
-  /// @param rights what it gives
-  /// @param recipient the one account that it is for. Such a link has no URL
-  /// @param uploads present for a link that takes files, and gives none
-  /// @param resultName the name under which the result of a job is downloaded
-  /// @param items the files and folders of a link to several, which has no `path` of its own
-  /// @param senders the latest names that visitors of an upload link have given, unchecked
+  /// @param deleted whether the link is suspended because its file or folder was deleted
+  /// @param rights the permissions that the link grants
+  /// @param recipient the only account that may use the link. Such a link has no URL
+  /// @param uploads present for an upload link, which accepts files but offers none
+  /// @param resultName the name under which a job's result is downloaded
+  /// @param items the files and folders of a multi-item link, which has no `path` of its own
+  /// @param senders the most recent names that visitors of an upload link entered, which are
+  ///   unverified
   /// @param itemIds an ID for each of `items`, in the same order. Passing one to [#REVOKE_LINK]
   ///   removes only that item, and removing the last one revokes the link
   public record Link(
@@ -208,7 +211,7 @@ public final class LinkOperations {
     }
   }
 
-  /// A file or a folder of a link to several. `path` and `version` are as in [Link].
+  /// One file or folder of a multi-item link. `path` and `version` are as in [Link].
   public record Item(BucketName bucket, String path, Optional<VersionId> version) {}
 
   /// A request for one link to up to 2,000 files and folders. The terms are as in [CreateLink].
@@ -233,9 +236,9 @@ public final class LinkOperations {
 
   /// A request for a link. `path` and `version` are as in [Link].
   ///
-  /// @param lifeMillis 0 for no end; absent for [#USUAL_LIFE_MILLIS]
-  /// @param limit the most downloads; absent or 0 for any number
-  /// @param password absent or empty for none
+  /// @param lifeMillis 0 for no expiry, or absent for [#USUAL_LIFE_MILLIS]
+  /// @param limit the maximum number of downloads; absent or 0 for no limit
+  /// @param password absent or empty for no password
   public record CreateLink(
       BucketName bucket,
       String path,
@@ -244,18 +247,19 @@ public final class LinkOperations {
       Optional<Long> limit,
       Optional<String> password) {}
 
-  /// Changes the fields that are present, which are as in [CreateLink]. The life counts from this
-  /// moment. The limit includes the downloads so far.
+  /// Changes the fields that are present, which are as in [CreateLink]. The lifetime counts from
+  /// now, and the limit includes past downloads.
   public record ChangeLink(
       String id, Optional<Long> lifeMillis, Optional<Long> limit, Optional<String> password) {}
 
-  /// What an upload link takes in all, and has taken. An upload counts from its beginning.
+  /// An upload link's total limits, and how much of them is used. An upload counts as soon as it
+  /// starts.
   public record Allowance(long mostFiles, long mostBytes, long files, long bytes) {}
 
-  /// A request for an upload link. Needs the rights to write and to share.
+  /// A request for an upload link. Requires the write and share permissions. `lifeMillis` and
+  /// `password` are as in [CreateLink].
   ///
-  /// @param folder empty, or it ends with `/`
-  /// @param lifeMillis as in [CreateLink], and so is `password`
+  /// @param folder a folder path that is empty or ends with `/`
   public record CreateUploadLink(
       BucketName bucket,
       String folder,
@@ -264,11 +268,11 @@ public final class LinkOperations {
       Optional<Long> lifeMillis,
       Optional<String> password) {}
 
-  /// Shares a folder, or the newest version of a file, with an account. Needs the right to share,
-  /// and each right that it gives. It replaces the caller's earlier share of this path with that
-  /// account.
+  /// Shares a folder, or the newest version of a file, with an account. The caller needs the share
+  /// permission and every permission being granted. This replaces the caller's earlier share of the
+  /// same path with that account.
   ///
-  /// @param rights given besides that to read: for a folder, those to write and to delete
+  /// @param rights permissions in addition to read. A folder share can grant write and delete
   public record ShareWith(BucketName bucket, String path, String user, Set<Right> rights) {}
 
   /// An account with which files can be shared.
@@ -281,8 +285,8 @@ public final class LinkOperations {
 
   /// Selects links.
   ///
-  /// @param all whether those of all accounts are listed. Only for administrators
-  /// @param after [Links#next] of the page before
+  /// @param all whether to list the links of all accounts, which only administrators may do
+  /// @param after [Links#next] of the previous page
   public record ListLinks(boolean all, Optional<String> after) {}
 
   /// A page of links, by account and then newest first.

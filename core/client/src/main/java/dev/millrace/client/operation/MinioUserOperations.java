@@ -30,10 +30,10 @@ public final class MinioUserOperations {
     }
   }
 
-  /// A further key of a user.
+  /// A MinIO service account, which is an additional access key for a user.
   ///
-  /// @param ofUser whether `parent` is a user of the archive. If not, it must be the id of an
-  ///   administrator's key
+  /// @param ofUser whether `parent` is a user in the imported archive. If not, it must be the id of
+  ///   an administrator's key
   public record ServiceAccount(
       String accessKey,
       String secretKey,
@@ -49,17 +49,17 @@ public final class MinioUserOperations {
     }
   }
 
-  /// The result of a step.
+  /// The result of one import step.
   ///
-  /// @param name of the account or group in Millrace; absent when nothing was stored
-  /// @param differences to MinIO, for people
+  /// @param name the account or group name in Millrace, or absent if nothing was stored
+  /// @param differences descriptions of how the result differs from MinIO
   public record Imported(Optional<String> name, List<String> differences) {}
 
   /// The name of the account of each imported key, by the key's id.
   public record ImportedKeys(Map<String, String> accounts) {}
 
-  /// The names in Millrace of the users and groups that an import or `mc admin` has made, by their
-  /// names at MinIO.
+  /// Maps MinIO names to Millrace names, for the users and groups that an import or `mc admin`
+  /// created.
   public record MinioNames(Map<String, String> users, Map<String, String> groups) {}
 
   /// A user as `mc admin user add` makes it: its name is also the id of its key.

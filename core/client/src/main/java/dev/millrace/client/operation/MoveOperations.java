@@ -9,14 +9,15 @@ import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 
-/// Renames and copies, of which links, analyses and erasures must know.
+/// Operations that move files, or record renames and copies, so that links, analyses and erasures
+/// can follow them.
 public final class MoveOperations {
-  /// Moves one file or folder as [Request] does, without a plan. It replaces no file.
+  /// Moves one file or folder like [Request], but without a plan. It never replaces a file.
   ///
-  /// @param path a key; for a folder, a prefix that ends with `/`
-  /// @param toPath the whole new key or prefix
-  /// @param merge whether a folder may join one that exists
-  /// @param after [Moved#next] of the call before
+  /// @param path a key, or a folder prefix that ends with `/`
+  /// @param toPath the complete new key or prefix
+  /// @param merge whether a folder may be merged into an existing one
+  /// @param after [Moved#next] of the previous call
   public record Move(
       BucketName bucket,
       String path,
@@ -25,32 +26,32 @@ public final class MoveOperations {
       boolean merge,
       Optional<String> after) {}
 
-  /// What one call did.
+  /// The result of one move call.
   ///
-  /// @param links how many working links went along
-  /// @param suspendedLinks how many stopped working: they would give further files at the new
-  ///   place, or their makers may not share there
+  /// @param links how many active links followed the files
+  /// @param suspendedLinks how many links stopped working, because they would expose other files at
+  ///   the new location or their creators may not share there
   /// @param next absent after the last file
   public record Moved(long files, long links, long suspendedLinks, Optional<String> next) {}
 
   /// The old and the new name of a file, or of a folder.
   public record Renamed(KeyScope from, KeyScope to) {}
 
-  /// What becomes of a file whose new name another file has.
+  /// What to do if a file's new name is already taken.
   public enum OnConflict {
     /// The file stays at its old name.
     SKIP,
-    /// The other file is deleted. A bucket that keeps versions keeps it as an earlier one.
+    /// The existing file is deleted. A versioned bucket keeps it as an earlier version.
     REPLACE
   }
 
-  /// Moves files and folders with all their versions, also the deleted ones. Needs the rights to
-  /// read and to destroy them, and to write at the new place.
+  /// Moves files and folders with all their versions, including deleted files. Requires permission
+  /// to read and destroy them, and to write at the destination.
   ///
-  /// @param renames at most 1,000, none of which overlaps another
-  /// @param merge whether a folder may join one that has files
-  /// @param onConflict absent to refuse a move with a conflict
-  /// @param leaveRights whether rights and the statements of policies stay with the old names
+  /// @param renames at most 1,000, which must not overlap
+  /// @param merge whether a folder may be merged into one that has files
+  /// @param onConflict absent to reject a move that has a conflict
+  /// @param leaveRights whether grants and policy statements stay with the old names
   /// @param joinHistories whether a deleted file may become an earlier version of another file
   /// @param cutoff a [PreviewOperations.Cutoff]. A file is skipped and reported if it or its
   ///   destination changed after that
@@ -80,7 +81,7 @@ public final class MoveOperations {
       this(renames, merge, onConflict, leaveRights, false);
     }
 
-    /// A move to a free name, which everything follows.
+    /// Returns a request to move to an unused name, taking links and permissions along.
     public static Request of(KeyScope from, KeyScope to) {
       return new Request(List.of(new Renamed(from, to)), false, Optional.empty(), false);
     }
@@ -108,7 +109,7 @@ public final class MoveOperations {
     /// The subject of links and shares.
     public static final String LINK = "link";
 
-    /// The subject of grants and of the statements of policies.
+    /// The subject for grants and policy statements.
     public static final String RIGHT = "right";
 
     /// Whether [Request#leaveRights] would change it.
@@ -117,12 +118,13 @@ public final class MoveOperations {
     }
   }
 
-  /// What a move would do.
+  /// A preview of a move.
   ///
-  /// @param files those that are not deleted, without the results that go along
-  /// @param sizeBytes of their current versions
-  /// @param merges whether a folder joins one that has files
-  /// @param conflicts the first 100 new names that other files have
+  /// @param files the number of files, excluding deleted files and results that move along with
+  ///   them
+  /// @param sizeBytes the total size of their current versions
+  /// @param merges whether a folder would be merged into one that has files
+  /// @param conflicts the first 100 destination names that are already taken
   public record Plan(
       long files,
       long sizeBytes,
@@ -139,12 +141,12 @@ public final class MoveOperations {
   /// Names a move that has begun.
   public record MoveId(String id) {}
 
-  /// How far a move is. It is kept for ten minutes after its end.
+  /// The progress of a move, which stays available for ten minutes after it ends.
   ///
-  /// @param files that have moved
-  /// @param leftFiles that have stayed at their old names
-  /// @param links as in [Moved], like `suspendedLinks`
-  /// @param problem why the first file has stayed, unless it was skipped as asked
+  /// @param files the number of files moved so far
+  /// @param leftFiles the number of files that kept their old names
+  /// @param links as in [Moved], as is `suspendedLinks`
+  /// @param problem why the first unmoved file was left, unless it was skipped as requested
   public record Progress(
       String id,
       boolean done,
@@ -155,10 +157,11 @@ public final class MoveOperations {
       long suspendedLinks,
       Optional<String> problem) {}
 
-  /// A version that the caller has written after reading others. Needs the rights to read them all,
-  /// and to write the copy.
+  /// Reports a version that the caller wrote after reading other versions. Requires permission to
+  /// read them all, and to write the copy.
   ///
-  /// @param candidates at most 16. The first with the bytes of the copy is noted as its source
+  /// @param candidates up to 16 possible sources. The first one with the same content as the copy
+  ///   is recorded as its source
   public record Copied(ObjectRef copy, List<ObjectRef> candidates) {}
 
   public static final Operation<Move, Moved> MOVE =

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// The network between the machines of a cluster, and access to a node from other computers.
 public final class NetworkOperations {
 
-  /// One direction between two members, by their full ids.
+  /// A network link from one member to another, identified by their full ids.
   public record Line(String from, String to) {}
 
   public record LineMeasurement(long bytesPerSecond, long roundTripMicros) {}

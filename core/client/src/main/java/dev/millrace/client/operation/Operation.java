@@ -2,17 +2,18 @@ package dev.millrace.client.operation;
 
 import dev.millrace.client.access.Permission;
 
-/// One operation of the API. Call it with `Millrace.call`. See decision 47.
+/// Declares one operation of the API. Invoke it with `Millrace.call`. See decision 47.
 ///
-/// The fields of the request that `path` names in braces travel in the path. The others travel in
-/// the query of a GET or DELETE, where they must be single values, and otherwise in a JSON body.
-/// Fields of type `Optional`, collections, flags and numbers may be left out.
+/// Request fields that appear in braces in `path` are sent in the path. For GET and DELETE, the
+/// other fields are sent as query parameters and must be single values. For other methods, they are
+/// sent as a JSON body. `Optional`, collection, boolean and numeric fields may be omitted.
 ///
-/// @param name unique, in lower case with hyphens
-/// @param path after `/api/v1`
-/// @param confidential whether the request has a password, which must not cross a network in clear
-/// @param <Q> the request, a record
-/// @param <A> the answer, a record
+/// @param name a unique name, in lower case with hyphens
+/// @param path relative to `/api/v1`
+/// @param confidential whether the request contains a password, which must not cross a network
+///   unencrypted
+/// @param <Q> the request record
+/// @param <A> the response record
 public record Operation<Q extends Record, A extends Record>(
     String name,
     String method,
@@ -22,7 +23,7 @@ public record Operation<Q extends Record, A extends Record>(
     Class<A> answer,
     String summary,
     boolean confidential) {
-  /// A request or an answer without fields.
+  /// A request or response without fields.
   public record None() {}
 
   public static final None NONE = new None();
@@ -46,7 +47,7 @@ public record Operation<Q extends Record, A extends Record>(
     return new Operation<>(name, method, path, permission, request, answer, summary, true);
   }
 
-  /// Whether the request travels in a body.
+  /// Whether the request is sent as a JSON body.
   public boolean hasBody() {
     return !method.equals("GET") && !method.equals("DELETE");
   }

@@ -7,13 +7,14 @@ import dev.millrace.client.operation.Operation.None;
 import dev.millrace.model.BucketName;
 import java.util.List;
 
-/// The policies of accounts and groups, and the dialect of a bucket. A policy is written as for
-/// MinIO, and has the meaning that it has there. [MinioUserOperations#DETACH] takes one away.
+/// Operations on the policies of accounts and groups, and on a bucket's policy dialect. Policies
+/// have the same syntax and meaning as in MinIO. To detach one, use [MinioUserOperations#DETACH].
 public final class PolicyOperations {
-  /// A policy, and those who have it. An import can leave several with one name.
+  /// A policy and the accounts and groups to which it is attached. An import can leave several
+  /// policies with the same name.
   ///
-  /// @param users the names of the accounts that have it themselves
-  /// @param leftOut its actions that Millrace lacks, for people
+  /// @param users the names of the accounts to which it is attached directly
+  /// @param leftOut the policy's actions that Millrace doesn't support, for display
   public record NamedPolicy(
       String name,
       String document,
@@ -29,11 +30,11 @@ public final class PolicyOperations {
   /// Names an account or a group, and a policy.
   public record Attach(String name, boolean group, String policy) {}
 
-  /// Whose meaning the policy of a bucket and the ACL headers of its requests have.
+  /// Whether a bucket's policy and its requests' ACL headers follow AWS or MinIO semantics.
   public enum Dialect {
-    /// The policy binds every caller, and ACL headers are obeyed.
+    /// The policy applies to every caller, and ACL headers are honoured.
     AWS,
-    /// The policy binds only anonymous callers, and ACL headers are ignored.
+    /// The policy applies only to anonymous callers, and ACL headers are ignored.
     MINIO
   }
 

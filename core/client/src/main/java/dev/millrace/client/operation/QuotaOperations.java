@@ -10,19 +10,20 @@ import dev.millrace.model.BucketName;
 import java.util.List;
 import java.util.Optional;
 
-/// The sizes and quotas of buckets and accounts. No operation lists files. While the catalog of an
-/// earlier release is being counted, those about one bucket or account help for a few seconds, and
-/// then fail with BUSY.
+/// Operations on the usage and quotas of buckets and accounts. None of them lists files. While the
+/// usage in an earlier release's catalog is still being counted, an operation on one bucket or
+/// account helps with the count for a few seconds, and then fails with BUSY.
 public final class QuotaOperations {
   /// The value that removes a limit in a request.
   public static final long NO_LIMIT = -1;
 
-  /// What a bucket holds.
+  /// A bucket's usage and limits.
   ///
-  /// @param usedBytes of all versions and of unfinished uploads
-  /// @param usedFiles all versions, without delete markers
-  /// @param currentBytes of the files that a listing shows, like `currentFiles`
-  /// @param usedShare of the tighter limit; 0 without a limit
+  /// @param usedBytes the size of all versions and unfinished uploads
+  /// @param usedFiles the number of versions, excluding delete markers
+  /// @param currentBytes the size of the current files, which `currentFiles` counts
+  /// @param usedShare the used fraction of the limit that is closest to being reached, or 0 without
+  ///   a limit
   public record BucketUsage(
       BucketName bucket,
       long usedBytes,
@@ -41,9 +42,9 @@ public final class QuotaOperations {
   ///   caller's own. Administrators get those of all accounts
   public record BucketUsages(List<BucketUsage> buckets, List<String> warnings) {}
 
-  /// What an account holds in the buckets that it made, and as results and inputs of jobs.
+  /// An account's usage, which covers the buckets that it created and its jobs' inputs and results.
   ///
-  /// @param slots the most of its tasks that run at the same time
+  /// @param slots the maximum number of its tasks that may run at once
   public record AccountUsage(
       String name,
       long usedBytes,

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes records as lines of CSV (RFC 4180). A list becomes JSON. A text that a spreadsheet would
-/// take for a formula gets a `'` before it.
+/// Writes records as CSV lines (RFC 4180). Lists are encoded as JSON. Text that a spreadsheet would
+/// interpret as a formula is prefixed with `'`.
 public final class RecordCsv {
   private RecordCsv() {}
 
-  /// One line, without its end.
+  /// Returns one line, without a line terminator.
   ///
-  /// @param fields as [RecordJson#fields] gives them
+  /// @param fields as returned by [RecordJson#fields]
   public static String line(List<String> columns, Map<String, Object> fields) {
     return columns.stream()
         .map(column -> cell(fields.get(column)))

@@ -120,7 +120,7 @@ public final class RecordJson {
         .toList();
   }
 
-  /// Reads what Millrace wrote. Fields that a later release has added are ignored.
+  /// Parses JSON that Millrace wrote. Fields that a later release added are ignored.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static <T> T read(byte[] json, Class<T> type) {
@@ -131,9 +131,9 @@ public final class RecordJson {
     }
   }
 
-  /// Reads what a person wrote. Unknown fields are refused.
+  /// Parses JSON that a user wrote. Unknown fields are rejected.
   ///
-  /// @throws IOException of Jackson, whose message quotes the input
+  /// @throws IOException Jackson's exception, whose message quotes the input
   public static <T> T strict(byte[] json, Class<T> type) throws IOException {
     T value =
         MAPPER

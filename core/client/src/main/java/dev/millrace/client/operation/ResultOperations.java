@@ -9,16 +9,16 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import java.util.List;
 
-/// The analysis of a recording for all who may read the recording, wherever its result is. They get
-/// its report, its charts and its events, and do not learn the folder of the result.
+/// Operations that let anyone who can read a recording view its analysis, wherever the result is
+/// stored. They return the report, charts and events without revealing the result's folder.
 public final class ResultOperations {
   /// One call reads at most this many bytes.
   public static final int MOST_BYTES = 1 << 20;
 
-  /// A part of a file of the result.
+  /// Requests a byte range of one file in a recording's result.
   ///
-  /// @param key of the recording's main file
-  /// @param file `report.json`, `episodes.csv`, `annotations.csv`, or a chart that the report names
+  /// @param key the key of the recording's main file
+  /// @param file `report.json`, `episodes.csv`, `annotations.csv`, or a chart that the report lists
   public record ReadResult(
       BucketName bucket, ObjectKey key, String file, long offset, int length) {}
 

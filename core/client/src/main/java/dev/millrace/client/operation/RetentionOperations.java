@@ -11,16 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// How long versions stay.
+/// Operations that report and control how long versions are kept.
 public final class RetentionOperations {
-  /// Names a version, or the current one. Needs the right to read it.
+  /// Identifies a version, or the current one. Requires permission to read it.
   public record OfVersion(BucketName bucket, ObjectKey key, Optional<VersionId> version) {}
 
-  /// How long a version stays, and why.
+  /// How long a version is kept, and why.
   ///
-  /// @param keptUntilMillis absent for ever
-  /// @param requests its downloads. They are counted only where they prolong its life
-  /// @param reason a phrase for people
+  /// @param keptUntilMillis absent if it is kept forever
+  /// @param requests the number of downloads, which are counted only where they extend the
+  ///   version's life
+  /// @param reason a short explanation for display
   /// @param lifecycle present when a lifecycle rule determines `keptUntilMillis`. Neither downloads
   ///   nor [#KEEP_VERSION] can postpone that date
   /// @param lock present while a retention period or a legal hold protects the version
@@ -48,15 +49,15 @@ public final class RetentionOperations {
   /// @param text a phrase for people, such as `2 days (lifecycle rule 'scratch', prefix tmp/)`
   public record LifecycleLimit(boolean oldVersions, boolean all, String text) {}
 
-  /// Names a bucket in which the caller has any right.
+  /// Identifies a bucket in which the caller has at least one permission.
   public record OfBucket(BucketName bucket) {}
 
-  /// The rule of a bucket.
+  /// A bucket's keep rule, which determines when its versions expire.
   ///
-  /// @param oldVersionsMillis how long a version stays after it was replaced or deleted; absent
-  ///   when that does not end it
-  /// @param byRequests whether each version stays for `periodMillis` for each of its downloads, and
-  ///   at least for one such period
+  /// @param oldVersionsMillis how long a version is kept after it is replaced or deleted, or absent
+  ///   for no such limit
+  /// @param byRequests whether each version is kept for `periodMillis` per download, and for at
+  ///   least one period
   /// @param lifecycle the limits that lifecycle rules add. The earliest expiry date applies
   public record KeepRule(
       BucketName bucket,
@@ -95,23 +96,24 @@ public final class RetentionOperations {
     }
   }
 
-  /// Changes the parts of a rule that are present. Needs the right to delete in the whole bucket.
+  /// Changes the fields of a keep rule that are present. Requires delete permission on the whole
+  /// bucket.
   ///
-  /// @param oldVersionsMillis 0 for always
-  /// @param dryRun whether to change nothing, and only say what would happen
+  /// @param oldVersionsMillis 0 to keep old versions forever
+  /// @param dryRun whether to only report what would happen
   public record SetRule(
       BucketName bucket,
       Optional<Long> oldVersionsMillis,
       Optional<Boolean> byRequests,
       boolean dryRun) {}
 
-  /// What a rule does to the versions that are stored already.
+  /// The effect of a keep rule on existing versions.
   ///
-  /// @param notBeforeMillis nothing is freed earlier
-  /// @param dueVersions how many are freed at that time, unless the rule is taken back
-  /// @param dueBytes the sum of their sizes
-  /// @param laterVersions how many others get an end
-  /// @param complete false when the bucket has too many versions to count them all
+  /// @param notBeforeMillis the earliest time at which anything is deleted
+  /// @param dueVersions how many versions are deleted at that time, unless the rule is reverted
+  /// @param dueBytes their total size
+  /// @param laterVersions how many other versions get an expiry date
+  /// @param complete false if the bucket has too many versions to count them all
   public record RuleEffect(
       KeepRule rule,
       long notBeforeMillis,
@@ -120,17 +122,17 @@ public final class RetentionOperations {
       long laterVersions,
       boolean complete) {}
 
-  /// Names a version that is not current, or a delete marker that is all that is left of its key.
-  /// Needs the right to delete.
+  /// Identifies a noncurrent version, or a delete marker that is its key's only remaining entry.
+  /// Requires delete permission.
   ///
-  /// @param current the key's newest version or delete marker. Fails with INPUT_CHANGED when it is
-  ///   another
+  /// @param current the key's newest version or delete marker. Otherwise, the call fails with
+  ///   INPUT_CHANGED
   public record OldVersion(
       BucketName bucket, ObjectKey key, VersionId version, VersionId current) {}
 
-  /// Names a version, or the current one, that its bucket's rule must leave until a time. Needs the
-  /// rights to read and to share it. Where no download prolongs its life, it also needs the right
-  /// to set the rule.
+  /// Exempts a version, or the current one, from its bucket's keep rule until a given time.
+  /// Requires the read and share permissions. If downloads don't extend the version's life, it also
+  /// requires permission to set the rule.
   public record KeepVersion(
       BucketName bucket, ObjectKey key, Optional<VersionId> version, long untilMillis) {}
 

@@ -9,15 +9,15 @@ import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
-/// Rules, which run a program for each file of a folder. Only its owner and the administrators
-/// manage a rule. Those who may read its folders see that it exists.
+/// Operations on rules, which run a program for each file in a folder. Only a rule's owner and
+/// administrators can manage it. Users who can read its folders can see that it exists.
 public final class RuleOperations {
-  /// What a rule does. It has either a template or a job.
+  /// The definition of a rule, which has either a template or a job.
   ///
-  /// @param path a folder with a final `/`, or a pattern with wildcards
-  /// @param outputFolder with a final `/`
-  /// @param template for an analysis: its JSON, or the name of a built-in one
-  /// @param job the JSON of a request to `POST /jobs`. Only its program and its options count
+  /// @param path a folder with a trailing `/`, or a pattern with wildcards
+  /// @param outputFolder a folder with a trailing `/`
+  /// @param template for an analysis, a template's JSON or the name of a built-in template
+  /// @param job the JSON of a request to `POST /jobs`. Only its program and options are used
   public record RuleDefinition(
       String name,
       BucketName bucket,
@@ -29,7 +29,7 @@ public final class RuleOperations {
       Optional<String> template,
       Optional<String> job,
       Optional<RuleOptions> options) {
-    /// Makes a definition with the default options.
+    /// Creates a definition with the default options.
     public RuleDefinition(
         String name,
         BucketName bucket,
@@ -54,7 +54,7 @@ public final class RuleOperations {
     }
   }
 
-  /// What the message about a finding has.
+  /// How much detail a notification about a finding includes.
   public enum FindingDetail {
     /// The message has a link, and nothing about the patient.
     LINK,
@@ -65,15 +65,16 @@ public final class RuleOperations {
 
   /// How a rule treats its files.
   ///
-  /// @param eachVersion whether each version of an input gets an output of its own
-  /// @param quietSeconds for how long a file must be unchanged before it counts
-  /// @param prune whether an output is deleted with its input
-  /// @param findings what an analysis tells the receivers of the alerts; absent for nothing
+  /// @param eachVersion whether each version of an input gets its own output
+  /// @param quietSeconds how long a file must be unchanged before it is processed
+  /// @param prune whether an output is deleted when its input is
+  /// @param findings how much an analysis tells alert recipients about its findings, or absent to
+  ///   send nothing
   public record RuleOptions(
       boolean eachVersion, long quietSeconds, boolean prune, Optional<FindingDetail> findings) {
     public static final RuleOptions USUAL = new RuleOptions(false, 0, false);
 
-    /// Makes options that send no messages about findings.
+    /// Creates options that send no notifications about findings.
     public RuleOptions(boolean eachVersion, long quietSeconds, boolean prune) {
       this(eachVersion, quietSeconds, prune, Optional.empty());
     }
@@ -85,10 +86,10 @@ public final class RuleOperations {
     }
   }
 
-  /// A change to a rule. What is absent stays.
+  /// A change to a rule. Absent fields keep their values.
   ///
-  /// @param definition with the same name
-  /// @param owner the account as which the rule acts. Only an administrator may change it
+  /// @param definition the new definition, which must have the same name
+  /// @param owner the account as which the rule runs. Only an administrator may change it
   public record RuleChange(
       String name, Optional<RuleDefinition> definition, Optional<String> owner) {}
 
@@ -101,13 +102,14 @@ public final class RuleOperations {
     BLOCKED
   }
 
-  /// A rule, with the numbers of its files.
+  /// A rule's state and file counts.
   ///
-  /// @param input as a name with `mr://`, like `output`
-  /// @param waiting for a job, or for the other files of their sets
-  /// @param problem why it is BLOCKED, or what else a person should know
-  /// @param note what it leaves out
-  /// @param quietUntilMillis the first end of a quiet time for which a file waits
+  /// @param input an `mr://` path, as is `output`
+  /// @param waiting the number of files that are waiting for a job, or for the other files in their
+  ///   set
+  /// @param problem why the rule is BLOCKED, or another problem that the user should know about
+  /// @param note describes what the rule skips
+  /// @param quietUntilMillis the earliest time at which a waiting file's quiet period ends
   /// @param errorInfo the code and details of `problem`
   public record RuleStatus(
       String name,
@@ -124,7 +126,7 @@ public final class RuleOperations {
       Optional<String> note,
       Optional<Long> quietUntilMillis,
       Optional<ErrorInfo> errorInfo) {
-    /// Makes a status that has no [ErrorInfo].
+    /// Creates a status without an [ErrorInfo].
     public RuleStatus(
         String name,
         String owner,
@@ -156,7 +158,7 @@ public final class RuleOperations {
           Optional.empty());
     }
 
-    /// Makes a status that has no note.
+    /// Creates a status without a note.
     public RuleStatus(
         String name,
         String owner,
@@ -186,16 +188,16 @@ public final class RuleOperations {
     }
   }
 
-  /// The rule of another person, for those who may read one of its folders.
+  /// Another user's rule, as shown to those who can read one of its folders.
   ///
-  /// @param input as a name with `mr://`, like `output`
+  /// @param input an `mr://` path, as is `output`
   public record OtherRule(
       String name, String owner, String input, String output, RuleState state) {}
 
-  /// Outputs whose inputs are gone.
+  /// Outputs whose inputs no longer exist.
   ///
-  /// @param outputs the paths of up to 1,000, below the folder of the outputs
-  /// @param more whether there are further ones
+  /// @param outputs up to 1,000 paths, relative to the output folder
+  /// @param more whether there are more
   public record RuleOrphans(List<String> outputs, boolean more) {}
 
   /// A file that has failed or waits.
@@ -208,10 +210,10 @@ public final class RuleOperations {
     }
   }
 
-  /// A rule with the first 1,000 files of each list.
+  /// A rule's details, with the first 1,000 files of each list.
   ///
-  /// @param incomplete the files that wait for others of their sets
-  /// @param jobs that are under way
+  /// @param incomplete the files that are waiting for other files in their set
+  /// @param jobs the rule's unfinished jobs
   public record RuleDetails(
       RuleStatus rule,
       RuleDefinition definition,

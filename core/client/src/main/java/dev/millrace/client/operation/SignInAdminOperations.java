@@ -30,9 +30,9 @@ public final class SignInAdminOperations {
       String label,
       String meaning) {}
 
-  /// All settings.
+  /// All sign-in settings.
   ///
-  /// @param problems what the last check for people who have left has found wrong
+  /// @param problems the problems found by the last check for users who have left the organisation
   public record SignInState(
       List<SignInSetting> settings, Optional<Long> checkedMillis, List<String> problems) {}
 
@@ -61,10 +61,10 @@ public final class SignInAdminOperations {
 
   public record SignInReport(boolean ok, List<SignInFinding> findings) {}
 
-  /// Names a person for the account `name`, in one of two ways.
+  /// Links the account `name` to an external identity, which is given in one of two ways.
   ///
   /// @param ldapName the person's name in the directory
-  /// @param subject the claim `sub` of the OpenID provider
+  /// @param subject the OpenID provider's `sub` claim
   public record LinkAccount(String name, Optional<String> ldapName, Optional<String> subject) {}
 
   public record MoveIssuer(String oldIssuer) {}

@@ -15,13 +15,13 @@ import java.util.Optional;
 /// Profiles, invitations, the second factor, and signing in by OpenID Connect. In a cluster from
 /// release 0.2, changes fail with UNSUPPORTED until its upgrade is finished.
 public final class SignInOperations {
-  /// The ways to sign in, beside the password of a local account.
+  /// The sign-in methods that are available besides a local password.
   ///
-  /// @param openId the name of the provider for people; absent when there is none
+  /// @param openId the provider's display name, or absent if there is no provider
   public record SignInMethods(boolean ldap, Optional<String> openId) {}
 
-  /// A change to a profile. Absent fields stay as they are, and an empty text removes a value.
-  /// `user` is as in [OfUser]. Only administrators change an address.
+  /// A change to a profile. Absent fields keep their values, and an empty string removes a value.
+  /// `user` is as in [OfUser]. Only administrators can change an email address.
   public record SetProfile(
       Optional<String> user, Optional<String> fullName, Optional<String> email) {}
 
@@ -42,25 +42,25 @@ public final class SignInOperations {
   /// @param uri for a QR code
   public record SecondFactorSecret(String secret, String uri) {}
 
-  /// The recovery codes for a new second factor. Each recovery code stands in for the app once.
-  /// They are not shown again.
+  /// The recovery codes for a new second factor. Each can be used once in place of the
+  /// authenticator app. They are not shown again.
   public record SecondFactorConfirmed(List<String> recoveryCodes, Issued session) {}
 
   public record RemoveSecondFactor(String password, String code) {}
 
-  /// A sign-in that comes back to `redirectUri`.
+  /// Starts an OpenID Connect sign-in that returns to `redirectUri`.
   ///
-  /// @param offline whether to ask the provider for a refresh token. When that refuses the scope,
-  ///   or the sign-in ends with UNSUPPORTED, begin again without
+  /// @param offline whether to ask the provider for a refresh token. If the provider refuses that
+  ///   scope, or the sign-in fails with UNSUPPORTED, start again without it
   public record BeginOpenId(String redirectUri, Optional<Boolean> offline) {
     public BeginOpenId(String redirectUri) {
       this(redirectUri, Optional.empty());
     }
   }
 
-  /// Where the browser goes.
+  /// The provider URL to which the browser is redirected.
   ///
-  /// @param seed a secret that the browser keeps until it comes back
+  /// @param seed a secret that the browser keeps until it returns
   public record OpenIdRedirect(String url, String seed) {}
 
   public record FinishOpenId(
@@ -88,10 +88,10 @@ public final class SignInOperations {
   /// the person, and becomes the label of its session.
   public record BeginApproval(Optional<String> label) {}
 
-  /// A request for a session that waits for its approval. The person opens `path` at this server,
-  /// and compares `userCode` there.
+  /// A sign-in request that is waiting for approval. The user opens `path` on this server, and
+  /// checks that it shows `userCode`.
   ///
-  /// @param secret what the program polls with
+  /// @param secret the secret with which the program polls for the result
   public record PendingApproval(
       String path, String userCode, String secret, long intervalSeconds, long lifeSeconds) {}
 

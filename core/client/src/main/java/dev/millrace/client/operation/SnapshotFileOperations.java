@@ -6,34 +6,35 @@ import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
 import java.util.List;
 import java.util.Optional;
 
-/// The files in the snapshots of a backup. A place is written `BUCKET/KEY`, or `BUCKET/PREFIX/` for
-/// a folder. [BackupOperations#START] with the action `GET` puts files back.
+/// Operations on the files in backup snapshots. Locations are written as `BUCKET/KEY`, or
+/// `BUCKET/PREFIX/` for a folder. To restore files, use [BackupOperations#START] with the action
+/// `GET`.
 public final class SnapshotFileOperations {
 
-  /// What to do where the store has another file than the snapshot.
+  /// What to do if the file in the store differs from the one in the snapshot.
   public enum OnDifference {
     /// The store's file stays.
     SKIP,
     /// The store's file becomes an earlier version.
     REPLACE,
-    /// The store's file stays, and the snapshot's gets a name beside it.
+    /// The store's file is kept, and the snapshot's file is restored next to it under another name.
     RENAME
   }
 
-  /// What to do with the files that are not simply missing.
+  /// How to handle files that differ or have moved, rather than being missing.
   ///
-  /// @param skipMoved whether a file that lives under another name does not get its old name back
+  /// @param skipMoved whether to skip a file that now exists under another name
   public record Choices(OnDifference differing, boolean skipMoved) {}
 
-  /// Files that go from a snapshot into the running store.
+  /// Selects files to restore from a snapshot into the running store.
   ///
   /// @param snapshot absent for the newest
-  /// @param from a file or a folder in the snapshot
-  /// @param names the files and folders in `from` that are meant; empty for all
-  /// @param to what `from` is called in the store
-  /// @param versions whether earlier versions come back too
-  /// @param replace whether a file may be replaced for good, in a bucket without versions
-  /// @param choices absent to replace, and to put moved files back too
+  /// @param from a file or folder in the snapshot
+  /// @param names the files and folders within `from` to restore, or empty for all
+  /// @param to the destination of `from` in the store
+  /// @param versions whether to restore earlier versions too
+  /// @param replace whether a file in an unversioned bucket may be permanently replaced
+  /// @param choices absent to replace differing files and also restore moved ones
   /// @param cutoff a [PreviewOperations.Cutoff]. Files that changed after it are kept and reported.
   ///   A dry run with a cutoff repeats a preview, so it doesn't check identical files for damage
   ///   again

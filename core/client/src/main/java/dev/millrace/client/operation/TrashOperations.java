@@ -8,8 +8,8 @@ import dev.millrace.model.KeyScope;
 import java.util.List;
 import java.util.Optional;
 
-/// What goes with deleting and restoring files. Each operation needs the right to delete them, but
-/// [#RESUME_LINKS] only the right to read or to delete.
+/// Operations that accompany deleting and restoring files. Each requires delete permission on the
+/// files, except that [#RESUME_LINKS] accepts either read or delete permission.
 public final class TrashOperations {
   /// How many links stop working, or work again.
   public record LinkCount(long links) {}
@@ -26,9 +26,9 @@ public final class TrashOperations {
 
   /// Destroys all versions of the deleted files among up to 500 keys.
   ///
-  /// @param after [Purged#next] of the call before
-  /// @param plannedMillis [PurgePlan#untilMillis], to do what that plan said. Without it, a deleted
-  ///   file stays when a newer file has its name
+  /// @param after [Purged#next] of the previous call
+  /// @param plannedMillis [PurgePlan#untilMillis], to carry out that plan. Without it, a deleted
+  ///   file is kept if a newer file has its name
   public record Purge(KeyScope scope, Optional<String> after, Optional<Long> plannedMillis) {
     public Purge(KeyScope scope, Optional<String> after) {
       this(scope, after, Optional.empty());

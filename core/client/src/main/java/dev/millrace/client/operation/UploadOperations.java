@@ -10,9 +10,9 @@ import java.util.Optional;
 public final class UploadOperations {
   /// The state of an upload.
   ///
-  /// @param id also the id of the version that the file gets
-  /// @param offsetBytes this many bytes are stored durably
-  /// @param expiresMillis when it is forgotten, unless more bytes come
+  /// @param id also the version id that the finished file gets
+  /// @param offsetBytes the number of bytes that are durably stored
+  /// @param expiresMillis when the upload is discarded, unless more data arrives
   public record Upload(
       String id,
       BucketName bucket,

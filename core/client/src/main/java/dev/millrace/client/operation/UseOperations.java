@@ -12,11 +12,11 @@ import java.util.Map;
 
 /// Finds the links and analyses of files.
 public final class UseOperations {
-  /// The links and analyses of a file, or of a folder and everything in it. Links to a folder
-  /// without files are left out.
+  /// The links and analyses of a file, or of a folder and its contents. Links to an empty folder
+  /// are omitted.
   ///
-  /// @param links those that work and that the caller has made; for an administrator, all that work
-  /// @param otherLinks how many further links work
+  /// @param links the caller's own active links, or all active links for an administrator
+  /// @param otherLinks the number of other active links
   /// @param any whether there is an analysis, or a link in any state
   public record Uses(List<Link> links, long otherLinks, boolean any) {}
 

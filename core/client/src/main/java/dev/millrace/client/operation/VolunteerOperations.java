@@ -17,16 +17,16 @@ public final class VolunteerOperations {
     READY,
     WORKING,
     PAUSED,
-    /// One of the volunteer's answers was wrong.
+    /// One of the volunteer's results was wrong.
     SUSPENDED
   }
 
-  /// The last connection of a volunteer.
+  /// A volunteer's most recent connection.
   ///
-  /// @param worker its id in the attempts of jobs
+  /// @param worker the id under which it appears in task attempts
   /// @param limits the limits that the volunteer reports
-  /// @param controlGroup whether the kernel enforces its limits, as the volunteer reports
-  /// @param pause why it takes no tasks
+  /// @param controlGroup whether a cgroup enforces those limits, as the volunteer reports
+  /// @param pause why it is not taking tasks
   public record Connection(
       String worker,
       String address,
@@ -54,10 +54,10 @@ public final class VolunteerOperations {
 
   public record Name(String name) {}
 
-  /// What the owner of a PC needs. It is shown only once.
+  /// The details that a PC's owner needs to connect as a volunteer. They are shown only once.
   ///
-  /// @param fingerprint of the gateway's certificate; absent without HTTPS
-  /// @param command a line for a shell, with all of these
+  /// @param fingerprint the fingerprint of the gateway's certificate, or absent without HTTPS
+  /// @param command a shell command that includes all these details
   public record Invitation(
       String name, String token, String url, Optional<String> fingerprint, String command) {}
 

@@ -1,5 +1,10 @@
-/// The operations of the API. Each is declared once, as an [Operation] over plain records. Its
-/// route, its remote call, its schema and its check of the caller's role follow from that.
+/// The operations of the API. Each is declared once, as an [Operation] over plain records, and its
+/// HTTP route, remote call, schema and role check are all derived from that declaration.
+///
+/// Read `Operation` first, and then a small group such as `SandboxOperations`. A caller passes an
+/// operation and a request record to `Millrace.call`. For a remote node, `RecordJson` encodes the
+/// request and decodes the response, so the records' component names are part of the API. Every
+/// group must be listed in `Operations`.
 @NullMarked
 package dev.millrace.client.operation;
 

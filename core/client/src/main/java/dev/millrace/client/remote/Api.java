@@ -31,9 +31,10 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the node's API: sends, receives, and turns failures back into what they were at the node.
+/// An HTTP client for one node's API. It sends requests, reads responses, and converts error
+/// responses back into the exceptions that the node threw.
 final class Api implements Dispatch {
-  /// A job's 100,000 inputs take about 30 MB.
+  /// The maximum size of a JSON response. A job's 100,000 inputs take about 30 MB.
   private static final int ANSWER_BYTES = (int) (64 * ByteUnits.MIB);
 
   private static final int ERROR_BYTES = (int) (64 * ByteUnits.KIB);
@@ -65,7 +66,7 @@ final class Api implements Dispatch {
     return new ConnectionPool(endpoint.host(), endpoint.port(), socket, tls);
   }
 
-  /// Calls a node that knows its caller by the certificate of these connections.
+  /// Creates a client for a node that identifies its caller by the connections' certificate.
   Api(String address, ConnectionPool connections) {
     this.address = address;
     this.basePath = "";
@@ -73,7 +74,7 @@ final class Api implements Dispatch {
     this.common = "Host: " + address + "\r\n";
   }
 
-  /// Starts a watchdog that lets calls fail when the node falls silent.
+  /// Starts a watchdog that aborts calls if the node stops responding.
   Api watched(BooleanSupplier canFailOver) {
     Thread.ofVirtual()
         .name("watch-" + address)
@@ -91,7 +92,7 @@ final class Api implements Dispatch {
     return false;
   }
 
-  /// Lets the calls that are under way fail.
+  /// Aborts all calls in progress.
   void breakOff() {
     connections.breakAll();
   }
@@ -105,12 +106,12 @@ final class Api implements Dispatch {
     }
   }
 
-  /// The cause of a failure when the node does not have the route.
+  /// Marks a failure that occurred because the node doesn't have the requested route.
   static final class NoRoute extends IOException {
     private static final long serialVersionUID = 1;
   }
 
-  /// What to do with an answer whose status is a success.
+  /// Handles a successful response.
   @FunctionalInterface
   interface Use<T> {
     T apply(HttpReply answer) throws IOException;
@@ -165,10 +166,10 @@ final class Api implements Dispatch {
     }
   }
 
-  /// Asks for the bytes of an object. A node on this machine waits for [Reply#name] before it sends
-  /// them, unless it refuses.
+  /// Requests an object's content. Unless it rejects the request, a node on this machine waits for
+  /// [Reply#name] before sending the content.
   ///
-  /// @param shared false to have them sent at once, also on this machine
+  /// @param shared false to have the content sent immediately, even by a node on this machine
   Reply download(Call call, boolean shared) {
     Call local =
         !shared || call.method().equals("HEAD")
@@ -178,7 +179,7 @@ final class Api implements Dispatch {
     return send(call, local, NONE, 0);
   }
 
-  /// @param local what is sent to a node on this machine
+  /// @param local the request to send instead of `call` if the node is on this machine
   private Reply send(Call call, Call local, byte[] body, int length) {
     HttpConnection reused = connections.takeIdle(call.repeatable());
     if (reused != null) {
@@ -198,9 +199,9 @@ final class Api implements Dispatch {
     }
   }
 
-  /// Sends a request that names a file to a node on this machine; the request's body stays open.
-  /// The result is absent when there is no such node, or it refuses: then bytes have to be sent,
-  /// and tell why.
+  /// Sends a request that refers to a shared file to a node on this machine, and leaves the request
+  /// body open. Returns empty if the node isn't local or rejects the request. The caller must then
+  /// send the content normally, which also reports any real error.
   Optional<Reply> share(Call call) {
     if (!connections.maybeLocal()) {
       return Optional.empty();
@@ -222,14 +223,14 @@ final class Api implements Dispatch {
     }
   }
 
-  /// An answer, its body still to be read. Holds a connection until it is closed.
+  /// A response whose body has not been read yet. It holds a connection until it is closed.
   final class Reply implements AutoCloseable {
     private static final int EARLY_HINTS = 103;
 
     private final HttpConnection connection;
     private final String method;
 
-    /// Whether the request's body has not ended.
+    /// Whether the request body is still open.
     private boolean open;
 
     private HttpReply answer;
@@ -273,13 +274,13 @@ final class Api implements Dispatch {
       return answer;
     }
 
-    /// Whether the node waits for [#name], and has told no more than the version yet.
+    /// Whether the node has only described the version so far, and is waiting for [#name].
     boolean waits() {
       return open;
     }
 
-    /// Names the file that the node may write the bytes to. It sends them when there is none, or
-    /// when it can't.
+    /// Tells the node which file it may write the content to. If there is no file, or the node
+    /// can't write to it, the node sends the content over the connection.
     void name(Optional<SharedFile> file) throws IOException {
       if (file.isPresent()) {
         byte[] field = file.get().field().getBytes(US_ASCII);
@@ -304,9 +305,9 @@ final class Api implements Dispatch {
     }
   }
 
-  /// Makes a call whose body is streamed, on a connection of its own.
+  /// Makes a call with a streamed body, on a dedicated connection.
   ///
-  /// @param upload called once the node said that it wants the body
+  /// @param upload called once the node has responded with `100 Continue`
   <T> T upload(Call call, Upload upload, Use<T> use) {
     HttpConnection connection = connect();
     boolean reusable = false;
@@ -335,8 +336,9 @@ final class Api implements Dispatch {
     }
   }
 
-  /// When a node fails while it receives a body, it answers and closes the connection. Sending then
-  /// fails, but the answer with the reason can still be read.
+  /// Sends the body, and returns whether all of it was sent. A node that fails while receiving a
+  /// body responds and closes the connection. Sending then fails, but the error response can still
+  /// be read.
   private static boolean uploadBody(HttpConnection connection, Upload upload) throws IOException {
     try {
       return upload.sendTo(connection);
@@ -354,7 +356,8 @@ final class Api implements Dispatch {
     try {
       failure = AdminJson.error(JsonObject.parse(body));
     } catch (MillraceException e) {
-      // This is no failure of Millrace: something else listens there, or stands between.
+      // This is not a Millrace error, so another server is listening at the address or is in
+      // between.
       return new MillraceException(
           ErrorCode.UNAVAILABLE,
           "node %s: it returned status %s and doesn't appear to be a Millrace server: check the address"
@@ -362,7 +365,7 @@ final class Api implements Dispatch {
           e);
     }
 
-    // Every release answers an unknown route so. Whatever else is not found has a code of its own.
+    // Every release responds this way to an unknown route. Other 404s have their own error codes.
     return answer.status() == HttpURLConnection.HTTP_NOT_FOUND
             && failure.code() == ErrorCode.INVALID_ARGUMENT
         ? new MillraceException(failure.code(), String.valueOf(failure.getMessage()), new NoRoute())
@@ -377,7 +380,7 @@ final class Api implements Dispatch {
     }
   }
 
-  /// The failure for a connection that was not made.
+  /// Returns the exception for a failed connection attempt.
   static MillraceException unreached(String address, IOException e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof MillraceException refusal) {
@@ -397,7 +400,7 @@ final class Api implements Dispatch {
         ErrorCode.UNAVAILABLE, "node " + address + ": " + why, new Unreached(e));
   }
 
-  /// Whether a server answered a handshake with something other than TLS.
+  /// Whether a server responded to the TLS handshake with something other than TLS.
   static boolean answeredInClear(IOException e) {
     return e instanceof SSLException
         // house: the JDK has no type for this, and does not translate it

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// The connections to several nodes. A call to a node that falls silent is broken off, so that it
-/// can go to another one. Thread-safe.
+/// Holds one API client per node. Calls to a node that stops responding are aborted, so that they
+/// can go to another node. Thread-safe.
 final class ApiPool implements AutoCloseable {
   @GuardedBy("this")
   private final Map<String, Api> apis = new HashMap<>();
@@ -20,12 +20,12 @@ final class ApiPool implements AutoCloseable {
 
   private final BooleanSupplier canFailOver;
 
-  /// @param canFailOver whether there is another node for a call that is broken off
+  /// @param canFailOver whether another node is available to take an aborted call
   ApiPool(BooleanSupplier canFailOver) {
     this.canFailOver = canFailOver;
   }
 
-  /// @param name differs whenever address or credentials do
+  /// @param name the cache key, which must differ whenever the address or credentials do
   synchronized Api get(String name, Supplier<Api> make) {
     if (closed) {
       throw new MillraceException(ErrorCode.INTERRUPTED, "client: it was closed: open another one");
@@ -33,7 +33,7 @@ final class ApiPool implements AutoCloseable {
     return apis.computeIfAbsent(name, _ -> make.get().watched(canFailOver));
   }
 
-  /// Lets the calls to one node fail, if there are any.
+  /// Aborts any calls in progress to one node.
   synchronized void breakOff(String name) {
     Optional.ofNullable(apis.get(name)).ifPresent(Api::breakOff);
   }

@@ -33,10 +33,10 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Verifies one gateway's HTTPS for a caller that has the API's token. The gateway's certificate
-/// must be from the cluster's authority. An authority that is not known yet is accepted when the
-/// gateway proves with the token that it is the right one. The token is not sent before that.
-/// Thread-safe.
+/// Verifies a gateway's HTTPS certificate for a caller that holds the API token. The certificate
+/// must be issued by the cluster's certificate authority. If that authority isn't known yet, it is
+/// accepted once the gateway uses the token to prove that the authority is genuine. The token is
+/// not sent before then. Thread-safe.
 public final class AuthorityTrust implements TlsChoice {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
   private static final int PROOF_BYTES = 256;
@@ -55,15 +55,15 @@ public final class AuthorityTrust implements TlsChoice {
     this.told = told;
   }
 
-  /// Keeps the authority in a file. While that is missing, a gateway that does not speak TLS is
-  /// called in clear.
+  /// Returns TLS settings that save the authority's certificate in a file. Until that file exists,
+  /// a gateway that doesn't support TLS is called unencrypted.
   ///
-  /// @param told gets a warning before each such gateway is called
+  /// @param told receives a warning before such a gateway is called
   public static TlsChoice keptIn(Path file, BearerToken token, Consumer<String> told) {
     return new AuthorityTrust(token, Optional.of(file), told);
   }
 
-  /// Keeps nothing, and never calls in clear.
+  /// Returns TLS settings that don't save the authority, and never fall back to plain HTTP.
   public static TlsChoice provenBy(BearerToken token) {
     return new AuthorityTrust(token, Optional.empty(), _ -> {});
   }

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Verifies a gateway's HTTPS as a browser does. Its certificate is one that a person has accepted,
-/// or one from an authority that the JDK trusts.
+/// Verifies a gateway's HTTPS certificate as a browser does. The certificate must either have been
+/// accepted by the user, or be issued by an authority that the JDK trusts.
 public final class CertificateTrust {
   private CertificateTrust() {}
 
@@ -22,7 +22,7 @@ public final class CertificateTrust {
   /// @param trusted whether an authority that the JDK trusts has issued it for the server's name
   public record Seen(Fingerprint fingerprint, boolean trusted) {}
 
-  /// Makes a handshake, and sends nothing else.
+  /// Performs a TLS handshake to fetch the server's certificate, and sends nothing else.
   ///
   /// @throws MillraceException UNAVAILABLE
   public static Seen inspect(URI server) {

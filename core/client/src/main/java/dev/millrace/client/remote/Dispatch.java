@@ -7,12 +7,12 @@ import dev.millrace.http.client.Call;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/// Chooses the node that gets a call, and another one when that node fails. Thread-safe.
+/// Chooses the node for each call, and fails over to another node if necessary. Thread-safe.
 interface Dispatch extends AutoCloseable {
-  /// Makes a call at a node that can answer it.
+  /// Runs a call against a node that can handle it.
   ///
-  /// @param repeatable asked after a failure: whether the call may be made again, although it may
-  ///   have been executed
+  /// @param repeatable checked after a failure, to decide whether the call may be retried even
+  ///   though it may already have been executed
   <T> T attempt(BooleanSupplier repeatable, Function<Api, T> call);
 
   /// Whether a call may go to more than one node.
@@ -20,7 +20,7 @@ interface Dispatch extends AutoCloseable {
     return true;
   }
 
-  /// Returns the dispatch for calls that mean the caller's own node, and must not go to another.
+  /// Returns a dispatch for calls that concern the caller's own node, and so must not fail over.
   default Dispatch ownNode() {
     return this;
   }
@@ -38,16 +38,16 @@ interface Dispatch extends AutoCloseable {
     return attempt(() -> true, api -> api.json(call, body));
   }
 
-  /// Breaks off calls that are under way.
+  /// Aborts any calls in progress.
   @Override
   void close();
 
-  /// Whether a call failed because the node is of a release without its route.
+  /// Whether a call failed because the node's release doesn't have its route.
   static boolean lacksRoute(MillraceException failure) {
     return failure.getCause() instanceof Api.NoRoute;
   }
 
-  /// Whether another node may get a call that failed in this way.
+  /// Whether a call that failed in this way may be retried on another node.
   static boolean mayGoOn(MillraceException failure, BooleanSupplier repeatable) {
     boolean notExecuted =
         failure.getCause() instanceof Api.Unreached

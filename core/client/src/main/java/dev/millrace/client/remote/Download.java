@@ -10,11 +10,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.LongFunction;
 
-/// Receives a body into a sink. When the connection breaks before the end, it asks for the rest. A
-/// node that failed also breaks the connection. It gives the reason when it is asked for the rest,
-/// and the caller gets this failure.
+/// Copies a response body to a sink, and requests the remainder if the connection breaks. A node
+/// that fails mid-response also breaks the connection. It reports the reason when the remainder is
+/// requested, and that error is passed to the caller.
 final class Download {
-  /// The node is given up after this many broken connections without a byte between them.
+  /// The download gives up on a node after this many consecutive broken connections with no
+  /// progress.
   private static final int ATTEMPTS_WITHOUT_PROGRESS = 3;
 
   private final Dispatch nodes;
@@ -28,14 +29,14 @@ final class Download {
     this.block = new byte[blockBytes];
   }
 
-  /// Receives an answer, and what is missing when it breaks.
+  /// Copies a response that has already started, and requests the remainder if it breaks off.
   void run(HttpReply begun, LongFunction<Call> callFrom) {
     if (!copy(begun)) {
       run(callFrom);
     }
   }
 
-  /// @param callFrom asks for all from that many bytes after the beginning
+  /// @param callFrom builds the request for everything from the given offset on
   void run(LongFunction<Call> callFrom) {
     nodes.attempt(() -> true, api -> runAt(api, callFrom));
   }
@@ -64,7 +65,7 @@ final class Download {
     }
   }
 
-  /// @return whether the answer was whole
+  /// @return whether the response was received completely
   private boolean copy(HttpReply answer) {
     while (true) {
       int count;

@@ -11,8 +11,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
-/// `Jobs` as a gateway passes them on to the primary balancer. Only `retryFailed` is not repeated
-/// when its answer is lost.
+/// The `Jobs` implementation with which a gateway forwards calls to the primary balancer. Every
+/// call except `retryFailed` is retried if its response is lost.
 final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
   private final Dispatch primary;
   private final RemoteJobs waiting;

@@ -6,12 +6,12 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A node that serves the API of a cluster.
+/// A node that serves a cluster's API.
 ///
 /// @param address `http://host:port` or `https://host:port`
-/// @param socket where it listens on this machine, if it does
-/// @param own whether it runs on the caller's home
-/// @param tls decides about TLS, whatever the scheme of the address
+/// @param socket its local socket, if it listens on this machine
+/// @param own whether it runs in the caller's home
+/// @param tls determines whether TLS is used, regardless of the address's scheme
 public record Gateway(
     URI address, Optional<Path> socket, BearerToken token, boolean own, TlsChoice tls) {
   /// Describes a gateway whose certificate, under `https`, must be from an authority that the JDK

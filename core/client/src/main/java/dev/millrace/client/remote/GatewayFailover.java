@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/// Sends calls to one gateway of a cluster, and goes on to the next when that one fails. A call
-/// tries each gateway once. Thread-safe.
+/// Sends calls to one of a cluster's gateways, and fails over to the next if it fails. A call tries
+/// each gateway at most once. Thread-safe.
 final class GatewayFailover implements Dispatch {
-  /// A gateway that took this long to refuse has waited for the cluster. The next one would only
-  /// wait again.
+  /// A gateway that took this long to reject a call was waiting for the cluster, so trying the next
+  /// gateway would only repeat the wait.
   private static final Duration LATE_REFUSAL = Duration.ofSeconds(5);
 
   private final GatewaySource source;
@@ -56,7 +56,7 @@ final class GatewayFailover implements Dispatch {
           throw e;
         }
         tried.add(api);
-        // That a gateway is down says less than what another one did with the call.
+        // An error from a gateway that handled the call is more useful than a connection failure.
         told = told != null && e.getCause() instanceof Api.Unreached ? told : e;
         Optional<Gateway> next = next(gateway, tried);
         next.ifPresent(other -> current = other);
@@ -76,7 +76,8 @@ final class GatewayFailover implements Dispatch {
     return source.canFailOver();
   }
 
-  /// Goes round the list, so that two gateways that fail do not take turns.
+  /// Returns the next untried gateway in round-robin order, so that calls don't alternate between
+  /// two failing gateways.
   private Optional<Gateway> next(Gateway failed, Set<Api> tried) {
     List<Gateway> all = new ArrayList<>(source.gateways());
     int index = all.stream().map(Gateway::address).toList().indexOf(failed.address());

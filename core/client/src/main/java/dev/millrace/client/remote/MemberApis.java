@@ -17,37 +17,38 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// The API of other members of a cluster, as a gateway reaches it: at their data ports, under
-/// mutual TLS. Thread-safe.
+/// Gives a gateway access to the APIs of other cluster members, on their data ports over mutual
+/// TLS. Thread-safe.
 public final class MemberApis implements AutoCloseable {
   /// Finds the leading master, or the primary balancer.
   public interface Search {
-    /// Makes a call at one node after the other, while it fails with NOT_LEADER or UNAVAILABLE.
+    /// Tries a call on one node after another, for as long as it fails with NOT_LEADER or
+    /// UNAVAILABLE.
     <T> T atLeader(Function<Member, T> call);
   }
 
   private final Function<NodeId, SSLContext> contexts;
   private final ApiPool pool = new ApiPool(() -> true);
 
-  /// @param contexts each accepts only the node that it is for
+  /// @param contexts returns a TLS context that accepts only the given node
   public MemberApis(Function<NodeId, SSLContext> contexts) {
     this.contexts = contexts;
   }
 
-  /// The administration of one member.
+  /// Returns the admin API of one member.
   public Admin admin(Member member) {
     return new RemoteAdmin(api(member));
   }
 
-  /// The administration at the master that leads at the time of each call.
+  /// Returns an admin API that sends each call to the current leader.
   public Admin leader(Search search) {
     return new RemoteAdmin(new AtLeader(search));
   }
 
-  /// The jobs at the balancer that is the primary at the time of each call.
+  /// Returns a jobs API that sends each call to the current primary balancer.
   ///
-  /// @param withLongTimeout the search for [Jobs#await]
-  /// @param answers does [Jobs#output], which the primary can't
+  /// @param withLongTimeout the search to use for [Jobs#await]
+  /// @param answers implements [Jobs#output], which the primary can't serve
   public Jobs primary(
       Search search,
       Search withLongTimeout,
@@ -56,7 +57,7 @@ public final class MemberApis implements AutoCloseable {
     return new ForwardedJobs(new AtLeader(search), new AtLeader(withLongTimeout), ids, answers);
   }
 
-  /// Lets the calls to a member fail now, so that they can go to another one.
+  /// Aborts the calls in progress to a member, so that they can go to another one.
   public void breakOff(Member member) {
     pool.breakOff(name(member));
   }
@@ -92,7 +93,8 @@ public final class MemberApis implements AutoCloseable {
       return search.atLeader(master -> outcome(api(master), repeatable, call)).get();
     }
 
-    /// Throws only what the search may try again. A final failure passes through it as a value.
+    /// Runs a call, and throws only errors that the search may retry. A final error is wrapped in
+    /// the returned supplier, so that it passes through the search.
     private static <T> Supplier<T> outcome(
         Api api, BooleanSupplier repeatable, Function<Api, T> call) {
       try {

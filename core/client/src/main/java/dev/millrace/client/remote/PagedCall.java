@@ -11,14 +11,15 @@ import dev.millrace.model.catalog.Page;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Asks for a page of a list that a node of release 0.2 can only give as a whole.
+/// Requests a page of a list, and detects nodes of release 0.2, which can only return the whole
+/// list.
 final class PagedCall {
   private PagedCall() {}
 
-  /// Asks for one page.
+  /// Requests one page.
   ///
-  /// @param name of the list in the answer
-  /// @return absent when the node does not know pages of this list
+  /// @param name the name of the list field in the response
+  /// @return empty if the node doesn't support paging for this list
   static <E> Optional<Page<E>> page(
       Dispatch api, Target target, int limit, String name, Function<JsonObject, E> read) {
     Check.that(limit >= 1 && limit <= Limits.PAGE_ENTRIES, "page of %d entries", limit);
@@ -26,8 +27,8 @@ final class PagedCall {
         .map(json -> new Page<>(json.objects(name, read), json.flag("last")));
   }
 
-  /// The answer to a valid request. The result is absent when the node does not know its route or a
-  /// parameter.
+  /// Sends a request that is known to be valid. Returns empty if the node doesn't recognise its
+  /// route or one of its parameters.
   static Optional<JsonObject> ifKnown(Dispatch api, Target target) {
     return Failures.emptyOn(ErrorCode.INVALID_ARGUMENT, () -> api.json(Call.of("GET", target)));
   }

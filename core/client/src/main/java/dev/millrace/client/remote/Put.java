@@ -26,10 +26,13 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 
-/// One upload. A body that fits the first block goes out whole with its length; a longer one in
-/// chunks, once the node said that it wants it, with the expected length beside it: so the node
-/// judges the length as it would in process, and a source that fails breaks the connection before
-/// the body's end. A file of this machine goes to a node of this machine by its name alone.
+/// Performs one upload, in one of three ways.
+///
+/// A body that fits in the first block is sent whole, with its length. A longer body is sent with
+/// chunked encoding after the node responds with `100 Continue`. Its expected length goes in a
+/// separate header, so the node checks the length just as it does for an in-process caller, and a
+/// source that fails breaks the connection before the body ends. A large local file is passed to a
+/// node on the same machine by its path alone.
 final class Put {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
@@ -43,7 +46,7 @@ final class Put {
   private final InputStream body;
   private final byte[] block = new byte[BLOCK_BYTES];
 
-  /// The bytes of the body's first block; negative before it is read.
+  /// The length of the body's first block, or negative until it has been read.
   private int first = -1;
 
   /// Whether the first block was overwritten by later ones.
@@ -54,9 +57,9 @@ final class Put {
     this.body = body;
   }
 
-  /// Prepares another [#run] after a failure.
+  /// Prepares for another [#run] after a failure.
   ///
-  /// @return false when bytes of the body are gone
+  /// @return false if part of the body has been consumed and can't be read again
   boolean rewind() {
     if (advanced && body instanceof FileBody file && file.rewind()) {
       advanced = false;
@@ -94,9 +97,9 @@ final class Put {
     return VersionJson.object(api.upload(call, this::sendAll, Api::readJson));
   }
 
-  /// Returns the file's attributes, including whether it has holes, which a node can't see in the
-  /// bytes. A long file is examined before most of it was read, and a short one only when it has
-  /// zeros.
+  /// Returns the file's attributes, including whether it has holes, which the node can't tell from
+  /// the content. A long file is always checked, because most of it hasn't been read yet. A short
+  /// file is checked only if it contains a block of zeros.
   private FileAttributes found() {
     FileAttributes file = request.file();
     if (!(body instanceof FileBody local) || file.equals(FileAttributes.NONE)) {
@@ -112,7 +115,8 @@ final class Put {
         : call.with(ApiNames.FILE_ATTRIBUTES, ObjectHeaders.file(file));
   }
 
-  /// The node stores what it read only once it is told that this was the file.
+  /// Follows the node's progress as it reads a shared file. The node stores the content only after
+  /// this client ends the request body, which confirms that the intended file was read.
   private ObjectInfo follow(Api api, FileBody file, Api.Reply shared) {
     try (Api.Reply reply = shared) {
       TransferLines lines = new TransferLines(reply.answer().body());
@@ -154,7 +158,7 @@ final class Put {
     }
   }
 
-  /// The head of a put, without the attributes of its file.
+  /// Builds the method and headers of a put, without the file attributes.
   static Call call(PutRequest request, Target target) {
     Call call = Call.of("PUT", target);
     if (request.requireFull()) {

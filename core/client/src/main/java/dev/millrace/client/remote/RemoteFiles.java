@@ -39,13 +39,14 @@ import org.jspecify.annotations.Nullable;
 
 /// `Files` over the API.
 final class RemoteFiles implements Files {
-  /// The size at which a request is full. With one more version, it stays below the 64 KiB that a
-  /// node takes.
+  /// The size at which a request is considered full. Even with one more version, it stays below the
+  /// node's limit of 64 KiB.
   private static final int LOST_REQUEST_BYTES = 48 << 10;
 
   private final Dispatch api;
 
-  /// Names versions where a put may go to a second gateway, so that it is stored once.
+  /// Generates version ids for puts that may fail over to a second gateway, so that the file is
+  /// stored only once.
   @GuardedBy("this")
   private @Nullable IdSource ids;
 
@@ -82,7 +83,8 @@ final class RemoteFiles implements Files {
       if (e.code() != ErrorCode.CHUNK_GONE || !put.rewind()) {
         throw e;
       }
-      // A gateway keeps no chunk until the commit. Only this caller still has the bytes.
+      // A gateway doesn't keep a copy of the chunks until the commit, so only this caller can
+      // resend the data.
       return api.attempt(repeatable, put::run);
     }
   }

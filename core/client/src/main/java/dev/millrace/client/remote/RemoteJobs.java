@@ -70,8 +70,8 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
     }
   }
 
-  /// Asks for the rest when the connection breaks. If the job has failed, that request returns its
-  /// failure.
+  /// Requests the remainder if the connection breaks. If the job has failed, that request returns
+  /// the job's error.
   @Override
   public void output(JobId id, OutputStream sink) {
     CRC32C received = new CRC32C();
@@ -162,7 +162,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
     return idempotent(Call.of("DELETE", job(id)));
   }
 
-  /// Makes a call that may go to another node when its answer is lost.
+  /// Makes a call that may be retried on another node if its response is lost.
   final JobProgress idempotent(Call call) {
     return JobJson.progress(api.attempt(() -> true, node -> node.json(call)));
   }
@@ -188,7 +188,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
         .getFirst();
   }
 
-  /// Shortens a name to what the node needs to say that there is no such program.
+  /// Truncates an overlong name. The node still reports that there is no such program.
   private static String shortened(String name) {
     int most = NAME_CHARS;
     return name.length() <= most

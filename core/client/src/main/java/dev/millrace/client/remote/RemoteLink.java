@@ -22,12 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Downloads what a share link names, without an account. The bytes come from the storage nodes
-/// where a plan allows that, and the gateway supplies the rest. Not thread-safe.
+/// Downloads the target of a share link, without an account. Data comes directly from the storage
+/// nodes where a plan allows it, and from the gateway otherwise. Not thread-safe.
 public final class RemoteLink implements AutoCloseable {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
-  /// After this many plans in a row that gave nothing, the gateway sends all the rest.
+  /// After this many consecutive plans deliver nothing, the gateway relays the rest of the file.
   private static final int PLANS_WITHOUT_PROGRESS = 2;
 
   /// Where the bytes of a download came from.
@@ -38,9 +38,9 @@ public final class RemoteLink implements AutoCloseable {
   private final Optional<String> file;
   private final Optional<String> password;
 
-  /// @param server scheme, host and port
-  /// @param path of the link, as it is sent
-  /// @param file the path of a file or folder in a shared folder
+  /// @param server the scheme, host and port
+  /// @param path the link's URL path, as it is sent
+  /// @param file the path of a file or folder within a shared folder
   public RemoteLink(
       URI server, TlsChoice tls, String path, Optional<String> file, Optional<String> password) {
     this.api = new Api(server, Optional.empty(), tls, Optional.empty());
@@ -60,15 +60,16 @@ public final class RemoteLink implements AutoCloseable {
         .orElse(call);
   }
 
-  /// Asks what the link names, and how to read it from a position on. This is not a download yet.
+  /// Fetches a description of the link's target, and a plan for reading it from a position on. This
+  /// doesn't count as a download.
   public LinkPlan plan(long from) {
     return PlanJson.linkPlan(api.json(call(Optional.of(from))));
   }
 
-  /// Writes the bytes from a position to the end.
+  /// Downloads the file from a position to its end.
   ///
-  /// @param first its file must still be that of the link
-  /// @throws MillraceException PRECONDITION_FAILED when the file has changed
+  /// @param first the initial plan, whose file must still be the link's current target
+  /// @throws MillraceException PRECONDITION_FAILED if the file has changed
   public Sources download(LinkPlan first, long from, LinkPlan.Reader reader, OutputStream sink) {
     Counted out = new Counted(sink, from);
     Map<NodeId, Long> byNode = new TreeMap<>();
@@ -76,7 +77,7 @@ public final class RemoteLink implements AutoCloseable {
       return new Sources(byNode, archive(out));
     }
     if (from == 0 && !first.chunks().isEmpty()) {
-      relay(first, 1, out); // A link counts the requests for its first byte.
+      relay(first, 1, out); // A link counts a download when its first byte is requested.
     }
     long direct = 0;
     LinkPlan plan = first;

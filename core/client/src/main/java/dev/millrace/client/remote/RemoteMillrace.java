@@ -61,11 +61,12 @@ public final class RemoteMillrace implements Millrace {
     return new RemoteMillrace(new Api(node, Optional.empty(), tls, Optional.empty()));
   }
 
-  /// Returns a client that reaches a cluster through any of its gateways. When one fails, a call
-  /// goes to the next, unless it could then be executed twice. A put is stored once, and a download
-  /// continues where it broke.
+  /// Returns a client that reaches a cluster through any of its gateways. If one fails, the call
+  /// goes to the next, unless that could execute it twice. A put is stored only once, and a
+  /// download resumes where it broke off.
   ///
-  /// @param gateways gives at least one, the nearest first. It is asked again after a failure
+  /// @param gateways supplies at least one gateway, nearest first. It is called again after a
+  ///   failure
   public static RemoteMillrace ofCluster(Supplier<List<Gateway>> gateways) {
     return failingOver(gateways::get);
   }
@@ -120,7 +121,7 @@ public final class RemoteMillrace implements Millrace {
     return api.json(Call.of("GET", Api.path("sessions"))).integer("sessions");
   }
 
-  /// Breaks off calls that are under way.
+  /// Closes the connections, and aborts any calls in progress.
   @Override
   public void close() {
     api.close();

@@ -17,9 +17,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// One download, a single request unless the connection breaks: the head of the answer says which
-/// version it is. A node on this machine then waits to be told whether it may write to a file
-/// itself.
+/// One download, which takes a single request unless the connection breaks. The response headers
+/// identify the version. A node on this machine then waits to be told whether it may write directly
+/// to a file.
 final class RemoteObject implements OpenObject {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
@@ -32,13 +32,14 @@ final class RemoteObject implements OpenObject {
   private final ObjectInfo info;
   private final ByteRange.Resolved part;
 
-  /// @param nodes asked for the rest when `api` fails
+  /// @param nodes used to fetch the remainder if `api` fails
   RemoteObject(Dispatch nodes, Api api, ObjectRef ref, ByteRange range) {
-    // A node that writes to the file itself can't be replaced half way.
+    // A download can't fail over while the node is writing directly to the file.
     this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);
   }
 
-  /// Implements [dev.millrace.client.Files#openPart]. An older gateway takes it for any download.
+  /// Implements [dev.millrace.client.Files#openPart]. An older gateway treats it as an ordinary
+  /// download.
   static RemoteObject part(Dispatch nodes, Api api, ObjectRef version, ByteRange range) {
     return new RemoteObject(
         nodes, api, api.download(partCall(version, range), !nodes.failsOver()), version, range);
@@ -60,7 +61,8 @@ final class RemoteObject implements OpenObject {
     }
   }
 
-  /// Implements [Plans#open]. An older gateway ignores the wish for a plan, and sends the bytes.
+  /// Implements [Plans#open]. An older gateway ignores the request for a plan, and sends the
+  /// content.
   static Plans.Opened orPlan(
       Dispatch nodes, Api api, ObjectRef ref, ByteRange range, long leastBytes) {
     Call call = call(ref, range);
@@ -79,7 +81,7 @@ final class RemoteObject implements OpenObject {
   }
 
   private static Call call(ObjectRef ref, ByteRange range) {
-    boolean nothing = range.equals(new ByteRange.Suffix(0)); // which a node refuses to send
+    boolean nothing = range.equals(new ByteRange.Suffix(0)); // a node rejects this range
     Call call = Call.of(nothing ? "HEAD" : "GET", RemoteFiles.object("objects", ref));
     return nothing || range.equals(ByteRange.whole()) ? call : call.with("Range", text(range));
   }

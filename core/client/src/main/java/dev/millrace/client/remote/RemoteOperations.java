@@ -41,7 +41,7 @@ final class RemoteOperations {
   static boolean hasUses(Dispatch dispatch, KeyScope scope) {
     Call call =
         Call.of("GET", Api.path("uses").segment(scope.bucket().value()).with("path", scope.path()));
-    // The caller may have no right there, or the node may be of release 0.2.
+    // The caller may lack permission there, or the node may run release 0.2.
     return Failures.emptyOn(
             Failures.USER_ERRORS,
             () -> dispatch.attempt(call::repeatable, api -> api.json(call)).flag("any"))

@@ -14,21 +14,24 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/// Breaks off the calls to a node that is stopped or cut off. Calls have no time limit, because an
-/// upload or a scrub can take hours. So while calls are under way, the node is asked a question
-/// that it answers at once. The wait for the answer follows the load of this machine.
+/// Aborts the calls to a node that is frozen or unreachable. Calls have no timeout, because an
+/// upload or a scrub can take hours. Instead, while calls are in progress, this class sends the
+/// node probes that it should respond to immediately. The probe timeout adapts to this machine's
+/// load.
 final class StallWatchdog {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
 
-  /// A transfer may fill the line, which then loses probes. It is never broken off while it moves,
-  /// and otherwise only after this many probes, because the buffers of a socket hide its movement.
+  /// How many probes must fail before a transfer is aborted. A transfer can saturate the network
+  /// link and cause probes to be lost, and socket buffers hide its progress. A transfer that is
+  /// visibly making progress is never aborted.
   private static final int PROBES_IN_A_TRANSFER = 3;
 
-  /// With no other node to try, breaking off only makes a call fail, so it waits for minutes.
+  /// If there is no other node to try, aborting would only fail the call, so the watchdog waits for
+  /// minutes.
   private static final int PROBES_WITHOUT_FAILOVER = 120;
 
-  /// Any answer will do, also a refusal.
+  /// Any response counts, even an error.
   private static final Call PROBE = new Call("HEAD", "/health/live", Map.of());
 
   private final ConnectionPool connections;
@@ -50,7 +53,7 @@ final class StallWatchdog {
     this.headers = headers;
   }
 
-  /// Watches until the links are closed.
+  /// Watches the node until the connection pool is closed.
   void run() {
     try {
       int unanswered = 0;
@@ -63,7 +66,7 @@ final class StallWatchdog {
         }
       }
     } catch (MillraceException _) {
-      // The links were closed during a probe.
+      // The connection pool was closed during a probe.
     }
   }
 
@@ -79,7 +82,7 @@ final class StallWatchdog {
       HttpConnection idle = connections.takeIdle(true);
       return silent(idle == null ? connections.connect() : idle);
     } catch (ConnectException _) {
-      return false; // Its machine answers, and ends the connections of a process that is gone.
+      return false; // The machine is up, and will close a dead process's connections.
     } catch (IOException _) {
       return true;
     }
@@ -103,7 +106,7 @@ final class StallWatchdog {
     return limit.passed();
   }
 
-  /// Sampling the load takes a thread, so a client begins it only when an answer is late.
+  /// Sampling the load needs a thread, so a client starts it only once a response is late.
   private Duration untilNextCheck(long sentNanos) {
     Duration waited = Duration.ofNanos(clock.nanoTime() - sentNanos);
     if (waited.compareTo(PAUSE) < 0) {

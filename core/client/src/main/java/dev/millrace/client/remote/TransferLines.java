@@ -8,7 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads an answer line by line.
+/// Reads the `TransferLine`s of a response one at a time.
 final class TransferLines {
   private static final int LINE_BYTES = (int) (64 * ByteUnits.KIB);
 
@@ -32,7 +32,7 @@ final class TransferLines {
     return TransferLine.parse(line.toByteArray());
   }
 
-  /// Takes the end of the answer.
+  /// Checks that the response ends here.
   void end() throws IOException {
     if (source.read() >= 0) {
       throw new IOException("its response goes on after its last line");

@@ -7,21 +7,21 @@ import dev.millrace.client.operation.RecordJson;
 import java.util.List;
 import java.util.Optional;
 
-/// The access control list of a bucket or a version. Its grants add to the rights of users. Being
-/// its owner gives only the right to read the list, so no one keeps a file after losing their
-/// rights.
+/// The access control list of a bucket or a version. Its grants add to users' own permissions.
+/// Ownership grants only permission to read the ACL, so an owner who loses their permissions also
+/// loses access to the file.
 public record Acl(Grantee owner, List<Entry> entries) {
   /// An account, or a group of callers.
   ///
-  /// @param id of the account, which is never given to another one
-  /// @param name by which S3 clients know it
+  /// @param id the account id, which is never reused
+  /// @param name the name that S3 clients see
   public record Grantee(String id, String name) {
     public static final Grantee EVERYONE =
         new Grantee("everyone", "http://acs.amazonaws.com/groups/global/AllUsers");
     public static final Grantee SIGNED_IN =
         new Grantee("signed-in", "http://acs.amazonaws.com/groups/global/AuthenticatedUsers");
 
-    /// Stands for the owner of a bucket that was not made through S3.
+    /// The placeholder owner of a bucket that was not created through S3.
     public static final Grantee NO_ACCOUNT = new Grantee("none", "millrace");
 
     public static Grantee of(Caller caller) {
@@ -38,7 +38,7 @@ public record Acl(Grantee owner, List<Entry> entries) {
     }
   }
 
-  /// The names are those of the protocol.
+  /// The ACL permissions, named as in the S3 protocol.
   public enum Permission {
     READ,
     WRITE,
@@ -58,7 +58,8 @@ public record Acl(Grantee owner, List<Entry> entries) {
     return new Acl(owner, List.of(new Entry(owner, Permission.FULL_CONTROL)));
   }
 
-  /// Reads [#text]. The result is absent for the empty text, which versions without a list have.
+  /// Parses the format of [#text]. Returns empty for the empty string, which versions without an
+  /// ACL have.
   public static Optional<Acl> parse(String text) {
     return text.isEmpty()
         ? Optional.empty()

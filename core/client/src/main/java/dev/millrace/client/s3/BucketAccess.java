@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Who may use a bucket through S3, beyond the rights of users. It is stored as JSON.
+/// A bucket's S3 access settings, which apply in addition to users' permissions. They are stored as
+/// JSON.
 ///
-/// @param cors empty for none
+/// @param cors empty if there are no CORS rules
 public record BucketAccess(
     Acl acl, Optional<Policy> policy, Optional<PublicAccessBlock> block, List<CorsRule> cors) {
   /// The settings of a bucket that was never configured.
@@ -16,8 +17,8 @@ public record BucketAccess(
 
   /// A bucket policy.
   ///
-  /// @param accounts those that it names, as they were when it was set
-  /// @param open whether it allows something to everyone
+  /// @param accounts the accounts that it mentions, as resolved when it was set
+  /// @param open whether it allows any public access
   public record Policy(String json, List<Acl.Grantee> accounts, boolean open) {}
 
   public record PublicAccessBlock(

@@ -5,7 +5,8 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.model.BucketName;
 import java.util.List;
 
-/// The events of buckets, for the S3 endpoint. It checks no rights. Thread-safe.
+/// Bucket event notifications, for the S3 endpoint. This interface doesn't check permissions.
+/// Thread-safe.
 public interface BucketEvents {
   /// One entry of a bucket's notification configuration. It is stored as JSON.
   ///
@@ -16,7 +17,7 @@ public interface BucketEvents {
   /// A change of a key, as one line of JSON.
   record Message(String key, Bytes json) {}
 
-  /// The events since it was opened. Not thread-safe.
+  /// A subscription to the events that occur after it is opened. Not thread-safe.
   interface Watch extends AutoCloseable {
     /// The next events. When there are none, it waits for a fraction of a second.
     ///

@@ -24,7 +24,7 @@ public record EventFilter(List<String> events, String prefix, String suffix) {
     };
   }
 
-  /// Whether a name stands for any event that Millrace sends.
+  /// Whether an event name pattern matches any event that Millrace sends.
   public static boolean isSent(String event) {
     return Stream.of(FeedEntry.Type.values()).anyMatch(type -> Wildcards.match(event, name(type)));
   }

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// Authenticates and authorizes the requests of the S3 endpoint. Its answers are at most a second
-/// old, and a change at this gateway counts at once. Thread-safe.
+/// Authenticates and authorizes requests to the S3 endpoint. Its decisions use data that is at most
+/// a second old, and changes made through this gateway take effect immediately. Thread-safe.
 public interface S3Access {
   /// An access key. Its text form leaves out the secret.
   ///
@@ -34,7 +34,7 @@ public interface S3Access {
 
   /// A request for a temporary key.
   ///
-  /// @param policy narrows the rights of the account
+  /// @param policy narrows the account's permissions
   record Session(String name, Duration life, Optional<String> policy) {}
 
   /// A new temporary key. Its text form leaves out the secrets.
@@ -46,12 +46,13 @@ public interface S3Access {
     }
   }
 
-  /// Something that a caller wants to do in a bucket.
+  /// An action that a caller wants to perform in a bucket, and that must be authorized.
   ///
-  /// @param key of the object; for a listing its prefix; otherwise empty
-  /// @param version absent for the current one
-  /// @param context the value of each condition key of policies, by its name in lower case
-  /// @param found of the version that was read. Without them the guard looks the object up
+  /// @param key the object's key, the prefix of a listing, or otherwise empty
+  /// @param version absent for the current version
+  /// @param context returns the values of a policy condition key, given its lower-case name
+  /// @param found the details of the version, if it has already been read. Otherwise, the guard
+  ///   looks the object up
   record Attempt(
       S3Action action,
       BucketName bucket,
@@ -76,18 +77,18 @@ public interface S3Access {
   ///   account is disabled
   Key key(String accessKey, String address);
 
-  /// Makes a temporary key for the caller of an access key.
+  /// Creates a temporary key for a caller that authenticated with an access key.
   ///
-  /// @throws MillraceException ACCESS_DENIED for a key with an end or a limit, INVALID_ARGUMENT for
-  ///   a wrong policy
+  /// @throws MillraceException ACCESS_DENIED if that key expires or is restricted, or
+  ///   INVALID_ARGUMENT for an invalid policy
   default TemporaryKey temporaryKey(Caller caller, Session session) {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "STS: not served here: ask a gateway");
   }
 
-  /// Makes a temporary key for the person to whom the identity provider gave a token.
+  /// Creates a temporary key in exchange for a token from the identity provider.
   ///
-  /// @throws MillraceException UNAUTHENTICATED for a wrong token, INVALID_ARGUMENT for a wrong
-  ///   policy
+  /// @throws MillraceException UNAUTHENTICATED for an invalid token, or INVALID_ARGUMENT for an
+  ///   invalid policy
   default TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "STS: not served here: ask a gateway");
   }
@@ -97,8 +98,8 @@ public interface S3Access {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "events: not served here: ask a gateway");
   }
 
-  /// Which keys under its prefix a listing would show. Fails with ACCESS_DENIED when it would be
-  /// refused.
+  /// Returns a test for the keys that a listing would show under its prefix. Fails with
+  /// ACCESS_DENIED if the listing would be denied.
   default Predicate<String> listedKeys(Caller caller, Attempt listing) {
     return _ -> false;
   }
@@ -109,7 +110,7 @@ public interface S3Access {
     return false;
   }
 
-  /// Whether the policy of a bucket binds only anonymous callers, as at MinIO.
+  /// Whether a bucket's policy applies only to anonymous callers, as in MinIO.
   default boolean hasMinioDialect(BucketName bucket) {
     return false;
   }
@@ -119,10 +120,10 @@ public interface S3Access {
     return false;
   }
 
-  /// Millrace for the calls of `mc admin`.
+  /// Returns the `Millrace` instance that serves `mc admin` calls.
   ///
-  /// @throws MillraceException ACCESS_DENIED unless the caller has an administrator's key without
-  ///   limits
+  /// @throws MillraceException ACCESS_DENIED unless the caller has an unrestricted administrator
+  ///   key
   default Millrace administration(Caller caller) {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "mc admin: not served here: ask a gateway");
   }
@@ -130,46 +131,47 @@ public interface S3Access {
   /// Fails with ACCESS_DENIED when an ACL grants what is withheld from the caller.
   default void checkAcl(Caller caller, Acl acl) {}
 
-  /// Decides by the rights of the caller and by the bucket's policy and ACLs.
+  /// Authorizes an action, based on the caller's permissions and the bucket's policy and ACLs.
   ///
-  /// @return Millrace under the caller's name, for this attempt. It refuses every other call
+  /// @return a `Millrace` that acts as the caller for this action, and rejects all other calls
   /// @throws dev.millrace.base.MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
   Millrace permit(Caller caller, Attempt attempt);
 
-  /// Decides a further attempt of the same request, such as reading the source of a copy.
+  /// Authorizes an additional action in the same request, such as reading the source of a copy.
   ///
-  /// @param earlier what this guard has permitted the request so far
-  /// @return Millrace for this attempt and the earlier ones. The default covers only this one
+  /// @param earlier the instance that this guard returned for the request's earlier actions
+  /// @return a `Millrace` for this action and the earlier ones. The default implementation covers
+  ///   only this action
   default Millrace permit(Caller caller, Attempt attempt, Millrace earlier) {
     return permit(caller, attempt);
   }
 
-  /// The buckets on which the caller has a right.
+  /// Lists the buckets in which the caller has any permission.
   ///
   /// @throws dev.millrace.base.MillraceException ACCESS_DENIED for an anonymous caller
   List<Bucket> buckets(Caller caller);
 
-  /// Lists the buckets on which the caller has a right, given the values of the request's condition
-  /// keys.
+  /// Lists the buckets in which the caller has any permission, given the values of the request's
+  /// condition keys.
   default List<Bucket> buckets(Caller caller, Function<String, List<String>> context) {
     return buckets(caller);
   }
 
-  /// Makes the caller the owner of the bucket that it has just made.
+  /// Makes the caller the owner of a bucket that it has just created.
   void own(Caller caller, Bucket bucket, Acl acl);
 
   /// Whether the caller is an owner of a bucket, or an administrator.
   boolean owns(Caller caller, BucketName bucket);
 
-  /// The policy, ACL and CORS rules of a bucket. It checks no rights.
+  /// Returns a bucket's policy, ACL and CORS rules, without checking permissions.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET
   BucketAccess access(BucketName bucket);
 
-  /// Changes the policy, ACL or CORS rules of a bucket, for a caller whom [#permit] has allowed to.
+  /// Changes a bucket's policy, ACL or CORS rules, for a caller that [#permit] has authorized.
   ///
-  /// @param action for the audit log
-  /// @param change is called again when another change came between
+  /// @param action the action to record in the audit log
+  /// @param change called again if a concurrent change intervenes
   void change(Caller caller, BucketName bucket, String action, UnaryOperator<BucketAccess> change);
 
   /// Checks a policy for a bucket.
@@ -180,6 +182,6 @@ public interface S3Access {
   /// The account with this name, also when it is disabled.
   Optional<Acl.Grantee> account(String name);
 
-  /// Forgets what is known of buckets, after one was removed.
+  /// Clears the cached bucket information. Call this after a bucket is deleted.
   void changed();
 }

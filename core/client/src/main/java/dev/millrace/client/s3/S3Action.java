@@ -1,6 +1,6 @@
 package dev.millrace.client.s3;
 
-/// What an S3 request does, as bucket policies name it, and the right of a user that allows it.
+/// An S3 action, as named in bucket policies, and the user permission that allows it.
 public enum S3Action {
   LIST_ALL_MY_BUCKETS("ListAllMyBuckets", Need.ACCOUNT),
   CREATE_BUCKET("CreateBucket", Need.ACCOUNT),
@@ -60,14 +60,14 @@ public enum S3Action {
   LISTEN_BUCKET_NOTIFICATION("ListenBucketNotification", Need.LIST);
 
   /// What a user needs for an action that no policy allows. A bucket's owners are the users with
-  /// all four rights on the whole bucket.
+  /// all four permissions on the whole bucket.
   public enum Need {
     ACCOUNT(false),
-    /// Any right anywhere in the bucket.
+    /// Any permission anywhere in the bucket.
     ANY_RIGHT(false),
-    /// Any right anywhere in the bucket. The listing shows what the user may read.
+    /// Any permission anywhere in the bucket. The listing shows only what the user may read.
     LIST(false),
-    /// The right to write under the prefix of the request.
+    /// Write permission under the request's prefix.
     WRITE_PREFIX(false),
     OWNER(false),
     /// Ownership of the bucket, for an action on an object.
@@ -75,7 +75,7 @@ public enum S3Action {
     READ(true),
     WRITE(true),
     DELETE(true),
-    /// The rights to read and to share.
+    /// The read and share permissions.
     SHARE(true);
 
     private final boolean onObject;
@@ -106,7 +106,7 @@ public enum S3Action {
     return need;
   }
 
-  /// The action of the same request when it names a version.
+  /// Returns the corresponding action for a request that specifies a version.
   public S3Action onVersion() {
     return switch (this) {
       case GET_OBJECT -> GET_OBJECT_VERSION;

@@ -10,7 +10,8 @@ public final class ContentDisposition {
   /// The longest name of a file on common file systems.
   private static final int NAME_BYTES = 255;
 
-  /// Separators of paths, line breaks, and marks that reverse the text to hide an extension.
+  /// Matches path separators, line breaks, and the bidirectional controls that can disguise a file
+  /// extension.
   private static final Pattern UNSAFE =
       Pattern.compile(
           "[/\\\\\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
@@ -19,7 +20,8 @@ public final class ContentDisposition {
 
   private ContentDisposition() {}
 
-  /// Makes a browser save the body under this name. Of a long name the end is kept.
+  /// Returns a header value that makes a browser save the body under this name. A long name is
+  /// shortened from the front.
   public static String attachment(String fileName) {
     return of("attachment", fileName);
   }

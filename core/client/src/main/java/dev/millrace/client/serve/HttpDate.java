@@ -42,7 +42,7 @@ public final class HttpDate {
         return Optional.of(
             form.withZone(ZoneOffset.UTC).parse(text, Instant::from).getEpochSecond());
       } catch (DateTimeParseException e) {
-        // It may have the next form.
+        // Try the next format.
       }
     }
     return Optional.empty();

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The `Range` header (RFC 9110 section 14.2). One range of bytes is understood; anything else is
-/// ignored, as the RFC allows, and the whole is sent.
+/// Parses the `Range` header (RFC 9110 section 14.2). Only a single byte range is supported.
+/// Anything else is ignored, as the RFC allows, and the whole object is sent.
 public final class RangeHeader {
   private static final Pattern ONE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 

@@ -30,7 +30,7 @@ record ReadConditions(
         .anyMatch(Optional::isPresent);
   }
 
-  /// Whether the answer is 412.
+  /// Whether a precondition fails, so that the response is 412.
   boolean failed(ObjectInfo version) {
     return match
         .map(tags -> !names(tags, version, false))
@@ -38,7 +38,7 @@ record ReadConditions(
         .orElse(false);
   }
 
-  /// Whether the answer is 304, unless it is 412.
+  /// Whether the response is 304, provided that no precondition fails.
   boolean notModified(ObjectInfo version) {
     return noneMatch
         .map(tags -> names(tags, version, true))
@@ -46,8 +46,8 @@ record ReadConditions(
         .orElse(false);
   }
 
-  /// Whether the client has the other parts of this version. A date never proves that, because a
-  /// key can get two versions in one second (section 8.8.2.2).
+  /// Whether `If-Range` allows a partial response. A date is never accepted as proof that the
+  /// client has this version, because a key can get two versions in one second (section 8.8.2.2).
   boolean allowsRange(ObjectInfo version) {
     return range.map(tag -> tag.equals('"' + version.etag() + '"')).orElse(true);
   }

@@ -20,11 +20,13 @@ import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/// Answers one `GET` or `HEAD` with the bytes of a version: 200, or 206, 304 and 416 as its range
-/// and conditions say (RFC 9110 sections 13 and 14). A failed condition is PRECONDITION_FAILED.
-/// [OpenObject#writeTo] is called only when bytes are sent. Not thread-safe.
+/// Responds to one `GET` or `HEAD` with a version's content. The status is 200, or 206, 304 or 416
+/// depending on the range and conditions (RFC 9110 sections 13 and 14). A failed precondition
+/// throws PRECONDITION_FAILED. [OpenObject#writeTo] is called only if content is sent. Not
+/// thread-safe.
 ///
-/// A stored file never becomes a page of this site. A browser saves it, and runs no script of it.
+/// A stored file is never treated as a page of this site: the browser saves it, and runs none of
+/// its scripts.
 ///
 /// ```java
 /// new VersionResponse(exchange).named("report.pdf").send(files, ref);
@@ -72,8 +74,8 @@ public final class VersionResponse {
     return this;
   }
 
-  /// Offers the bytes and their header fields to another way of sending first, which returns
-  /// whether it has answered.
+  /// Sets an alternative way to send the content and its headers. It is tried first, and returns
+  /// whether it has responded.
   public VersionResponse via(BiPredicate<OpenObject, Map<String, String>> other) {
     shortcut = other;
     return this;
@@ -84,7 +86,7 @@ public final class VersionResponse {
     return conditions.any();
   }
 
-  /// What the request asks for, if it has no condition.
+  /// The requested range, ignoring any conditions.
   public ByteRange range() {
     return asked.orElse(ByteRange.whole());
   }
@@ -103,7 +105,7 @@ public final class VersionResponse {
                 .formatted(Text.printable(name(version)), version.etag()));
       } else if (conditions.notModified(version)) {
         Map<String, String> headers = cacheHeaders(version);
-        // Jetty would say 0 otherwise, which section 8.6 forbids.
+        // Otherwise Jetty would send a length of 0, which section 8.6 forbids.
         headers.put("Content-Length", Long.toString(version.sizeBytes()));
         exchange.respond(new Response(NOT_MODIFIED, headers, new byte[0]));
       } else if (ranged(version) && !satisfiable(version)) {
@@ -118,7 +120,7 @@ public final class VersionResponse {
     return ranged(version) && satisfiable(version) ? range() : ByteRange.whole();
   }
 
-  /// An empty version has no parts.
+  /// Whether to honour the `Range` header, which is ignored for an empty version.
   private boolean ranged(ObjectInfo version) {
     return asked.isPresent() && version.sizeBytes() > 0 && conditions.allowsRange(version);
   }
@@ -164,7 +166,8 @@ public final class VersionResponse {
     }
   }
 
-  /// A browser asks before it uses its copy: the key may have a new version, or the right be gone.
+  /// Makes the browser revalidate its cached copy, because the key may have a new version or the
+  /// permission may have been revoked.
   private Map<String, String> cacheHeaders(ObjectInfo version) {
     Map<String, String> headers = new HashMap<>();
     headers.put("ETag", '"' + version.etag() + '"');

@@ -1,4 +1,7 @@
-/// Sends stored bytes over HTTP, in the same way for the API, the console and share links.
+/// Serves stored files over HTTP, in the same way for the API, the console and share links. Start
+/// with `VersionResponse`. It parses the range (`RangeHeader`), opens the version, evaluates the
+/// request's `ReadConditions`, and streams the content with headers that stop a browser from
+/// running it as part of the site.
 @NullMarked
 package dev.millrace.client.serve;
 

@@ -19,12 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// The client's end of a WebSocket, by the JDK's own client.
+/// The client side of a WebSocket, built on the JDK's HTTP client.
 public final class ClientSocket implements WebSocket.Listener, TextSocket {
   /// How to reach a server.
   ///
-  /// @param url with `http` or `https`
-  /// @param proxy an HTTP proxy, which is asked for a tunnel
+  /// @param url an `http` or `https` URL
+  /// @param proxy an HTTP proxy to tunnel through
   public record Address(
       URI url, Optional<Fingerprint> fingerprint, Optional<InetSocketAddress> proxy) {}
 
@@ -40,13 +40,13 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
     this.listener = listener;
   }
 
-  /// Begins to connect. The future fails with a `MillraceException`: UNAUTHENTICATED when the token
-  /// is refused, CONFIGURATION for a certificate or an address that is wrong, else UNAVAILABLE.
+  /// Starts connecting. The future fails with a `MillraceException`: UNAUTHENTICATED if the token
+  /// is rejected, CONFIGURATION for a wrong certificate or address, and otherwise UNAVAILABLE.
   public static CompletableFuture<TextSocket> open(
       Address address, String token, int limitChars, TextSocket.Listener listener) {
     Url url = Url.of(address.url());
-    // The JDK's client takes no other name, so it gets the IP address. A certificate that an
-    // authority has issued for that address says nothing about the name.
+    // The JDK's client rejects non-standard host names, so it gets the IP address instead. A
+    // certificate that an authority has issued for that address proves nothing about the name.
     boolean standard = url.hasStandardHost();
     var outside =
         new ExternalHttpClient(

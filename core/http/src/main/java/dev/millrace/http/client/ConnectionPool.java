@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The connections to one node. Idle connections are kept for a while and reused. Thread-safe.
 public final class ConnectionPool implements AutoCloseable {
-  /// Calls that wait for the same log entry all end at the same time. With fewer idle connections
-  /// than calls, each entry would cause new TLS handshakes.
+  /// Calls that wait for the same Raft log entry all finish at once. If the pool kept fewer idle
+  /// connections than there are such calls, each entry would cause new TLS handshakes.
   private static final int MAX_IDLE = 64;
 
-  /// A node that runs and can be reached accepts a connection within this time, TLS included, also
-  /// under load.
+  /// A running, reachable node accepts a connection and completes TLS within this time, even under
+  /// load.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /// A connection is kept for much less than the node's idle timeout, so that the node rarely
@@ -35,8 +35,8 @@ public final class ConnectionPool implements AutoCloseable {
   /// new one.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// No connection is made for this long after [#breakAll]. The machine of a stopped node still
-  /// accepts them, and each repeated call would wait for the node again.
+  /// No new connection is opened for this long after [#breakAll]. The kernel of a stopped node
+  /// still accepts connections, so each retried call would hang again.
   private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private record Idle(HttpConnection connection, long sinceNanos) {}
@@ -59,22 +59,23 @@ public final class ConnectionPool implements AutoCloseable {
   @GuardedBy("this")
   private long restUntilNanos = Clock.system().nanoTime();
 
-  /// @param socket tried first
+  /// @param socket a Unix-domain socket to try before TCP
   public ConnectionPool(String host, int port, Optional<Path> socket) {
     this(host, port, socket, TlsChoice.PLAIN);
   }
 
-  /// Connections under TLS.
+  /// Creates a pool of TLS connections.
   ///
-  /// @param tls judges the node by its certificate, not by its host name. Sessions are resumed as
-  ///   long as the same context is used
+  /// @param tls verifies the node by its certificate rather than its host name. Sessions are
+  ///   resumed as long as the same context is used
   public ConnectionPool(String host, int port, SSLContext tls) {
     this(host, port, Optional.empty(), TlsChoice.of(tls, Optional.empty()));
     this.first = false;
   }
 
-  /// Connections over the socket if possible, and else over TCP as `tls` decides. The first
-  /// handshake gets more time, because both ends may have to load the classes of TLS.
+  /// Creates a pool that uses the Unix-domain socket if possible, and otherwise TCP, with or
+  /// without TLS as `tls` decides. The first handshake gets more time, because both ends may have
+  /// to load the TLS classes.
   public ConnectionPool(String host, int port, Optional<Path> socket, TlsChoice tls) {
     this.host = host;
     this.port = port;
@@ -102,9 +103,9 @@ public final class ConnectionPool implements AutoCloseable {
     return connect(Clock.system().stretch(CONNECT_TIMEOUT));
   }
 
-  /// A new connection.
+  /// Opens a new connection.
   ///
-  /// @param atMost how long to wait for it; five seconds at most, unless the machine is overloaded
+  /// @param atMost the timeout, which is capped at five seconds unless the machine is overloaded
   public HttpConnection connect(Duration atMost) throws IOException {
     synchronized (this) {
       checkOpen();

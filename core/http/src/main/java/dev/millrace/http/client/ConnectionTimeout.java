@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Breaks a connection when what it is used for takes too long: reads and writes that wait then
-/// fail. It ends with [#close], and can be asked afterwards whether that was in time. Thread-safe.
+/// A timeout that closes a connection if an operation takes too long, which makes blocked reads and
+/// writes fail. [#close] cancels it, and the caller can then check whether it had expired.
+/// Thread-safe.
 public final class ConnectionTimeout implements AutoCloseable {
   private enum State {
     RUNNING,
@@ -29,14 +30,14 @@ public final class ConnectionTimeout implements AutoCloseable {
     this.breakOff = breakOff;
   }
 
-  /// @param breakOff must not wait for anything
+  /// @param breakOff closes the connection, and must not block
   static ConnectionTimeout start(Duration atMost, Runnable breakOff) {
     return new ConnectionTimeout(() -> Duration.ZERO, breakOff).checkIn(atMost);
   }
 
-  /// A limit that can be put off.
+  /// Starts a timeout that can be extended.
   ///
-  /// @param left asked again whenever the time that it has named is over
+  /// @param left supplies the remaining time, and is called again whenever that time has passed
   static ConnectionTimeout start(Supplier<Duration> left, Runnable breakOff) {
     return new ConnectionTimeout(left, breakOff).checkIn(left.get());
   }
@@ -67,12 +68,13 @@ public final class ConnectionTimeout implements AutoCloseable {
     return timer;
   }
 
-  /// Whether the time was over before the work was done. The connection is then closed.
+  /// Whether the timeout expired before the operation finished. If so, the connection has been
+  /// closed.
   public boolean passed() {
     return state.get() == State.PASSED;
   }
 
-  /// Ends the limit: from now on it breaks nothing.
+  /// Cancels the timeout.
   @Override
   public void close() {
     Future<?> next = end;

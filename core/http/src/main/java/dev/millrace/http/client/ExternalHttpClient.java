@@ -33,23 +33,24 @@ import javax.net.ssl.SSLSocketFactory;
 public final class ExternalHttpClient {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /// The body of a refusal is cut at this size.
+  /// The body of an error response is truncated to this size.
   private static final int REFUSAL_BYTES = 64 << 10;
 
-  /// The JDK matches no certificate with a name that has `_`. It still verifies the chain.
+  /// A host name verifier for names that contain `_`, which the JDK never matches with a
+  /// certificate. The JDK still verifies the chain.
   private static final HostnameVerifier SAME_NAME = ExternalHttpClient::certifies;
 
   /// The type of a DNS name among the alternative names of a certificate (RFC 5280).
   private static final Integer DNS_NAME = 2;
 
-  /// One request.
   public record Request(
       String method, URI url, Map<String, String> headers, Optional<Bytes> body) {}
 
-  /// What the server answers.
+  /// A server's response.
   ///
-  /// @param headers names in lower case; each character of a value is one byte
-  /// @param body must be closed after a success. The body of a refusal is in memory
+  /// @param headers with names in lower case; each character of a value is one byte
+  /// @param body must be closed if the request succeeded. The body of an error response is already
+  ///   in memory
   public record Reply(int status, Map<String, String> headers, InputStream body) {
     public boolean success() {
       return status / 100 == 2;
@@ -62,23 +63,24 @@ public final class ExternalHttpClient {
   /// The JDK reuses a connection only for the same instance of this factory.
   private final Optional<SSLSocketFactory> sockets;
 
-  /// Made at the first request by HTTPS.
+  /// Initialized lazily, on the first HTTPS request.
   private static final class Standard {
     static final SSLSocketFactory SOCKETS = ServerTrust.standard().getSocketFactory();
   }
 
-  /// Makes no connection yet.
+  /// Creates a client without connecting.
   ///
-  /// @param proxy as [ProxyChoice] gives it. It is asked for a tunnel, so it sees no request
-  /// @param trust from [ServerTrust]; absent for the standard authorities
+  /// @param proxy the proxy from [ProxyChoice]. Requests are tunnelled, so the proxy doesn't see
+  ///   them
+  /// @param trust a context from [ServerTrust], or empty to use the standard authorities
   public ExternalHttpClient(Optional<InetSocketAddress> proxy, Optional<SSLContext> trust) {
     this.proxy = proxy;
     this.trust = trust;
     this.sockets = trust.map(SSLContext::getSocketFactory);
   }
 
-  /// The words that name the proxy in a message, such as ` through the proxy gate:3128`. They are
-  /// empty without one.
+  /// A phrase that names the proxy in an error message, such as ` through the proxy gate:3128`. It
+  /// is empty if there is no proxy.
   public String through() {
     return proxy
         .map(it -> " through the proxy " + it.getHostString() + ":" + it.getPort())
@@ -87,7 +89,7 @@ public final class ExternalHttpClient {
 
   /// Sends a request once.
   ///
-  /// @param silence how long each read may wait, also of the body
+  /// @param silence the timeout for each read, including reads of the body
   public Reply send(Request request, Duration silence) throws IOException {
     // `HttpClient` has no time limit for the reads of a body.
     URL url = request.url.toURL();

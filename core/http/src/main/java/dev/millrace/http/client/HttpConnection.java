@@ -25,7 +25,8 @@ public final class HttpConnection implements AutoCloseable {
   private static final byte[] CHUNK_END = {'\r', '\n'};
   private static final byte[] LAST_CHUNK = {'0', '\r', '\n', '\r', '\n'};
 
-  /// A socket copies all that it is offered to native memory, however little of it it takes.
+  /// The maximum size of one socket call. A socket channel needs native memory for the whole buffer
+  /// that it is given, however little of it is used.
   private static final int SLICE_BYTES = (int) (256 * ByteUnits.KIB);
 
   private final Transport transport;
@@ -37,11 +38,11 @@ public final class HttpConnection implements AutoCloseable {
   private boolean ended;
   private boolean upgraded;
 
-  /// The time at which bytes of a large or chunked body were last sent or received in this call; 0
-  /// before the first. The chunks may only report the progress of a file that the node moves.
+  /// When this call last sent or received bytes of a large or chunked body, or 0 if it hasn't yet.
+  /// The chunks may be mere progress reports about a file that the node is transferring.
   private volatile long movedNanos;
 
-  /// @param local whether the transport is a socket of this machine
+  /// @param local whether the transport is a Unix-domain socket
   HttpConnection(Transport transport, boolean local) {
     this.transport = transport;
     this.local = local;
@@ -103,7 +104,8 @@ public final class HttpConnection implements AutoCloseable {
     return inputStart < inputEnd || ended;
   }
 
-  /// Notes how many bytes were read into the buffer, when all earlier ones were used.
+  /// Resets the input buffer after `count` bytes have been read into it. All earlier bytes must
+  /// have been consumed.
   private void filled(int count) {
     ended = count < 0;
     inputStart = 0;
@@ -116,7 +118,7 @@ public final class HttpConnection implements AutoCloseable {
     return heard;
   }
 
-  /// Reads the head of the next answer, which may be an interim one (1xx).
+  /// Reads the head of the next response, which may be an interim one (1xx).
   public HttpReply receive(String method) throws IOException {
     ReadScope.expire(); // The other process may know of newer writes.
     String status = readLine();
@@ -142,7 +144,8 @@ public final class HttpConnection implements AutoCloseable {
     return new HttpReply(code, headers, body(method, code, headers));
   }
 
-  /// Offers the protocol of a [CallHandler]. If the node refuses, the connection goes on with HTTP.
+  /// Requests an upgrade to the [CallHandler] protocol. If the node declines, the connection
+  /// continues with HTTP.
   public void offerCalls(String target, String common) throws IOException {
     var offer = Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL);
     send(new Call("GET", target, offer), common, new byte[0], 0);
@@ -159,7 +162,7 @@ public final class HttpConnection implements AutoCloseable {
     return upgraded;
   }
 
-  /// Sends a call, and reads the line of its answer.
+  /// Sends a call, and reads the status line of its response.
   public HttpReply call(String name, byte[] request) throws IOException {
     heard = false;
     byte[] head = (name + " " + request.length + "\n").getBytes(ISO_8859_1);
@@ -250,8 +253,8 @@ public final class HttpConnection implements AutoCloseable {
     }
   }
 
-  /// Closes the connection at once. Bytes on their way are lost, and the node does not take a part
-  /// of a body for the whole.
+  /// Closes the connection immediately. Bytes in transit are lost, and the node won't mistake a
+  /// partial body for a complete one.
   @Override
   public void close() {
     transport.close();

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The head of an answer, and the body that is still to be read.
+/// The head of a response, with its still unread body.
 ///
-/// @param headers names in lower case
+/// @param headers with names in lower case
 public record HttpReply(int status, Map<String, String> headers, ReplyBody body) {
   public boolean failed() {
     return status >= 400;
@@ -18,8 +18,8 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
     return body.ended() && !"close".equalsIgnoreCase(headers.get("connection"));
   }
 
-  /// The body of an answer (RFC 9112 section 6.3). It either ends completely or fails with
-  /// [TruncatedReply], so a part is never taken for the whole.
+  /// A response body (RFC 9112 section 6.3). It either ends normally or fails with
+  /// [TruncatedReply], so a partial body is never mistaken for a complete one.
   public static final class ReplyBody extends BlockInput {
     private static final int CHUNKED = -1;
     private static final int HEX = 16;
@@ -67,8 +67,9 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       return count;
     }
 
-    /// Reads the line end after a chunk together with the next chunk. The node may send it only
-    /// then, and the bytes of this chunk must not wait for it.
+    /// Reads the next chunk's header, together with the line break that ends the previous chunk.
+    /// The node may delay that line break until the next chunk, and the previous chunk's data must
+    /// not wait for it.
     private void nextChunk() throws IOException {
       if (afterChunk && !line().isEmpty()) {
         throw new TruncatedReply("line end expected after a chunk", null);
@@ -117,7 +118,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
     }
   }
 
-  /// An answer that ended before it was complete.
+  /// Thrown if a response ends before it is complete.
   public static final class TruncatedReply extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -125,7 +126,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       super(message, cause);
     }
 
-    /// A channel that is closed because of a time-out gives no message.
+    /// Supplies a default message, because a channel that was closed by a timeout gives none.
     TruncatedReply(IOException cause) {
       this(Objects.requireNonNullElse(cause.getMessage(), "its response stopped"), cause);
     }

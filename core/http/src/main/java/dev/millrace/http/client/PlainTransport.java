@@ -11,7 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// A socket whose bytes travel as they are.
+/// An unencrypted connection over TCP or a Unix-domain socket.
 final class PlainTransport implements Transport {
   private static final int LOCAL_BUFFER_BYTES = (int) ByteUnits.MIB;
 
@@ -34,7 +34,7 @@ final class PlainTransport implements Transport {
     }
   }
 
-  /// A time limit as sockets take it, where 0 would be none.
+  /// Converts a timeout to at least 1 ms, because sockets interpret 0 as no timeout.
   static int millis(Duration atMost) {
     return (int) Math.max(1, atMost.toMillis());
   }
@@ -71,7 +71,7 @@ final class PlainTransport implements Transport {
   public void write(ByteBuffer... parts) throws IOException {
     for (ByteBuffer part : parts) {
       while (part.hasRemaining()) {
-        channel.write(parts); // the parts before this one are sent
+        channel.write(parts); // earlier parts are already sent
       }
     }
   }

@@ -47,10 +47,10 @@ public final class ProxyChoice {
         .map(text -> parse(text, "https_proxy", "use HOST:PORT, or add this server to no_proxy"));
   }
 
-  /// Reads `HOST[:PORT]` or `http://HOST[:PORT]`. The failure does not repeat the text, because it
-  /// may have a password.
+  /// Parses `HOST[:PORT]` or `http://HOST[:PORT]`. The error message doesn't repeat the text,
+  /// because it may contain a password.
   ///
-  /// @param source names where the text comes from
+  /// @param source where the text came from, for the error message
   /// @throws MillraceException CONFIGURATION
   public static InetSocketAddress parse(String text, String source, String remedy) {
     return Url.parse(text.contains("://") ? text : "http://" + text)

@@ -20,9 +20,9 @@ public interface TlsChoice {
     return (_, _) -> settings;
   }
 
-  /// How to begin TLS.
+  /// The settings for a TLS handshake.
   ///
-  /// @param context judges the server. Sessions are resumed as long as the same one is used
-  /// @param serverName what the client asks for (RFC 6066); absent for the host
+  /// @param context verifies the server. Sessions are resumed as long as the same context is used
+  /// @param serverName the SNI name to request (RFC 6066), or empty to use the host name
   record Settings(SSLContext context, Optional<String> serverName) {}
 }

@@ -15,7 +15,7 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/// A TCP connection under TLS. Only the context judges the other end.
+/// A TLS connection over TCP. The peer is verified only by the context's trust manager.
 final class TlsTransport implements Transport {
   /// The plaintext of one TLS record (RFC 8446 section 5.1). Head and body of a small request fit
   /// into one.
@@ -35,8 +35,9 @@ final class TlsTransport implements Transport {
     this.out = new BufferedOutputStream(tls.getOutputStream(), RECORD_BYTES);
   }
 
-  /// @param atMost for all that it takes
-  /// @param first whether it may take longer, as long as the server is not silent for twice as long
+  /// @param atMost the timeout for connecting and the handshake together
+  /// @param first whether to allow a slow first handshake, provided that the server is never silent
+  ///   for twice `atMost`
   static TlsTransport connect(
       TlsChoice.Settings settings, String host, int port, Duration atMost, boolean first)
       throws IOException {
@@ -80,7 +81,7 @@ final class TlsTransport implements Transport {
     if (in.available() == 0 && socket.getInputStream().available() == 0) {
       return 0;
     }
-    // What has arrived may be a part of a record, or a message of TLS itself.
+    // The available bytes may be only part of a record, or an internal TLS message.
     tls.setSoTimeout(1);
     try {
       return in.read(target, 0, target.length);
@@ -99,7 +100,7 @@ final class TlsTransport implements Transport {
     out.flush();
   }
 
-  /// Leaves out TLS's `close_notify`, which would wait for a write that hangs.
+  /// Closes the socket without sending TLS's `close_notify`, which would block behind a hung write.
   @Override
   public void close() {
     breakOff(socket);

@@ -3,8 +3,8 @@ package dev.millrace.http.client;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// The bytes of an [HttpConnection]. One thread at a time may read, and one write. Any thread may
-/// call [#close].
+/// The byte stream underneath an [HttpConnection]. One thread at a time may read, and one may
+/// write. Any thread may call [#close].
 interface Transport {
   /// Waits for bytes.
   ///
@@ -19,7 +19,7 @@ interface Transport {
   /// Sends all bytes of all parts.
   void write(ByteBuffer... parts) throws IOException;
 
-  /// Breaks the connection at once: bytes on their way are lost, and reads and writes that wait
+  /// Closes the connection immediately. Bytes in transit are lost, and blocked reads and writes
   /// fail.
   void close();
 }

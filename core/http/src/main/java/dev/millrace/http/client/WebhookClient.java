@@ -17,15 +17,15 @@ public final class WebhookClient {
 
   private WebhookClient() {}
 
-  /// Parses a URL for HTTP or HTTPS that names no user. Returns nothing for any other text.
+  /// Parses an HTTP or HTTPS URL without user information. Returns empty for any other text.
   public static Optional<URI> parse(String text) {
     return Url.parse(text).flatMap(Url::uri);
   }
 
-  /// Returns when the receiver has answered with a status of 2xx.
+  /// Posts a body, and throws unless the receiver responds with a 2xx status.
   ///
-  /// @param url may contain a secret, so no message has more than its host
-  /// @param variables the environment, which may name a proxy
+  /// @param url may contain a secret, so error messages include only its host
+  /// @param variables the environment, which may specify a proxy
   public static void post(
       URI url,
       Map<String, String> headers,

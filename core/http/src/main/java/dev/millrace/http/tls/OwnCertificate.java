@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server's self-signed certificate. It is made at the first use and kept in a folder. Damaged
-/// files fail with CONFIGURATION and are not replaced, because clients remember the certificate.
-/// Thread-safe.
+/// A server's self-signed certificate, which is created on first use and stored in a folder.
+/// Damaged files cause a CONFIGURATION error instead of being replaced, because clients remember
+/// the certificate. Thread-safe.
 public final class OwnCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(OwnCertificate.class);
 
@@ -28,9 +28,9 @@ public final class OwnCertificate {
   @GuardedBy("this")
   private @Nullable ServerKey key;
 
-  /// Reads nothing yet.
+  /// Creates the holder without reading any file.
   ///
-  /// @param hosts the names and addresses for a new certificate
+  /// @param hosts the host names and addresses to put into a new certificate
   public OwnCertificate(Path folder, Supplier<List<String>> hosts, Clock clock) {
     this.folder = folder;
     this.files = new KeyFiles(folder.resolve("certificate.pem"), folder.resolve("key.pem"));
@@ -82,7 +82,8 @@ public final class OwnCertificate {
     }
   }
 
-  /// The certificate is written last, so it never exists without its key. A full disk does not stop
+  /// Creates and saves a new key and certificate. The certificate is written last, so it never
+  /// exists without its key. A failure to save is only logged, so that a full disk doesn't disable
   /// HTTPS.
   private ServerKey create() {
     ServerKey made = SelfSignedCertificates.create(hosts.get(), clock);

@@ -22,7 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Files with certificates in PEM (RFC 7468). Reading fails with CONFIGURATION.
+/// Reads and writes PEM certificate files (RFC 7468). Reading fails with CONFIGURATION.
 public final class Pem {
   private static final int MAX_BYTES = (int) ByteUnits.MIB;
   private static final int LINE_LENGTH = 64;

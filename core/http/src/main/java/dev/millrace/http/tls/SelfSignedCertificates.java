@@ -30,10 +30,11 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/// Makes a server's own certificate. It is not an authority, so a person who trusts it trusts no
-/// other site by that.
+/// Creates a server's self-signed certificate. It isn't a CA certificate, so trusting it doesn't
+/// make a user trust any other site.
 final class SelfSignedCertificates {
-  /// People remember its fingerprint, so it must not need a successor.
+  /// The lifetime is long because users remember the fingerprint, so the certificate should never
+  /// need replacing.
   private static final Duration LIFETIME = Duration.ofDays(20 * 365L);
 
   private static final Duration CLOCKS_DIFFER = Duration.ofDays(1);
@@ -41,11 +42,11 @@ final class SelfSignedCertificates {
 
   private SelfSignedCertificates() {}
 
-  /// @param hosts names and addresses
+  /// @param hosts the host names and addresses that the certificate is valid for
   static ServerKey create(List<String> hosts, Clock clock) {
     SecureRandom random = new SecureRandom();
     BigInteger serial = new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS);
-    // Clients find a trusted certificate by its subject, so each node has another.
+    // Clients look up a trusted certificate by its subject, so each node needs a different subject.
     X500Name name = new X500Name("O=Millrace,CN=Millrace " + serial.toString(16).substring(1, 9));
     Instant now = Instant.ofEpochMilli(clock.currentMillis());
     var names =

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a gateway shows under HTTPS. Browsers and other programs get the given certificate, or else
-/// the gateway's own. A client that asks for [#INTERNAL_NAME] gets the internal one. Thread-safe.
-/// See decision 46.
+/// The certificates that a gateway presents for HTTPS. Browsers and other programs get the
+/// configured certificate, or else the gateway's self-signed one. A client that requests
+/// [#INTERNAL_NAME] gets the internal certificate. Thread-safe. See decision 46.
 public final class ServerCertificates {
   /// The server name (RFC 6066) with which a client asks for the internal certificate.
   public static final String INTERNAL_NAME = "gateway.millrace.invalid";
@@ -33,10 +33,12 @@ public final class ServerCertificates {
   @GuardedBy("this")
   private @Nullable SSLContext context;
 
-  /// Reads the given certificate, if there is one.
+  /// Reads the configured certificate, if there is one.
   ///
-  /// @param files read again at the first connection after they change
-  /// @param internal its chain ends with the authority that commands trust
+  /// @param files the configured certificate and key, which are reloaded on the first connection
+  ///   after they change
+  /// @param internal the internal certificate, whose chain ends with the authority that the command
+  ///   line trusts
   /// @throws MillraceException CONFIGURATION
   public ServerCertificates(
       Optional<KeyFiles> files, OwnCertificate own, Supplier<ServerKey> internal) {

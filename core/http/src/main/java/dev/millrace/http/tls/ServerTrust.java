@@ -37,7 +37,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a client judge the certificate of a server during the handshake.
+/// A trust manager that lets a client verify a server's certificate with a callback, and factories
+/// for the usual client contexts.
 public final class ServerTrust extends X509ExtendedTrustManager {
   private final Consumer<PresentedChain> judge;
 
@@ -45,10 +46,10 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     this.judge = judge;
   }
 
-  /// A context for clients.
+  /// Creates a client context that verifies servers with `judge`.
   ///
-  /// @param judge refuses with a [MillraceException], which becomes a cause of the handshake's
-  ///   failure
+  /// @param judge rejects a certificate by throwing a [MillraceException], which becomes a cause of
+  ///   the handshake failure
   public static SSLContext context(Consumer<PresentedChain> judge) {
     CurveWarmUp.start();
     return context(new ServerTrust(judge));
@@ -110,7 +111,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
       try {
         return List.of(trusting(null).getAcceptedIssuers());
       } catch (GeneralSecurityException _) {
-        return List.of(); // A damaged store vouches for no one.
+        return List.of(); // Trust nothing from a damaged store.
       }
     }
   }
@@ -154,15 +155,15 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     void checkBy(X509ExtendedTrustManager trust) throws CertificateException;
   }
 
-  /// What a server shows in a handshake.
+  /// The certificate chain that a server presents in a handshake.
   ///
-  /// @param chain its own certificate first
+  /// @param chain the server's own certificate first
   public record PresentedChain(List<X509Certificate> chain, Handshake handshake) {
     public Fingerprint fingerprint() {
       return Fingerprint.of(chain.getFirst());
     }
 
-    /// Whether a [#standard] authority has certified it for the host that is called.
+    /// Whether a [#standard] authority has issued the certificate for the host being called.
     public boolean publiclyTrusted() {
       try {
         X509ExtendedTrustManager trust = Standard.TRUST;
@@ -176,8 +177,9 @@ public final class ServerTrust extends X509ExtendedTrustManager {
       }
     }
 
-    /// Why it is neither this authority's own certificate nor a valid one below it, if so. A
-    /// certificate that begins in the future is valid: that only shows that one clock is wrong.
+    /// Returns the reason why the chain isn't valid under `authority`, or empty if it is valid or
+    /// is the authority's own certificate. A certificate that isn't valid yet is accepted, because
+    /// that only means that one of the clocks is wrong.
     public Optional<String> problemUnder(X509Certificate authority, Clock clock) {
       List<X509Certificate> below =
           chain.stream().takeWhile(certificate -> !certificate.equals(authority)).toList();

@@ -4,7 +4,7 @@ import dev.millrace.model.ObjectLock;
 import java.util.Map;
 import java.util.Optional;
 
-/// A change to the details of a version that is stored.
+/// A change to the tags, ACL or lock of an existing version.
 public sealed interface Amendment {
   record Tags(Map<String, String> tags) implements Amendment {
     public Tags {

@@ -41,8 +41,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// A change to the catalog. The command contains all identifiers and random values, and the leader
-/// adds the time. It is executed completely or not at all. See decision 3.
+/// A change to the catalog, which is executed atomically. The command carries all ids and random
+/// values that it needs, and the leader adds the time. See decision 3.
 ///
 /// @param <R> the type of its result
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
@@ -94,30 +94,31 @@ public sealed interface CatalogCommand<R>
   /// Creates a bucket. Fails with BUCKET_EXISTS when the name is taken.
   record CreateBucket(BucketName name, StoragePolicy policy) implements CatalogCommand<Bucket> {}
 
-  /// Records who holds a lease. Does nothing when the catalog has it with this epoch or a greater
-  /// one.
+  /// Records the holder of a lease. Does nothing if the catalog already has the lease with this
+  /// epoch or a later one.
   record SetLease(Lease lease) implements CatalogCommand<Done> {}
 
-  /// A command of the primary balancer. Fails with STALE_EPOCH unless the lease [Lease#BALANCER]
-  /// has this epoch. The catalog counts these refusals. No other command can contain this one.
+  /// Wraps a command from the primary balancer, so that a balancer that has been replaced can't
+  /// execute it. Fails with STALE_EPOCH unless the lease [Lease#BALANCER] has this epoch, and the
+  /// catalog counts these rejections. It can't be nested inside another command.
   record Fenced<R>(long epoch, CatalogCommand<R> command) implements CatalogCommand<R> {
     public Fenced {
       Check.that(epoch > 0 && !(command instanceof Fenced), "fence of epoch %d", epoch);
     }
   }
 
-  /// Changes general records: all of them or none. Fails with PRECONDITION_FAILED when a record has
-  /// another revision than the expected one. The conditions are about the records before the
-  /// command. Of two changes of one record, the later one counts. Fails with TOO_LARGE above the
-  /// limits of [RecordChange].
+  /// Changes several general records atomically. Fails with PRECONDITION_FAILED if a record doesn't
+  /// have the expected revision, and with TOO_LARGE if the limits in [RecordChange] are exceeded.
+  /// Conditions are checked against the state before the command. If a record is changed twice, the
+  /// later change wins.
   record ChangeRecords(List<RecordChange> changes) implements CatalogCommand<Done> {
     public ChangeRecords {
       changes = RecordChange.ofCommand(changes);
     }
   }
 
-  /// Does [ChangeRecords] and another command: both or neither. The records are checked first. Put
-  /// [Fenced] around this command, and [IfCurrent] inside it.
+  /// Executes [ChangeRecords] and another command atomically. The records are checked first. When
+  /// combining wrappers, put [Fenced] outside this command and [IfCurrent] inside it.
   record WithRecords<R>(List<RecordChange> changes, CatalogCommand<R> command)
       implements CatalogCommand<R> {
     public WithRecords {
@@ -153,8 +154,8 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Changes a bucket's policy. In a cluster, the copies of its stored versions follow in the
-  /// background. Fails with NO_SUCH_BUCKET.
+  /// Changes a bucket's storage policy. In a cluster, existing versions are brought in line with it
+  /// in the background. Fails with NO_SUCH_BUCKET.
   record SetBucketPolicy(BucketName name, StoragePolicy policy, boolean fullWrites)
       implements CatalogCommand<Bucket> {}
 
@@ -162,9 +163,9 @@ public sealed interface CatalogCommand<R>
   /// version, delete marker or upload.
   record DeleteBucket(BucketName name) implements CatalogCommand<Done> {}
 
-  /// Makes a version visible as the current version of its key, and counts its chunks. When the
-  /// same command (with the same version id) is executed again, it returns the existing version.
-  /// Fails with NO_SUCH_BUCKET, PRECONDITION_FAILED or CHUNK_GONE.
+  /// Makes a version the current version of its key, and increments the reference counts of its
+  /// chunks. Repeating the command with the same version id returns the existing version. Fails
+  /// with NO_SUCH_BUCKET, PRECONDITION_FAILED or CHUNK_GONE.
   record CommitVersion(
       BucketName bucket, ObjectKey key, VersionId id, Stored stored, Precondition precondition)
       implements CatalogCommand<StoredVersion> {}
@@ -175,16 +176,16 @@ public sealed interface CatalogCommand<R>
   record AddDeleteMarker(BucketName bucket, ObjectKey key, VersionId id)
       implements CatalogCommand<DeleteMarker> {}
 
-  /// Removes one version or delete marker for good. Chunks that no version names any more become
+  /// Permanently removes one version or delete marker. Chunks that are no longer referenced become
   /// garbage. Fails with NO_SUCH_BUCKET, NO_SUCH_VERSION or OBJECT_LOCKED.
   record DestroyVersion(BucketName bucket, ObjectKey key, VersionId id)
       implements CatalogCommand<Done> {}
 
-  /// Creates a version with the bytes of another one, by reference. Fails with NO_SUCH_BUCKET,
-  /// NO_SUCH_KEY, NO_SUCH_VERSION (also when the source is a delete marker).
+  /// Creates a version that shares another version's content. Fails with NO_SUCH_BUCKET,
+  /// NO_SUCH_KEY or NO_SUCH_VERSION (also if the source is a delete marker).
   ///
-  /// @param file the file attributes of the new version; absent to copy those of the source
-  /// @param shortfall of its chunks under the policy of `bucket`; replaces that of the source
+  /// @param file the new version's file attributes, or absent to copy the source's
+  /// @param shortfall the chunks' shortfall under the policy of `bucket`; replaces the source's
   record CopyVersion(
       ObjectRef source,
       BucketName bucket,
@@ -194,7 +195,7 @@ public sealed interface CatalogCommand<R>
       Optional<Shortfall> shortfall)
       implements CatalogCommand<StoredVersion> {
 
-    /// What the new version has, given what the source has.
+    /// Derives the new version's content and attributes from the source's.
     public Stored applyTo(Stored from) {
       Content content =
           from.content() instanceof Content.Chunked chunked
@@ -220,8 +221,8 @@ public sealed interface CatalogCommand<R>
   record CreateVolume(StoragePolicy policy, List<NodeId> members)
       implements CatalogCommand<Volume> {}
 
-  /// Replaces the row of a volume. Fails with PRECONDITION_FAILED unless the epoch of `next` is one
-  /// more than the present one: of two changes that follow from the same row, only one is made.
+  /// Replaces a volume's row. Fails with PRECONDITION_FAILED unless `next` has the current epoch
+  /// plus one, so only one of two changes based on the same row can succeed.
   record ChangeVolume(Volume next) implements CatalogCommand<Done> {}
 
   /// Seals a volume, which then accepts no more writes.
@@ -235,13 +236,12 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Condemns chunks that nothing names: from now on every command that names one is refused, so
-  /// their bytes can be deleted although a writer may still be at work. At most 1,000. The catalog
-  /// remembers them for [#CONDEMNED_DAYS]; condemning a chunk again begins that time again. Returns
-  /// those that are condemned now; one that a version or a job names, or that is listed as garbage,
-  /// is passed over.
+  /// Condemns up to 1,000 unreferenced chunks. Commands that refer to them are then rejected, so
+  /// their data can be deleted even if a writer is still active. The mark lasts for
+  /// [#CONDEMNED_DAYS], and condemning a chunk again renews it. Returns the chunks that are now
+  /// condemned, skipping any that a version or job references or that are listed as garbage.
   record CondemnChunks(List<ChunkId> chunks) implements CatalogCommand<Set<ChunkId>> {
-    /// A writer that began before a mark that was dropped is refused, too.
+    /// Once a mark has been dropped, writers that started before it are still rejected.
     public static final int CONDEMNED_DAYS = 30;
 
     public CondemnChunks {
@@ -261,9 +261,9 @@ public sealed interface CatalogCommand<R>
 
   record Rewrap(ObjectRef version, WrappedKey expected, WrappedKey replacement) {}
 
-  /// Makes versions name other chunks, which hold the same plaintext under the same data key.
-  /// Chunks that nothing names any more become garbage. A version that is gone, or names none of
-  /// the chunks, is skipped. At most 1,000 versions and chunks. Fails with CHUNK_GONE.
+  /// Points versions at other chunks that hold the same plaintext under the same data key.
+  /// Unreferenced chunks become garbage. A version is skipped if it no longer exists or uses none
+  /// of the chunks. At most 1,000 versions and chunks. Fails with CHUNK_GONE.
   ///
   /// @param replacements one extent for each of `chunks`, of the same length
   record ReplaceChunks(List<ObjectRef> versions, List<ChunkId> chunks, Manifest replacements)
@@ -280,7 +280,7 @@ public sealed interface CatalogCommand<R>
           replacements.extents().size());
     }
 
-    /// What a version is afterwards.
+    /// Returns the version with its chunks replaced.
     public StoredVersion applyTo(StoredVersion version) {
       if (!(version.stored().content() instanceof Content.Chunked(Manifest old))) {
         return version;
@@ -299,10 +299,10 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Accepts a job. Fails with NO_SUCH_BUCKET, NO_SUCH_VERSION when an input or the output's bucket
-  /// does not exist. Counts the inputs' chunks until the job ends, so that they stay readable. When
-  /// the answer that it wants to reuse is gone, the job is still accepted, and its provenance says
-  /// that nothing was reused.
+  /// Accepts a job, and holds references to the chunks of its inputs until it ends, so that they
+  /// stay readable. Fails with NO_SUCH_BUCKET or NO_SUCH_VERSION if an input or the output bucket
+  /// doesn't exist. If the result that the job wants to reuse no longer exists, the job is still
+  /// accepted, and its provenance shows that nothing was reused.
   record AcceptJob(
       JobId id,
       JobSpec spec,
@@ -325,9 +325,9 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Results of an earlier job, whose tasks need not run again.
+  /// Task results inherited from an earlier job, so that those tasks need not run again.
   ///
-  /// @param answer the version whose chunks the results name. Its data key becomes the session key
+  /// @param answer the version that holds the results' chunks. Its data key becomes the session key
   /// @param results in the form in which the new job's own tasks would return them
   record TakeOver(ObjectRef answer, List<TaskResult> results) {
     public TakeOver {
@@ -335,16 +335,15 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Creates a job from the answer that is recorded under a key. The job has SUCCEEDED at once. Its
-  /// answer is a new version with the same bytes, by reference, or a new version of each file. Does
-  /// nothing when no answer is recorded, or when a version of it was destroyed. When the command is
-  /// executed again, it returns the same job. Fails with NO_SUCH_BUCKET; with INVALID_KEY for a
-  /// file whose key would be too long.
+  /// Creates an already SUCCEEDED job from the result recorded under a key. Its output is a new
+  /// version (or one per file) that shares the recorded content. Does nothing if no result is
+  /// recorded, or if one of its versions was destroyed. Repeating the command returns the same job.
+  /// Fails with NO_SUCH_BUCKET, or with INVALID_KEY if a file's key would be too long.
   ///
-  /// @param id of the new job
-  /// @param versionId of its answer; those of files follow from it (`JobVersions.ofGivenFile`)
-  /// @param key of its answer. For files this is the prefix of their keys, without the `/` after it
-  /// @param owner of the new job
+  /// @param id the new job's id
+  /// @param versionId the result's id, from which file ids are derived (`JobVersions.ofGivenFile`)
+  /// @param key the result's key. For files, this is their prefix, without a trailing `/`
+  /// @param owner the new job's owner
   record ReuseResult(
       Sha256 result,
       JobId id,
@@ -362,14 +361,14 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Records finished tasks, so that another balancer can continue, and counts their chunks. A task
-  /// that is already recorded is not replaced, and the chunks of its second result become garbage.
-  /// Fails with NO_SUCH_JOB.
+  /// Records finished tasks so that another balancer can resume the job, and holds references to
+  /// their chunks. By default, a task that is already recorded is not replaced, and the chunks of
+  /// its second result become garbage. Fails with NO_SUCH_JOB.
   ///
-  /// @param history replaces the job's sums, and its attempts with the same indexes, unless the job
-  ///   has ended. The commands that end a job carry the last such change
-  /// @param replacing whether results do take the place of recorded ones, whose outputs were lost.
-  ///   Then the chunks of those become garbage
+  /// @param history replaces the job's totals and any attempts with the same indexes, unless the
+  ///   job has ended. The command that ends a job carries the final history update
+  /// @param replacing whether these results replace recorded ones whose output was lost. The chunks
+  ///   of the replaced results then become garbage
   record RecordTasks(JobId id, List<TaskResult> results, JobHistory history, boolean replacing)
       implements CatalogCommand<Done> {
     public RecordTasks {
@@ -389,17 +388,16 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Publishes a job's answer as a version and ends the job as SUCCEEDED, in one step. The task
-  /// results are deleted, and their chunks become garbage unless the answer names them. Fails with
-  /// NO_SUCH_JOB; with CANCELLED when the job has ended without an answer; with PRECONDITION_FAILED
-  /// after [PublishFiles], or if the job's overwrite policy protects the current file. When the
-  /// command is executed again, it returns the same version. If the job was accepted with the key
-  /// of a result, the answer is recorded under this key for [ReuseResult].
+  /// Atomically publishes a job's result as a version and ends the job as SUCCEEDED. The task
+  /// results are deleted, and chunks that the result doesn't use become garbage. Fails with
+  /// NO_SUCH_JOB; with CANCELLED if the job has ended without a result; with PRECONDITION_FAILED
+  /// after [PublishFiles], or if the job's overwrite policy protects the current file. Repeating
+  /// the command returns the same version. If the job was accepted with a result key, the result is
+  /// recorded under that key for [ReuseResult].
   ///
-  /// @param nodes the nodes that computed the answer
-  /// @param parts the parts that later jobs can reuse; only those of the newest [#KEPT_KIN] jobs of
-  ///   a kin are kept
-  /// @param notes become [Provenance#notes]
+  /// @param nodes the nodes that computed the result
+  /// @param parts the parts that later jobs can reuse, kept for the newest [#KEPT_KIN] similar jobs
+  /// @param notes stored as [Provenance#notes]
   record PublishJob(
       JobId id,
       VersionId versionId,
@@ -410,7 +408,7 @@ public sealed interface CatalogCommand<R>
       VolunteerWork volunteers,
       List<String> notes)
       implements CatalogCommand<StoredVersion> {
-    /// The number of jobs in a kin whose parts are kept.
+    /// How many jobs with the same program and arguments (a *kin*) have their reusable parts kept.
     public static final int KEPT_KIN = 4;
 
     public PublishJob {
@@ -448,12 +446,11 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Publishes the files of a job's answer as versions of several keys and ends the job as
-  /// SUCCEEDED, in one step. Otherwise it works like [PublishJob]. An answer without a file is not
-  /// recorded. When the command is executed again, it returns the same job.
+  /// Like [PublishJob], but atomically publishes a result that consists of several files. A result
+  /// with no files is not recorded for reuse. Repeating the command returns the same job.
   ///
   /// @param nodes the nodes that wrote the files
-  /// @param removals of earlier outputs under other keys, in the same step
+  /// @param removals earlier outputs under other keys, which the same commit deletes
   record PublishFiles(
       JobId id,
       List<PublishedFile> files,
@@ -463,8 +460,8 @@ public sealed interface CatalogCommand<R>
       List<String> notes,
       List<OutputRemoval> removals)
       implements CatalogCommand<Job> {
-    /// The most files of one job. With names of usual length they take a quarter of the largest log
-    /// entry.
+    /// The maximum number of files that one job can publish. With typical name lengths, they fill a
+    /// quarter of the largest log entry.
     public static final int FILES = 20_000;
 
     public PublishFiles {
@@ -561,17 +558,17 @@ public sealed interface CatalogCommand<R>
   /// job still refers to it ([CatalogQuery.JobsInUse]).
   record ForgetJob(JobId id) implements CatalogCommand<Done> {}
 
-  /// Ends a job, and removes all from its record that can hold bytes of its inputs: its tasks, its
-  /// history, the parts that later jobs could reuse, and the messages of its failures. Does nothing
-  /// when there is no such job.
+  /// Ends a job, and removes everything from its record that could contain data from its inputs:
+  /// its tasks, history, reusable parts and failure messages. Does nothing if the job doesn't
+  /// exist.
   record RedactJob(JobId id) implements CatalogCommand<Done> {}
 
   /// Adds the record of an ended job from a backup, unless the job exists. Store its
   /// [SourceRecords] first.
   record RestoreJob(Job job) implements CatalogCommand<Done> {}
 
-  /// Adds further jobs from before format 9 to the index of jobs. Repeat it until
-  /// [CatalogQuery.CountJobs] has an answer.
+  /// Adds the next batch of jobs from before format 9 to the job index. Repeat it until
+  /// [CatalogQuery.CountJobs] returns a count.
   record IndexJobs() implements CatalogCommand<Done> {}
 
   /// Adds the next versions from before format 9 to the totals for quotas, if any are left.

@@ -29,10 +29,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A query to the catalog. When the answer is a [Page], the query names the entry after which the
-/// page begins. This is absent for the first page.
+/// A read-only query to the catalog. A query that returns a [Page] specifies the entry after which
+/// the page starts, which is absent for the first page.
 ///
-/// @param <R> the answer
+/// @param <R> the type of its result
 public sealed interface CatalogQuery<R> {
   /// Returns a bucket. Fails with NO_SUCH_BUCKET.
   record GetBucket(BucketName name) implements CatalogQuery<Bucket> {}
@@ -54,12 +54,13 @@ public sealed interface CatalogQuery<R> {
   /// read the bytes.
   record LocateVersion(ObjectRef ref) implements CatalogQuery<LocatedVersion> {}
 
-  /// Returns a page of a bucket's listing. Fails with NO_SUCH_BUCKET. The cost depends on the size
-  /// of the page, not on the number of stored objects.
+  /// Returns a page of a bucket's listing. Fails with NO_SUCH_BUCKET. The cost depends on the page
+  /// size, not on the number of stored objects.
   ///
-  /// @param asOf a position in the order of commits. If present, the listing has the versions that
-  ///   were current then, and also costs a step for each later version and deleted key that it
-  ///   passes. A bucket without versions has no history, so it is listed as it is now
+  /// @param asOf a position in the commit order. If present, the listing shows the versions that
+  ///   were current at that point, and its cost also grows with the number of later versions and
+  ///   deleted keys that it skips. An unversioned bucket has no history, so its current state is
+  ///   listed
   record ListObjects(ListRequest request, Optional<Long> asOf) implements CatalogQuery<ListPage> {
     public ListObjects(ListRequest request) {
       this(request, Optional.empty());
@@ -78,8 +79,8 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// The chunks of a volume that a version or a job counts, in order of id. An answer with fewer
-  /// than [Limits#PAGE_ENTRIES] is the last one.
+  /// Lists a volume's chunks that a version or a job references, ordered by id. A result with fewer
+  /// than [Limits#PAGE_ENTRIES] entries is the last page.
   record ListChunks(VolumeId volume, Optional<ChunkId> after)
       implements CatalogQuery<List<ChunkId>> {}
 
@@ -92,8 +93,8 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Selects the chunks that the catalog knows: a version or a job counts them, or they are listed
-  /// as garbage. At most 1,000.
+  /// Returns the subset of up to 1,000 chunks that the catalog knows about, because a version or
+  /// job references them or they are listed as garbage.
   record KnownChunks(List<ChunkId> chunks) implements CatalogQuery<Set<ChunkId>> {
     public KnownChunks {
       chunks = List.copyOf(chunks);
@@ -113,9 +114,8 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Lists jobs as [ListJobs] does, but passes over the jobs that the filter does not select. A
-  /// catalog without a complete index of jobs, or of release 0.2, passes over none: the caller must
-  /// filter, too.
+  /// Like [ListJobs], but skips jobs that don't match the filter. The caller must apply the filter
+  /// too, because a catalog skips nothing if its job index is incomplete or it runs release 0.2.
   record FindJobs(JobFilter filter, Optional<JobId> before, int limit)
       implements CatalogQuery<Page<Job>> {
     public FindJobs {
@@ -131,17 +131,17 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Lists the ended jobs to which nothing refers, newest first. The answer can have others too, so
-  /// ask [JobsInUse].
+  /// Lists ended jobs that nothing refers to, newest first. The result can include other jobs, so
+  /// confirm it with [JobsInUse].
   record FindUnusedJobs(Optional<JobId> before, int limit) implements CatalogQuery<Page<Job>> {
     public FindUnusedJobs {
       checkPage(limit);
     }
   }
 
-  /// How many jobs there are. The result is absent while the catalog has no complete index of jobs.
+  /// Counts jobs by state. The result is absent until the catalog's job index is complete.
   ///
-  /// @param owner the id of an account, for its jobs alone
+  /// @param owner an account id, to count only that account's jobs
   record CountJobs(Optional<String> owner) implements CatalogQuery<Optional<JobCounts>> {}
 
   /// The recorded task results of a job that has not ended, by stage and task.
@@ -157,28 +157,30 @@ public sealed interface CatalogQuery<R> {
   ///
   /// @param from the least index of an attempt
   record GetHistory(JobId id, int from) implements CatalogQuery<JobHistory> {
-    /// Asks for the sums alone.
+    /// Requests only the job's totals, without any attempts.
     public static GetHistory sums(JobId id) {
       return new GetHistory(id, Integer.MAX_VALUE);
     }
   }
 
-  /// The answer that is recorded under a key. The result is absent when none is recorded, or when
-  /// its version was destroyed. The query does not read the job's inputs, so its cost does not
-  /// depend on their number.
+  /// Returns the job result that is recorded under a key, or empty if there is none or its version
+  /// has been destroyed. The query doesn't read the job's inputs, so its cost doesn't depend on
+  /// their number.
   record FindResult(Sha256 result) implements CatalogQuery<Optional<RecordedResult>> {}
 
-  /// Published jobs of a kin whose answers have parts that can be reused, newest first.
+  /// Lists published jobs that have the same program and arguments (the same *kin* key) and
+  /// reusable parts, newest first.
   record FindKin(Sha256 kin, Optional<JobId> before) implements CatalogQuery<Page<Kin>> {}
 
-  /// A published job.
+  /// A published job whose parts can be reused.
   ///
-  /// @param job without its inputs
-  /// @param answer the existing version with the output of the job's pieces
+  /// @param job the job, without its inputs
+  /// @param answer the existing version that contains the output of the job's pieces
   record Kin(Job job, StoredVersion answer, AnswerParts parts) {}
 
-  /// Selects the jobs whose records can't be deleted, because a version that they made exists (or a
-  /// copy of it), or a job that reused or read their answer. At most 1,000.
+  /// Returns the subset of up to 1,000 jobs whose records can't be deleted. A job is in use while a
+  /// version that it created, or a copy of one, exists, or while another job that reused or read
+  /// its result exists.
   record JobsInUse(List<JobId> jobs) implements CatalogQuery<Set<JobId>> {
     public JobsInUse {
       jobs = List.copyOf(jobs);
@@ -186,13 +188,14 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// The first of the current versions that a job made, or of their copies under any name. The page
-  /// is the last unless there are more. Only the leading master asks this, of its own catalog.
+  /// Finds the first current version that a job created, or a copy of one under any name. The page
+  /// is marked as last if there are no others. Only the leader sends this query, to its own
+  /// catalog.
   record FindJobFile(JobId job) implements CatalogQuery<Page<StoredVersion>> {}
 
-  /// The versions under a prefix that have an ACL, in the order of a listing. One page looks at a
-  /// bounded number of versions. It then ends with the version at which it stopped, even if that
-  /// has no ACL. Fails with NO_SUCH_BUCKET.
+  /// Lists the versions under a prefix that have an ACL, in listing order. Each page scans a
+  /// bounded number of versions. If it reaches that bound, it ends with the last version scanned,
+  /// even if that version has no ACL. Fails with NO_SUCH_BUCKET.
   record FindAcls(BucketName bucket, String prefix, Optional<ObjectRef> after)
       implements CatalogQuery<Page<StoredVersion>> {}
 
@@ -212,7 +215,8 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// All leases, by name. There is about one for each machine, and one with the ages of orphans.
+  /// Lists all leases by name. There is about one per machine, plus one that stores the ages of
+  /// orphaned chunks.
   record ListLeases() implements CatalogQuery<List<Lease>> {}
 
   /// How many commands were refused because of their epoch ([CatalogCommand.Fenced]).

@@ -5,9 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.ObjectVersion;
 
-/// The general records by which the catalog says which keys have changed. While a bucket has a
-/// record of kind [#WATCHED], each command that adds a version or a delete marker to it also writes
-/// a record of kind [#CHANGED]. The reader deletes that record at the revision that it has seen.
+/// Defines the general records through which the catalog reports changed keys. While a bucket has a
+/// record of kind [#WATCHED], every command that adds a version or delete marker to it also writes
+/// a record of kind [#CHANGED]. The consumer deletes that record on the condition that it still has
+/// the revision that the consumer read.
 public final class ChangeFeed {
   /// The kind of the record that marks a bucket as watched. Its key is the name of a bucket.
   public static final String WATCHED = "watched-bucket";

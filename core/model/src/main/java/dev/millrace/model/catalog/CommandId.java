@@ -3,16 +3,17 @@ package dev.millrace.model.catalog;
 import dev.millrace.base.Check;
 import dev.millrace.base.Id128;
 
-/// What a command is known by, so that the catalog executes it once, however often it arrives.
+/// Identifies a command, so that the catalog executes it only once however often it is sent.
 ///
-/// @param session of the process that sends it. The upper half says how many sessions the catalog
-///   had opened when this one was begun ([CatalogQuery.CountSessions]); the lower half is random
-/// @param number of the command in its session, from 1
-/// @param unanswered the lowest number that the process may still send again: what became of the
-///   commands below it can be forgotten
+/// @param session the sending process's session. The upper half is the number of sessions that the
+///   catalog had opened when this one started ([CatalogQuery.CountSessions]), and the lower half is
+///   random
+/// @param number the command's sequence number in its session, starting at 1
+/// @param unanswered the lowest number that the process may still resend. The catalog can forget
+///   the outcomes of earlier commands
 public record CommandId(Id128 session, long number, long unanswered) {
-  /// The numbers of a session that are unanswered at a time are so close together: the catalog
-  /// keeps what became of no more commands than this.
+  /// The maximum span of a session's outstanding command numbers. The catalog keeps the outcomes of
+  /// at most this many commands per session.
   public static final int WINDOW = 4_096;
 
   public CommandId {

@@ -49,8 +49,8 @@ public record FeedEntry(
   /// The kind of the record that turns a feed on. Its key is the name of a bucket.
   public static final String ENABLED = "feed";
 
-  /// The kind of the record that says where a feed ends. Its key is the name of a bucket, and its
-  /// value is the last position, in 8 bytes.
+  /// The kind of the record that stores a feed's last position, as 8 bytes. Its key is the bucket
+  /// name.
   public static final String HEAD = "feed-head";
 
   /// The kind of the records that hold the entries. Its key is [#recordKey]. The value of an entry
@@ -65,7 +65,7 @@ public record FeedEntry(
     CREATED,
     CREATED_FROM_PARTS,
     DELETE_MARKER_CREATED,
-    /// A version or a delete marker is gone for good, and the same commit has not replaced it.
+    /// A version or delete marker was permanently removed, and not replaced in the same commit.
     REMOVED,
     COPIED,
     /// The file was uploaded by a browser's form, through S3.

@@ -8,12 +8,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Who makes a change, for its [FeedEntry]. It is bound to the thread that serves a request, and
-/// travels with the command as a general record that the same command deletes.
+/// Identifies who is making a change, for the change's [FeedEntry]. The origin is bound to the
+/// thread that serves a request. It is attached to the command as a general record, which the same
+/// command deletes again.
 ///
-/// @param principal the name of an account; empty for a job or a duty of the store
-/// @param address of the client; may be empty
-/// @param creation the type of a new version's entry, where the command does not show it
+/// @param principal the account name, or empty for a job or a background task
+/// @param address the client's address, which may be empty
+/// @param creation the entry type for a new version, if the type can't be inferred from the command
 public record FeedOrigin(String principal, String address, Optional<FeedEntry.Type> creation) {
   public static final FeedOrigin NONE = new FeedOrigin("", "", Optional.empty());
 
@@ -42,7 +43,7 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
     ScopedValue.where(CURRENT, this).run(change);
   }
 
-  /// The command with this origin.
+  /// Returns the command with this origin attached.
   public <R> CatalogCommand<R> attachTo(CatalogCommand<R> command) {
     String text = String.join("\n", creation.map(Enum::name).orElse(""), address, principal);
     List<RecordChange> changes =
@@ -58,7 +59,8 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
     };
   }
 
-  /// The origin that is attached to a command, or what the command itself shows.
+  /// Returns the origin that is attached to a command, or otherwise one inferred from the command's
+  /// type.
   public static FeedOrigin of(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.WithRecords<?> with ->

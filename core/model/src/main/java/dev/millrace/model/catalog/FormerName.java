@@ -22,21 +22,22 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// What the catalog records when it moves a key. It is stored as two general records with the same
-/// value, so that both names lead to it. They outlast the versions, and only an erasure deletes
-/// them. A long history takes several of these.
+/// The catalog's record of a move from one key to another. It is stored as two general records with
+/// the same value, so it can be found by either name. The records outlive the moved versions, and
+/// only an erasure deletes them. Moving a long history creates several such pairs.
 ///
-/// The key of a record is the name, NUL, and the sequence in hexadecimal. Numbers in the value are
-/// big-endian, and each text follows its length in 2 bytes.
+/// A record's key is the name, a NUL, and the sequence in hexadecimal. In the value, numbers are
+/// big-endian, and each string is preceded by its length in 2 bytes.
 ///
 /// ```
 /// | bucket | key | new bucket | new key | time 8 | sequence 8 | has a copy 1 | copy 0 or 16 |
 /// | versions, 16 each |
 /// ```
 ///
-/// @param sequence orders the moves of the whole catalog
-/// @param versions the ids that were moved, newest first; or the one that was copied
-/// @param copy the new version of a [KeyMove.Current]
+/// @param sequence orders the moves across the whole catalog
+/// @param versions the ids of the moved versions, newest first, or the id of the single version
+///   that was copied
+/// @param copy the new version that a [KeyMove.Current] created
 public record FormerName(
     KeyScope from,
     KeyScope to,
@@ -50,14 +51,14 @@ public record FormerName(
   /// The kind of the record under the new name.
   public static final String BY_NEW = "moved-to";
 
-  /// The most ids in one record.
+  /// The maximum number of version ids in one record.
   public static final int VERSIONS = 1000;
 
   public FormerName {
     versions = List.copyOf(versions);
   }
 
-  /// Whether the history has moved, and nothing has stayed.
+  /// Whether the key's whole history was moved, leaving nothing under the old name.
   public boolean whole() {
     return copy.isEmpty();
   }
@@ -80,7 +81,8 @@ public record FormerName(
         .map(record -> decode(record.value()));
   }
 
-  /// The last name of a version that once had the name in `ref`. The version may be gone.
+  /// Follows moves to find the latest name of a version that was once stored as `ref`. The version
+  /// need not still exist.
   public static ObjectRef present(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog, ObjectRef ref) {
     KeyScope name = KeyScope.of(ref.bucket(), ref.key());
@@ -101,14 +103,14 @@ public record FormerName(
     return new ObjectRef(name.bucket(), new ObjectKey(name.path()), ref.version());
   }
 
-  /// The changes that store it.
+  /// Returns the record changes that store this move.
   public List<RecordChange> creation() {
     Bytes value = encode();
     return List.of(
         RecordChange.put(BY_OLD, key(from), value), RecordChange.put(BY_NEW, key(to), value));
   }
 
-  /// The changes that delete it.
+  /// Returns the record changes that delete this move.
   public List<RecordChange> deletion() {
     return List.of(RecordChange.delete(BY_OLD, key(from)), RecordChange.delete(BY_NEW, key(to)));
   }

@@ -2,10 +2,10 @@ package dev.millrace.model.catalog;
 
 import java.nio.ByteBuffer;
 
-/// A time in which a key showed versions that have since been destroyed. The catalog keeps it as a
-/// general record under the id of the next newer entry. So it has no name, follows moves, and ends
-/// with the history. The value has the two times in 8 bytes each, big-endian. See
-/// `docs/design/files.md`.
+/// A period during which a key's current version was one that has since been destroyed. The catalog
+/// stores it as a general record under the id of the next newer history entry. The record therefore
+/// contains no file name, follows moves, and is deleted with the history. Its value is the two
+/// timestamps, each as 8 big-endian bytes. See `docs/design/files.md`.
 ///
 /// @param toMillis exclusive
 public record HistoryGap(long fromMillis, long toMillis) {

@@ -14,19 +14,20 @@ public sealed interface KeyMove {
   /// The version or delete marker that must be the newest of [#from].
   VersionId newest();
 
-  /// Takes all versions and delete markers, with their ids and dates, and leaves nothing.
+  /// Moves all of a key's versions and delete markers, keeping their ids and dates, and leaves
+  /// nothing behind.
   ///
-  /// The history goes on top of that of `to`. The history of a deleted file goes below a file that
-  /// is there, and so replaces nothing.
+  /// The moved history is placed on top of the history of `to`. However, a deleted file's history
+  /// is placed below an existing file, and so replaces nothing.
   ///
-  /// @param replaced absent when `to` must have no file
+  /// @param replaced absent if there must be no file at `to`
   record Whole(ObjectKey from, ObjectKey to, VersionId newest, Optional<Replaced> replaced)
       implements KeyMove {}
 
-  /// A file that is deleted to make room, as the versioning of its bucket says.
+  /// A file at the destination that the move deletes, according to its bucket's versioning setting.
   ///
-  /// @param current must be its current version
-  /// @param marker the id of its delete marker
+  /// @param current the version that must be current
+  /// @param marker the id for the delete marker
   record Replaced(VersionId current, VersionId marker) {}
 
   /// Copies the current version and deletes its key, so the history stays at the old name. The copy

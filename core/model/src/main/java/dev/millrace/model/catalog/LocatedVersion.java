@@ -12,11 +12,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A version, and the rows that its volumes had at the same moment.
+/// A version, together with the rows of its volumes as of the same moment.
 ///
-/// @param volumes in the order of the manifest. Any row may be absent: the volume map does not have
-///   it, the answer had no more room, or an older master answered. A reader asks for such rows with
-///   [CatalogQuery.ListVolumes]
+/// @param volumes in manifest order. A row may be missing because the volume map doesn't have it,
+///   the response was full, or a master of an older release responded. Readers fetch missing rows
+///   with [CatalogQuery.ListVolumes]
 public record LocatedVersion(ObjectVersion version, List<Volume> volumes) {
   public LocatedVersion {
     volumes = List.copyOf(volumes);
@@ -29,7 +29,7 @@ public record LocatedVersion(ObjectVersion version, List<Volume> volumes) {
         version, named(version).flatMap(id -> volumeMap.apply(id).stream()).toList());
   }
 
-  /// The volumes that the manifest names, and whose rows are not among [#volumes].
+  /// Returns the manifest's volumes whose rows are missing from [#volumes].
   public List<VolumeId> absent() {
     Set<VolumeId> present = volumes.stream().map(Volume::id).collect(Collectors.toSet());
     return named(version).filter(id -> !present.contains(id)).toList();

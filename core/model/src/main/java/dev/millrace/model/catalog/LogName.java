@@ -11,11 +11,11 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.task.TaskOrder;
 import java.util.Comparator;
 
-/// Names what one try of a task wrote to standard error.
+/// Identifies the standard error log of one try of a task.
 ///
-/// @param tried from 1
+/// @param tried the number of the try, starting at 1
 public record LogName(JobId job, TaskId task, int tried) {
-  /// Orders the logs of one job by number. In the order of their keys, 10 comes before 2.
+  /// Orders a job's logs numerically, unlike their keys, in which 10 sorts before 2.
   public static final Comparator<LogName> ORDER =
       Comparator.comparing(LogName::task).thenComparingInt(LogName::tried);
 

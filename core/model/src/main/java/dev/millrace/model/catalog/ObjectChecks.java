@@ -22,14 +22,14 @@ public final class ObjectChecks {
     }
   }
 
-  /// The refusal of a history that a bucket without versions can't hold.
+  /// Returns the error for moving a file with a history into an unversioned bucket.
   public static MillraceException historyRefused(KeyScope file, BucketName target) {
     return MillraceException.invalid(
         "%s: it has earlier or deleted versions, but bucket '%s' is unversioned: enable versioning there, or copy it"
             .formatted(Text.printable(file.toString()), target));
   }
 
-  /// The refusal of a history that is too long for one command.
+  /// Returns the error for a history that is too long to move in one command.
   public static MillraceException historyTooLong(KeyScope file) {
     return new MillraceException(
         ErrorCode.TOO_LARGE,

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The commands for what S3 adds to buckets and versions. `ObjectRules` decides them. In each of
-/// them, [VersionId#NULL] names the null version of a key.
+/// The commands behind the S3 features of buckets and versions, implemented by `ObjectRules`. In
+/// all of them, [VersionId#NULL] refers to a key's null version.
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// Creates a bucket with settings. It fails as [CatalogCommand.CreateBucket] does.
@@ -30,12 +30,14 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   record Configure(BucketName name, BucketSettings expected, BucketSettings next)
       implements ObjectCommand<Bucket> {}
 
-  /// Commits a version as [CatalogCommand.CommitVersion] does, on a condition of S3. Fails with
-  /// NO_SUCH_KEY when the condition needs a version and there is none; with INVALID_ARGUMENT for a
-  /// lock in a bucket without object lock.
+  /// Commits a version like [CatalogCommand.CommitVersion], subject to an S3 precondition. Fails
+  /// with NO_SUCH_KEY if the condition requires a version and none exists, and with
+  /// INVALID_ARGUMENT for a lock in a bucket without object lock.
   ///
-  /// @param source the version whose chunks it shares. Fails with NO_SUCH_VERSION when that is gone
-  /// @param restores whether it comes back from a backup, and so passes a quota
+  /// @param source the version whose chunks are shared. The command fails with NO_SUCH_VERSION if
+  ///   it no longer exists
+  /// @param restores whether the version is being restored from a backup, in which case quotas
+  ///   don't block it
   record Put(
       BucketName bucket,
       ObjectKey key,
@@ -59,8 +61,9 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
     }
   }
 
-  /// Removes the version that `ref` names. Without a version it deletes the key as the versioning
-  /// of its bucket says. Fails with NO_SUCH_BUCKET, PRECONDITION_FAILED or OBJECT_LOCKED.
+  /// Removes the version that `ref` specifies. If `ref` has no version, the key is deleted
+  /// according to its bucket's versioning setting. Fails with NO_SUCH_BUCKET, PRECONDITION_FAILED
+  /// or OBJECT_LOCKED.
   ///
   /// @param marker the id of the delete marker, if one is added
   record Delete(
@@ -81,7 +84,7 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
       this.number = number;
     }
 
-    /// The number that sessions and answers hold. It must never change.
+    /// The code for this outcome in stored sessions and in responses. It must never change.
     public int number() {
       return number;
     }
@@ -96,16 +99,17 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// INVALID_ARGUMENT for a lock in a bucket without object lock.
   record Amend(ObjectRef ref, Amendment amendment) implements ObjectCommand<StoredVersion> {}
 
-  /// Gives keys other names, all of them or none, and records each [FormerName]. `MoveRules`
-  /// decides it. Fails with INPUT_CHANGED when a condition does not hold; with OBJECT_LOCKED; with
-  /// INVALID_ARGUMENT when a history would enter a bucket without versions; with TOO_LARGE above
+  /// Renames keys atomically, and records a [FormerName] for each. Implemented by `MoveRules`.
+  /// Fails with INPUT_CHANGED if a condition doesn't hold; with OBJECT_LOCKED; with
+  /// INVALID_ARGUMENT if a history would move into an unversioned bucket; and with TOO_LARGE above
   /// [#VERSIONS].
   ///
-  /// @param keys at most [#KEYS]. No name is among them twice, whether as an old or a new one
+  /// @param keys at most [#KEYS]. No name may appear twice, whether as a source or a destination
   record Move(BucketName from, BucketName to, List<KeyMove> keys) implements ObjectCommand<Done> {
     public static final int KEYS = 1000;
 
-    /// The most versions and delete markers of one command, which the catalog holds in memory.
+    /// The maximum number of versions and delete markers in one move, because the catalog holds
+    /// them in memory.
     public static final int VERSIONS = 100_000;
 
     public Move {
@@ -114,8 +118,8 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
     }
   }
 
-  /// The commands of an import from another S3 server. `ImportRules` decides them. Each fails with
-  /// INPUT_CHANGED when it would hide, replace or change what the import has not seen.
+  /// The commands that import from another S3 server, implemented by `ImportRules`. Each fails with
+  /// INPUT_CHANGED if it would hide, replace or change something that the import hasn't seen.
   sealed interface Import<R> extends ObjectCommand<R> {}
 
   /// Adds a version with its date and id at the source.
@@ -139,8 +143,8 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// @param current the newest one before
   record Promote(ObjectRef ref, VersionId current) implements Import<Done> {}
 
-  /// Gives a version the tags and the lock that it has at the source. Fails with OBJECT_LOCKED when
-  /// that would shorten a retention for compliance.
+  /// Updates a version's tags and lock to match the source. Fails with OBJECT_LOCKED if that would
+  /// shorten a retention in compliance mode.
   record ImportDetails(ObjectRef ref, Map<String, String> tags, ObjectLock lock)
       implements Import<Done> {
     public ImportDetails {

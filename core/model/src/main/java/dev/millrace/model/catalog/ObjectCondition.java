@@ -4,10 +4,10 @@ import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
 import java.util.Optional;
 
-/// What must be true of the version that a command replaces or deletes. ETags have no quotes, and
-/// [#ANY] matches each.
+/// S3 preconditions on the version that a command replaces or deletes. ETags are unquoted, and
+/// [#ANY] matches any ETag.
 ///
-/// @param modifiedSeconds the time of its commit, in whole seconds since 1970
+/// @param modifiedSeconds the required commit time, in whole seconds since 1970
 public record ObjectCondition(
     Optional<String> match,
     Optional<String> noneMatch,
@@ -17,7 +17,7 @@ public record ObjectCondition(
   public static final ObjectCondition NONE =
       new ObjectCondition(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-  /// Whether the condition can hold only where there is a version with bytes.
+  /// Whether the condition requires an existing version that isn't a delete marker.
   public boolean needsVersion() {
     return match.isPresent() || sizeBytes.isPresent() || modifiedSeconds.isPresent();
   }
@@ -36,7 +36,7 @@ public record ObjectCondition(
     return etag.equals(ANY) || etag.equals(version.etag());
   }
 
-  /// Whether its outcome tells more about a version than that it exists.
+  /// Whether evaluating the condition reveals more about a version than its existence.
   public boolean revealsContent() {
     return !match.orElse(ANY).equals(ANY)
         || !noneMatch.orElse(ANY).equals(ANY)

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A part of a long answer, in the order of the answer. To get the next page, ask again and pass
-/// the last entry of this page.
+/// One page of a long, ordered result. To get the next page, repeat the query with the last entry
+/// of this page.
 ///
-/// Each page shows the state of one moment, and two pages can show different moments. An entry that
-/// was added or removed in between may or may not be in the answer.
+/// Each page is a consistent snapshot, but different pages may reflect different moments. An entry
+/// that is added or removed between two pages may or may not appear.
 ///
-/// @param entries at most [Limits#PAGE_ENTRIES], with about [Limits#PAGE_BYTES] in total. A single
-///   entry can be larger. Only the last page can be empty
-/// @param last whether nothing follows
+/// @param entries at most [Limits#PAGE_ENTRIES], totalling about [Limits#PAGE_BYTES], although a
+///   single entry can be larger. Only the last page can be empty
+/// @param last whether this is the last page
 public record Page<E>(List<E> entries, boolean last) {
   public Page {
     entries = List.copyOf(entries);
@@ -38,7 +38,8 @@ public record Page<E>(List<E> entries, boolean last) {
         .flatMap(page -> page.entries.stream());
   }
 
-  /// The first entries of a stream as a page. It takes one more, to learn whether any follow.
+  /// Returns the first entries of a stream as a page. One extra entry is consumed to find out
+  /// whether more follow.
   ///
   /// @param limit at least 1
   public static <E> Page<E> first(Stream<E> all, int limit) {

@@ -12,26 +12,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Writes or deletes one [StoredRecord]. Fails with INVALID_ARGUMENT for a wrong kind or key,
-/// TOO_LARGE for a value above [#VALUE_BYTES].
+/// Writes or deletes one [StoredRecord]. The constructor fails with INVALID_ARGUMENT for an invalid
+/// kind or key, and with TOO_LARGE for a value above [#VALUE_BYTES].
 ///
-/// @param kind 1 to 64 of `A-Z a-z 0-9 . _ -`
+/// @param kind 1 to 64 characters from `A-Z a-z 0-9 . _ -`
 /// @param key valid Unicode of at most [#KEY_BYTES] in UTF-8; may be empty
-/// @param expectedRevision absent for no condition; 0 when the record must not exist
+/// @param expectedRevision absent for an unconditional change, or 0 if the record must not exist
 /// @param value absent to delete the record, which need not exist
-/// @param format the feature format that its writer must see in force; 0 for any. It is not sent
+/// @param format the feature format that must be active before the writer makes this change, or 0
+///   for any. It is not sent to the catalog
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record RecordChange(
     String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value, int format) {
-  /// Room for a bucket's name, an object's key and more.
+  /// The maximum key size, which is more than enough for a bucket name plus an object key.
   public static final int KEY_BYTES = 2048;
 
   public static final int VALUE_BYTES = (int) (256 * ByteUnits.KIB);
 
-  /// The most changes of one command.
+  /// The maximum number of changes in one command.
   public static final int COMMAND_CHANGES = 1000;
 
-  /// The most bytes of all values of one command.
+  /// The maximum total size of the values in one command.
   public static final int COMMAND_BYTES = (int) (4 * ByteUnits.MIB);
 
   private static final int KIND_LENGTH = 64;
@@ -73,7 +74,7 @@ public record RecordChange(
   /// @param revision of the record; 0 when there is none
   public void require(long revision) {
     if (expectedRevision.orElse(revision) != revision) {
-      // The key may be a secret, or the name of another user's file.
+      // The message omits the key, which may be a secret or the name of another user's file.
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "record of kind "
@@ -88,7 +89,7 @@ public record RecordChange(
     return changes.stream().flatMap(c -> c.value.stream()).mapToLong(Bytes::length).sum();
   }
 
-  /// A copy of the changes of one command.
+  /// Checks one command's changes against the limits, and returns an immutable copy.
   ///
   /// @throws MillraceException TOO_LARGE
   static List<RecordChange> ofCommand(List<RecordChange> changes) {

@@ -30,19 +30,20 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// The general records that say from which versions a job or a copy took its bytes. They outlast
-/// these versions, so that an erasure can follow a chain with a missing link.
+/// Defines the general records that list the versions from which a job or a copy took its data. The
+/// records outlive those versions, so an erasure can follow a chain of derived files even if an
+/// intermediate file no longer exists.
 ///
-/// A key is the id of the job or the copy, `/`, and a number. A value is a row of up to 1,000
-/// sources. Numbers are big-endian.
+/// A record's key is the id of the job or copy, a `/`, and a number. Its value is a sequence of up
+/// to 1,000 sources. Numbers are big-endian.
 ///
 /// ```
 /// | version 16 | size 8 | length 2 | ETag | taken bytes 8 | fields 1 |
 /// | producer 16 | mark 4 | chunk 16 |
 /// ```
 ///
-/// `fields` is 1 with a producer, 2 with a mark too, and 4 more with a chunk. Marks and chunks are
-/// written from format 11 on.
+/// `fields` is 1 if there is a producer, or 2 if there is also a mark, plus 4 if there is a chunk.
+/// Marks and chunks are written from format 11 on.
 public final class SourceRecords {
   /// The kind of the records for jobs. From format 9 on the catalog writes them when it accepts a
   /// job, and deletes them with it.
@@ -56,11 +57,12 @@ public final class SourceRecords {
   private static final int HAS_CHUNK = 4;
   private static final String TABLE = "/table/";
 
-  /// A version that was read.
+  /// A version that a job or a copy read.
   ///
   /// @param takenBytes how many of its bytes were read
-  /// @param mark the [OutputMark#input] of an output of `--each`
-  /// @param chunk its first one, which its copies by reference share until they are rewritten
+  /// @param mark the [OutputMark#input], if the version is an output of `--each`
+  /// @param chunk the version's first chunk, which its copies by reference share until they are
+  ///   rewritten
   public record Source(
       VersionId version,
       ContentTag content,
@@ -133,8 +135,8 @@ public final class SourceRecords {
     return JobId.parse(key.substring(0, key.indexOf('/')));
   }
 
-  /// The record of the table that gave a job its rows. Its key has the table's name in place of a
-  /// number.
+  /// Returns the record for the parameter table that supplied a job's rows. Its key contains the
+  /// table's name instead of a number.
   public static RecordChange ofTable(JobId job, KeyScope name, Source table) {
     return RecordChange.put(OF_JOB, job + TABLE + name, encode(List.of(table)));
   }
@@ -151,8 +153,8 @@ public final class SourceRecords {
         : Optional.empty();
   }
 
-  /// The jobs whose results have copies that don't name them. The catalog does not know that these
-  /// jobs are in use.
+  /// Returns the jobs whose results have copies that don't record the job as their producer. The
+  /// catalog can't tell that these jobs are still in use.
   public static Set<JobId> copiedJobs(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog) {
     return CatalogQuery.ListRecords.all(catalog, OF_COPY, "")

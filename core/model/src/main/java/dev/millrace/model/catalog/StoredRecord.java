@@ -2,9 +2,9 @@ package dev.millrace.model.catalog;
 
 import dev.millrace.base.Bytes;
 
-/// A general record: a value that the catalog keeps under a kind and a key, and never parses. See
-/// decision 39.
+/// A general record: an opaque value that the catalog stores under a kind and a key. See decision
+/// 39.
 ///
-/// @param revision 1 or more. Each write gives a greater one than any record has had, so a record
-///   that was deleted and created again has another revision
+/// @param revision at least 1. Every write assigns a revision higher than any record has had
+///   before, so a record that is deleted and recreated gets a different revision
 public record StoredRecord(String kind, String key, long revision, Bytes value) {}

@@ -4,10 +4,10 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 
-/// The nodes, join tokens and sealed authorities of a cluster, as the catalog keeps them. The
-/// leading master reads and writes the content; the catalog only compares revisions.
+/// The cluster's nodes, join tokens and encrypted certificate authorities, as stored in the
+/// catalog. The leader reads and writes the content, and the catalog only compares revisions.
 ///
-/// @param revision grows with each change
+/// @param revision increases with each change
 public record StoredRegistry(long revision, Bytes content) {
   /// The registry before its first change.
   public static final StoredRegistry NONE = new StoredRegistry(0, Bytes.EMPTY);

@@ -11,9 +11,10 @@ import java.util.Optional;
 /// @param refusedReports reports of workers that the present primary has refused
 public record BalancerStatus(
     Optional<Post> primary, Optional<Post> auxiliary, long refusedCommands, long refusedReports) {
-  /// A node in one of the two posts.
+  /// The node that currently acts as the primary or the auxiliary balancer.
   ///
-  /// @param epoch of the primary's lease. An auxiliary has that of the primary that it follows
-  /// @param sinceMillis when the node got the post
+  /// @param epoch the epoch of the primary's lease. An auxiliary reports the epoch of the primary
+  ///   that it follows
+  /// @param sinceMillis when the node took on this position
   public record Post(NodeId node, long pid, long epoch, long sinceMillis) {}
 }

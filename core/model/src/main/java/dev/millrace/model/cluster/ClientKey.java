@@ -4,11 +4,11 @@ import dev.millrace.base.Bytes;
 import dev.millrace.model.NodeId;
 import java.util.Set;
 
-/// What the cluster keeps of a key with which programs connect to the control port of a gateway.
+/// The cluster's record of a client key, which programs use to connect to a gateway's control port.
 ///
-/// @param id the sender that their messages name
-/// @param name several keys may have the same
-/// @param publicKey for CURVE, 32 bytes
+/// @param id the sender id in the programs' messages
+/// @param name need not be unique
+/// @param publicKey the 32-byte CURVE public key
 public record ClientKey(NodeId id, String name, Set<ClientRight> rights, Bytes publicKey) {
   public ClientKey {
     rights = Set.copyOf(rights);

@@ -5,12 +5,12 @@ import dev.millrace.model.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/// Who belongs to a cluster. A removed node is not in the map.
+/// The members of a cluster. Removed nodes are not included.
 ///
-/// @param lineage grows when the catalog is restored, or recovered from one master
-/// @param epoch grows with each change within a lineage, also from one leader to the next
-/// @param leader the master that made this map; absent when none has led yet
-/// @param masterKey the number of the master key that is in use
+/// @param lineage increases when the catalog is restored, or recovered from a single master
+/// @param epoch increases with each change within a lineage, even across leader changes
+/// @param leader the master that created this map, or absent if there has been no leader yet
+/// @param masterKey the number of the current master key
 public record ClusterMap(
     ClusterId cluster,
     long lineage,
@@ -26,8 +26,8 @@ public record ClusterMap(
     return members.stream().filter(member -> member.id().equals(id)).findFirst();
   }
 
-  /// A reminder when the machine of a member has several addresses. Machines that were cloned from
-  /// one image have the same id, and count as one failure domain.
+  /// Returns a warning if a member's machine appears under several addresses. Machines that were
+  /// cloned from one image have the same id, and so count as one failure domain.
   public Optional<Problem> sharedMachine(Member member) {
     List<String> hosts =
         members.stream()

@@ -19,7 +19,8 @@ public record ClusterStatus(
     problems = List.copyOf(problems);
   }
 
-  /// Whether every version is known to have all its copies, and nothing needs a person.
+  /// Whether every version is known to have all its copies, and no problem needs an operator's
+  /// attention.
   public boolean healthy() {
     return report().healthy();
   }
@@ -32,7 +33,7 @@ public record ClusterStatus(
     return nodes.stream().map(NodeStatus::member).toList();
   }
 
-  /// A node's seat among the voters.
+  /// Returns a node's status as a Raft voter, or empty if it is not a voter.
   public Optional<MasterStatus> seat(NodeId node) {
     return masters.stream().filter(seat -> seat.master().id().node().equals(node)).findFirst();
   }
@@ -50,10 +51,10 @@ public record ClusterStatus(
         .count();
   }
 
-  /// The member that a person means by the name of its machine, by its id, its brief id, or a
-  /// unique beginning of either. The name of a machine comes first.
+  /// Finds the member that a user refers to by machine name, id, short id, or a unique prefix of
+  /// either id. A machine name takes precedence.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT when no member or several have such a name
+  /// @throws MillraceException INVALID_ARGUMENT if no member matches, or more than one does
   public Member named(String name) {
     List<Member> onMachine =
         members().stream().filter(member -> member.machine().equals(name)).toList();

@@ -6,21 +6,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a node can compute with, by its own report.
+/// A node's computing resources and capabilities, as the node reports them.
 ///
-/// @param memoryBytes of its machine; 0 when not known
-/// @param programs the digest of each instruction by its name, in hexadecimal
-/// @param sandbox whether each property of its sandbox holds; empty until the sandbox was tested
+/// @param memoryBytes the machine's memory, or 0 if unknown
+/// @param programs the hexadecimal digest of each instruction, by name
+/// @param sandbox whether each sandbox property holds; empty until the sandbox has been tested
 public record Equipment(
     int cores, long memoryBytes, Map<String, String> programs, Map<String, Boolean> sandbox) {
-  /// A node reports no more programs, so that the report fits into a control message.
+  /// The maximum number of programs that a node reports, so that the report fits in a control
+  /// message.
   public static final int PROGRAMS = 256;
 
   /// The entry of `sandbox` that says whether the self-test passed at the full level. Balancers of
   /// release 0.5 know no other level.
   public static final String COMPLETE = "complete";
 
-  /// The only property of a sandbox that commands can do without.
+  /// The only sandbox property that isn't required for running commands.
   public static final String PROCESSOR_LIMIT = "processor limit";
 
   /// The entry of `sandbox` that says whether the node can run environments without namespaces,

@@ -3,8 +3,8 @@ package dev.millrace.model.cluster;
 import dev.millrace.model.NodeId;
 import java.util.List;
 
-/// All that a program needs to connect with a new [ClientKey]. Keys are written in Z85 (ZeroMQ RFC
-/// 32). The secret is not printed.
+/// The credentials and addresses that a program needs to connect with a new [ClientKey]. Keys are
+/// encoded in Z85 (ZeroMQ RFC 32). `toString` omits the secret key.
 public record IssuedKey(NodeId id, String publicKey, String secretKey, List<Entrance> gateways) {
   /// The control port of a gateway.
   ///

@@ -3,12 +3,12 @@ package dev.millrace.model.cluster;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The right of one holder to do a duty. The catalog has who holds it. Only the leading master
-/// knows when it was last renewed.
+/// Gives one holder the exclusive right to perform a task. The catalog records the holder, but only
+/// the leader knows when the lease was last renewed.
 ///
-/// @param epoch greater at each change of the holder
-/// @param holder absent when it was given back
-/// @param length it lapses this long after the last renewal
+/// @param epoch increases whenever the holder changes
+/// @param holder absent if the lease has been released
+/// @param length how long after its last renewal the lease expires
 public record Lease(String name, long epoch, Optional<String> holder, Duration length) {
   /// The name of the primary balancer's lease.
   public static final String BALANCER = "balancer";

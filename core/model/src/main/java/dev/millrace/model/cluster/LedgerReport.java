@@ -2,13 +2,14 @@ package dev.millrace.model.cluster;
 
 import java.util.List;
 
-/// The redundancy ledger, and what its figures and the disks call for.
+/// The redundancy ledger, with the problems that its counts and the state of the disks reveal.
 public record LedgerReport(Redundancy redundancy, List<Problem> problems) {
   public LedgerReport {
     problems = List.copyOf(problems);
   }
 
-  /// Whether every version is known to have all its copies, and nothing needs a person.
+  /// Whether every version is known to have all its copies, and no problem needs an operator's
+  /// attention.
   public boolean healthy() {
     return redundancy.complete() && problems.stream().allMatch(Problem::reminder);
   }

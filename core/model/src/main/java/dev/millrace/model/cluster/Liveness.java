@@ -1,6 +1,7 @@
 package dev.millrace.model.cluster;
 
-/// Whether the leading master hears a node. This is not in the log: each leader finds it out again.
+/// Whether the leader is hearing from a node. Liveness is not stored in the Raft log, so each new
+/// leader determines it afresh.
 public enum Liveness {
   /// The node is admitted, and its first session is not open yet.
   JOINING,

@@ -9,17 +9,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The names of the machines of a cluster's nodes, for messages. Most parts of Millrace know a node
-/// only by its id, so the name is added where a message is shown. Immutable.
+/// Maps a cluster's nodes to their machine names, for use in messages. Most of Millrace knows a
+/// node only by its id, so the name is added when a message is displayed. Immutable.
 ///
-/// @param byBrief the name for each brief id of a node
+/// @param byBrief the machine name for each node's short id
 public record MachineNames(Map<String, String> byBrief) {
-  /// The file of a home that has them, as [#text] writes them.
+  /// The file in a home that stores the names, in the format of [#text].
   public static final String FILE = "machines";
 
   private static final Pattern NODE = Pattern.compile("\\b(?:node|master|worker) ([0-9a-f]{8})\\b");
 
-  /// The default of the label `machine` tells a person no more than an id.
+  /// Matches the default `machine` label, which is no more informative than a node id.
   private static final Pattern MACHINE_ID = Pattern.compile("[0-9a-f]{12,}");
 
   public MachineNames {
@@ -34,7 +34,7 @@ public record MachineNames(Map<String, String> byBrief) {
                 Collectors.toMap(member -> member.id().brief(), Member::machine, (one, _) -> one)));
   }
 
-  /// Reads [#text]. Other lines are left out.
+  /// Parses the format of [#text], ignoring lines that don't match it.
   public static MachineNames parse(String text) {
     return new MachineNames(
         text.lines()
@@ -50,7 +50,7 @@ public record MachineNames(Map<String, String> byBrief) {
         .collect(Collectors.joining());
   }
 
-  /// The message with `beta's node 8c11ab22` in the place of `node 8c11ab22`.
+  /// Adds machine names to a message. For example, `node 8c11ab22` becomes `beta's node 8c11ab22`.
   public String addTo(String message) {
     return NODE.matcher(message)
         .replaceAll(found -> {

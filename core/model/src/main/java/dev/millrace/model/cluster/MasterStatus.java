@@ -2,8 +2,8 @@ package dev.millrace.model.cluster;
 
 import dev.millrace.model.Master;
 
-/// A voter, as the leading master sees it.
+/// The status of a Raft voter, as the leader sees it.
 ///
-/// @param answers whether the leader has heard from it within an election time-out
-/// @param missingEntries log entries that it does not have yet
+/// @param answers whether the leader has heard from the voter within an election timeout
+/// @param missingEntries how many log entries the voter doesn't have yet
 public record MasterStatus(Master master, boolean leads, boolean answers, long missingEntries) {}

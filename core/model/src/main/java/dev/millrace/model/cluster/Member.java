@@ -6,12 +6,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// A node of a cluster, as the cluster map has it.
+/// A node's entry in the cluster map.
 ///
-/// @param curveKey its long-lived public key, 32 bytes
-/// @param labels `zone`, `rack` and `machine` make its failure domain; others are for people
-/// @param generation one more at each start of the node
-/// @param tlsKey the public key of all its certificates, in DER; empty where it is not known
+/// @param curveKey the node's long-lived 32-byte public key
+/// @param labels `zone`, `rack` and `machine` define the failure domain. Other labels are
+///   informational
+/// @param generation increases by one each time the node starts
+/// @param tlsKey the DER-encoded public key that all the node's certificates share, or empty if
+///   unknown
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Member(
     NodeId id,
@@ -72,7 +74,8 @@ public record Member(
         + machine();
   }
 
-  /// The node's state in one word. Silence is named before a drain.
+  /// The node's state in one word. If a draining node stops responding, its liveness is shown
+  /// rather than the drain.
   public String state() {
     boolean leaving = liveness == Liveness.OPEN && standing != Standing.SERVING;
     return (leaving ? standing.name() : liveness.name()).toLowerCase(Locale.ROOT);

@@ -2,13 +2,13 @@ package dev.millrace.model.cluster;
 
 import java.util.Locale;
 
-/// A monitor, as the leading master sees it.
+/// The status of a monitor, as the leader sees it.
 ///
-/// @param machine the label of its nodes, which is its name
+/// @param machine the `machine` label of the monitor's nodes, which also serves as its name
 /// @param host the address of its nodes
-/// @param table what it reported last
+/// @param table the monitor's latest report
 public record MonitorStatus(String machine, String host, State state, ProcessTable table) {
-  /// What the lease of a monitor says of it.
+  /// A monitor's state, as derived from its lease.
   public enum State {
     RUNNING,
     /// The monitor does not report, and a sibling may restart it.

@@ -3,12 +3,13 @@ package dev.millrace.model.cluster;
 import java.time.Duration;
 import java.util.List;
 
-/// What the leading master knows of a node now.
+/// The leader's current view of a node.
 ///
-/// @param pid of its process on its machine; 0 when not known
-/// @param version of Millrace; empty when not known
-/// @param format the highest feature format that it knows; 0 when not known
-/// @param usage its last report, a few seconds old at most while it is open
+/// @param pid the node's process id on its machine, or 0 if unknown
+/// @param version the Millrace version, or empty if unknown
+/// @param format the highest feature format that the node supports, or 0 if unknown
+/// @param usage the node's latest report, which is at most a few seconds old while its liveness is
+///   `OPEN`
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record NodeStatus(
     Member member,
@@ -18,13 +19,14 @@ public record NodeStatus(
     Contact contact,
     NodeUsage usage,
     Equipment equipment) {
-  /// The last sign of life.
+  /// The leader's most recent contact with a node.
   ///
-  /// @param age counted from the start of this leader's term at most
-  /// @param byPulse false when UDP does not get through, and only the control connection is heard
-  /// @param roundTrip zero when not known
-  /// @param busy requests and tasks that were under way at the node
-  /// @param badLine whether it is heard, and no other node gets data through to it
+  /// @param age the time since that contact, but no longer than the current leader's term
+  /// @param byPulse whether UDP heartbeats get through. If not, the node is heard only on its
+  ///   control connection
+  /// @param roundTrip zero if unknown
+  /// @param busy the number of requests and tasks that were in progress on the node
+  /// @param badLine whether the leader hears from the node, but no other node can send data to it
   public record Contact(
       Duration age, boolean byPulse, Duration roundTrip, int busy, boolean badLine) {
 

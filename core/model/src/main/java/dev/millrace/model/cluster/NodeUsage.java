@@ -3,10 +3,11 @@ package dev.millrace.model.cluster;
 import dev.millrace.model.DiskInfo;
 import java.util.List;
 
-/// What a node has and holds, by its own report.
+/// A node's capacity and stored data, as the node reports them.
 ///
-/// @param slots tasks that it runs at the same time
-/// @param damagedChunks found by reading or scrubbing, and not repaired yet
+/// @param slots the number of tasks that it can run at once
+/// @param damagedChunks the chunks that a read or a scrub found damaged, and that are not yet
+///   repaired
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record NodeUsage(
     List<DiskInfo> disks,
@@ -39,7 +40,7 @@ public record NodeUsage(
     return new NodeUsage(disks, slots, volumes, chunks, storedBytes, damagedChunks, other);
   }
 
-  /// The room for writes on all disks, above their head-room.
+  /// The free space on all writable disks, excluding their reserved headroom.
   public long freeBytes() {
     return disks.stream()
         .filter(DiskInfo::writable)

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The open members that can't reach each other or can't keep up, although the leader hears them.
+/// The members that can't reach each other or can't keep up, even though the leader hears from
+/// them.
 ///
-/// @param unreachable for a node, those to which it gets no connection; never an empty set
-/// @param crawling the nodes whose lines are so slow that the writers at other nodes leave them out
-/// @param hung the nodes whose home disks hang, which all writers leave out
+/// @param unreachable for each affected node, the non-empty set of nodes that it can't connect to
+/// @param crawling the nodes whose network links are so slow that writers on other nodes avoid them
+/// @param hung the nodes whose home disks hang, which all writers avoid
 public record Partitions(
     Map<NodeId, Set<NodeId>> unreachable, Set<NodeId> crawling, Set<NodeId> hung) {
   public static final Partitions NONE = new Partitions(Map.of(), Set.of(), Set.of());
@@ -29,22 +30,22 @@ public record Partitions(
     return unreachable.getOrDefault(node, Set.of());
   }
 
-  /// Whether a writer does better without a node. One that crawls itself gains nothing by leaving
-  /// out those that crawl.
+  /// Whether a writer should avoid a node. A writer whose own link is slow gains nothing by
+  /// avoiding other slow nodes.
   public boolean holdsBack(NodeId node, NodeId writer) {
     return hung.contains(node) || (crawling.contains(node) && !crawling.contains(writer));
   }
 
-  /// Whether none of the others reaches a node, so that the fault is on its own line. One other
-  /// node can't tell whose line it is.
+  /// Whether no other member can reach a node, which means that the node's own network link is at
+  /// fault. With only one other member, there is no way to tell whose link has failed.
   ///
-  /// @param open all open members
+  /// @param open all members whose liveness is `OPEN`
   public boolean isolates(NodeId node, List<NodeId> open) {
     return open.size() > 2
         && open.stream().allMatch(other -> other.equals(node) || of(other).contains(node));
   }
 
-  /// Whether a node is at either end of a cut, crawls or hangs.
+  /// Whether a node is at either end of a broken connection, has a slow link or has a hung disk.
   public boolean affects(NodeId node) {
     return unreachable.containsKey(node)
         || crawling.contains(node)

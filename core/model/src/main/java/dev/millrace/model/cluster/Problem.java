@@ -1,8 +1,8 @@
 package dev.millrace.model.cluster;
 
-/// Something that needs a person.
+/// A problem that needs an operator's attention.
 ///
-/// @param what one sentence that names the thing and what is wrong with it
-/// @param remedy what to do, with the command
+/// @param what one sentence that says what is affected and what is wrong
+/// @param remedy what to do, including the command to run
 /// @param reminder true for advice that does not make the cluster unhealthy
 public record Problem(String what, String remedy, boolean reminder) {}

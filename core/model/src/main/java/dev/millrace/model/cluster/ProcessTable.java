@@ -4,11 +4,11 @@ import dev.millrace.base.Check;
 import java.util.List;
 import java.util.Locale;
 
-/// What a monitor supervises.
+/// The processes that a monitor supervises.
 ///
-/// @param pid of the monitor; 0 when it is not known
+/// @param pid the monitor's process id, or 0 if unknown
 public record ProcessTable(long pid, List<Entry> processes) {
-  /// The most nodes of one monitor.
+  /// The maximum number of nodes that one monitor supervises.
   public static final int MOST_PROCESSES = 64;
 
   /// The table of a monitor that has not reported to the leading master.
@@ -19,19 +19,19 @@ public record ProcessTable(long pid, List<Entry> processes) {
     Check.that(processes.size() <= MOST_PROCESSES, "%d processes", processes.size());
   }
 
-  /// The process of one home.
+  /// The node process of one home.
   ///
-  /// @param pid 0 when it has none
-  /// @param restarts since the monitor started
-  /// @param note how it last ended; empty when there is nothing to say
+  /// @param pid 0 if no process is running
+  /// @param restarts the number of restarts since the monitor started
+  /// @param note how the process last ended, or empty
   public record Entry(String home, State state, long pid, int restarts, String note) {}
 
-  /// What a monitor sees of a node.
+  /// The state of a node's process, as its monitor sees it.
   public enum State {
     RUNNING,
-    /// The node has ended, and is started again after a pause.
+    /// The process has exited, and will be restarted after a delay.
     WAITING,
-    /// The node ends again and again. It is still started again.
+    /// The process keeps exiting. The monitor continues to restart it.
     LOOPING,
     /// The node does not run, and the monitor was told not to start it.
     DOWN;

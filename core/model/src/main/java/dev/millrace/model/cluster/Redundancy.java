@@ -2,13 +2,16 @@ package dev.millrace.model.cluster;
 
 import java.time.Duration;
 
-/// The redundancy ledger: versions, counted by their verified copies.
+/// The redundancy ledger, which counts versions by how many verified copies they have.
 ///
-/// @param lost versions of which a chunk has no copy
-/// @param atRisk versions that the failure of one more domain would lose, against their policy
-/// @param belowTarget versions with fewer copies than their policy asks for
-/// @param counting true until every node that is not lost was counted. Unknown is not healthy
-/// @param countedMillis when the count ended, since 1970; 0 before the first
+/// @param lost versions with a chunk that has no copy
+/// @param atRisk versions that one more domain failure would lose, although their policy should
+///   tolerate it
+/// @param belowTarget versions with fewer copies than their policy requires
+/// @param counting true until every node that is not lost has been counted. An incomplete count is
+///   not considered healthy
+/// @param countedMillis when the count finished, in milliseconds since 1970, or 0 before the first
+///   count
 public record Redundancy(
     long versions,
     long lost,
@@ -17,10 +20,10 @@ public record Redundancy(
     boolean counting,
     long countedMillis,
     Repairing repairing) {
-  /// The work that repairs and drains have left.
+  /// The remaining work for repairs and drains.
   ///
-  /// @param active volumes that are being copied now
-  /// @param volumes all that need it, the active ones included
+  /// @param active the number of volumes being copied now
+  /// @param volumes the number of volumes that need copying, including the active ones
   public record Repairing(int active, int volumes, long bytes, Duration eta) {}
 
   /// Whether every version is known to have all its copies.

@@ -1,6 +1,6 @@
 package dev.millrace.model.cluster;
 
-/// Whether a node is meant to keep data. This is in the log.
+/// Whether a node is storing data normally or is being drained. This is stored in the Raft log.
 public enum Standing {
   SERVING,
   /// The node's volumes are being moved to other nodes.

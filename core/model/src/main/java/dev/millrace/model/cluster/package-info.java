@@ -1,4 +1,9 @@
-/// The nouns of a cluster: its members, their roles and states, and what it reports about itself.
+/// Describes a cluster: its members, their roles and states, and its health reports.
+///
+/// Start with `ClusterMap`, which lists each `Member`. A member's `Standing` (serving or draining)
+/// is stored in the Raft log, while its `Liveness` is observed by the current leader. The leader
+/// combines the map with the nodes' own reports (`NodeUsage` and `Equipment`) and the `Redundancy`
+/// ledger into a `ClusterStatus`.
 @NullMarked
 package dev.millrace.model.cluster;
 

@@ -9,26 +9,27 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The limits of a scope.
+/// The storage limits of a bucket or an account.
 ///
-/// @param accountId of a bucket's maker, for which the bucket counts too; otherwise empty
-/// @param accountName of an account, for messages; empty for a bucket
+/// @param accountId for a bucket, the account that created it, whose quota the bucket also counts
+///   towards; otherwise empty
+/// @param accountName for an account, its name for use in messages; empty for a bucket
 public record Quota(
     Optional<Long> bytes, Optional<Long> files, String accountId, String accountName) {
   public static final Quota NONE = new Quota(Optional.empty(), Optional.empty(), "", "");
 
-  /// From this share on, people are warned.
+  /// The fraction of a quota at which users are warned.
   public static final double NEARLY_FULL = 0.9;
 
   private static final String NEEDED_BYTES = "neededBytes";
   private static final String NEEDED_FILES = "neededFiles";
 
-  /// The wordings of 0.5.0 and 0.6.0, which remain in stored jobs and rules.
+  /// Matches the quota errors of releases 0.5.0 and 0.6.0, which remain in stored jobs and rules.
   private static final Pattern REFUSAL =
       Pattern.compile(
           "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");
 
-  /// The space that a change needed, if this failure is a refusal of [#require].
+  /// Returns the space that a change needed, if this failure is a quota error from [#require].
   public static Optional<StorageUse> refused(ErrorMessage failure) {
     if (failure.info().filter(info -> !info.is(ErrorCode.QUOTA_EXCEEDED)).isPresent()) {
       return Optional.empty();
@@ -65,7 +66,8 @@ public record Quota(
     return bytes.isPresent() || files.isPresent();
   }
 
-  /// The used share of the tighter limit, which may exceed 1. It is 0 without a limit.
+  /// Returns the used fraction of the limit that is closest to being reached. It may exceed 1, and
+  /// is 0 if there is no limit.
   public double share(StorageUse use) {
     return Math.max(share(use.bytes(), bytes), share(use.files(), files));
   }
@@ -82,7 +84,8 @@ public record Quota(
         .orElse("account '" + accountName + "'");
   }
 
-  /// Refuses a change that grows beyond a limit. Any other change passes, also above the limit.
+  /// Rejects a change that would increase usage beyond a limit. A change that doesn't increase
+  /// usage is allowed even if the limit is already exceeded.
   ///
   /// @throws MillraceException QUOTA_EXCEEDED
   public void require(QuotaScope scope, StorageUse use, StorageUse change) {

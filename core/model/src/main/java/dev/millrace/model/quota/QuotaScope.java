@@ -3,9 +3,9 @@ package dev.millrace.model.quota;
 import dev.millrace.model.BucketName;
 import java.util.Optional;
 
-/// A bucket or an account, as something that is counted and can have a quota.
+/// A bucket or account whose usage is counted and can be limited by a quota.
 ///
-/// @param key of its records in the catalog
+/// @param key the key of the scope's catalog records
 public record QuotaScope(String key) {
   private static final String BUCKET = "bucket/";
 

@@ -1,11 +1,11 @@
 package dev.millrace.model.quota;
 
-/// What a scope holds, or a change of that. Bytes are those of the files, whatever their copies
-/// take on the disks. Delete markers don't count.
+/// The storage that a bucket or account uses, or a change to that amount. Bytes are logical file
+/// sizes, regardless of how much disk space their copies take. Delete markers don't count.
 ///
-/// @param bytes of all versions and of unfinished uploads
-/// @param files all versions
-/// @param currentBytes of the versions that a listing shows, like `currentFiles`
+/// @param bytes the size of all versions and unfinished uploads
+/// @param files the number of versions
+/// @param currentBytes the size of the current versions, which `currentFiles` counts
 public record StorageUse(
     long bytes, long files, long currentBytes, long currentFiles, long uploadBytes) {
   public static final StorageUse NONE = new StorageUse(0, 0, 0, 0, 0);
@@ -14,7 +14,7 @@ public record StorageUse(
     return new StorageUse(bytes, files, 0, 0, 0);
   }
 
-  /// What a version adds by being the current one.
+  /// The additional usage that is counted while a version is the current one.
   public static StorageUse ofCurrent(long bytes) {
     return new StorageUse(0, 0, bytes, 1, 0);
   }

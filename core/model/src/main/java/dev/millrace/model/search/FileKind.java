@@ -2,7 +2,7 @@ package dev.millrace.model.search;
 
 import java.util.Locale;
 
-/// The kinds by which a search is filtered. The end of a name decides.
+/// The file types by which a search can be filtered, as determined by the file extension.
 public enum FileKind {
   FOLDER,
   DOCUMENT,

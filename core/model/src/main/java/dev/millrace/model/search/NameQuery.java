@@ -11,18 +11,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What a person types to find a file or a folder. Immutable.
+/// A search query for file and folder names. Immutable.
 ///
-/// The text consists of terms, which match in any order, without regard to case and accents. A term
-/// with `*` or `?` is a [KeyPattern] for the whole name, or for the end of the path if it has a
-/// `/`. Any other term is a word. A word matches a part of the name, or the beginning of a word in
-/// the folders above it. At least one term must match the name itself, so that a folder is found
-/// without all its files. A name that contains the whole text always matches.
+/// The query consists of terms, which match in any order, ignoring case and accents. A term with
+/// `*` or `?` is a [KeyPattern] for the whole name, or for the end of the path if it contains `/`.
+/// Any other term is a word, which matches any part of the name, or the start of a word in a parent
+/// folder's name. At least one term must match the name itself, so that finding a folder doesn't
+/// also return all its files. A name that contains the whole query always matches.
 public final class NameQuery {
   private static final int MAX_TERMS = 32;
   private static final String SEPARATORS = " _-.,;:/()[]'";
 
-  /// The parts of `bed-2` and `2026-03-01` stay together.
+  /// Splits a term into words, but keeps terms such as `bed-2` and `2026-03-01` whole.
   private static final Pattern BETWEEN_WORDS =
       Pattern.compile("/|(?<=\\p{L}{2})[_,-]+(?=\\p{L}{2})");
 
@@ -64,7 +64,8 @@ public final class NameQuery {
     var folded = new StringBuilder();
     Normalizer.normalize(text, Normalizer.Form.NFKD)
         .codePoints()
-        // The marks of other blocks are vowels, or make another letter.
+        // Only this block's accents are removed. Marks in other blocks are vowels, or change the
+        // letter.
         .filter(c -> c < 0x300 || c > 0x36f)
         .forEach(c -> folded.append(plain(Character.toLowerCase(Character.toUpperCase(c)))));
     return Normalizer.normalize(folded, Normalizer.Form.NFC);
@@ -92,10 +93,10 @@ public final class NameQuery {
     };
   }
 
-  /// Returns the folders that lead to a key and the key itself, as far as they match. A walk over
-  /// sorted keys meets each folder once, also one without a marker.
+  /// Returns the matches among a path and its parent folders. A scan of sorted keys therefore
+  /// reports each folder once, even if it has no folder marker.
   ///
-  /// @param previous the path before this one in the walk, whose folders are left out
+  /// @param previous the preceding path in the scan, whose folders are skipped
   public List<String> matchesAlong(String path, String previous) {
     List<String> found = new ArrayList<>();
     boolean sameFolder = previous.regionMatches(0, path, 0, path.lastIndexOf('/') + 1);
@@ -143,9 +144,9 @@ public final class NameQuery {
         && patterns.stream().allMatch(pattern -> pattern.matches(path));
   }
 
-  /// Whether a path has a word. A leading dot must be there too, so `.log` does not find `Logos`.
+  /// Whether a path contains a word. A leading dot must match too, so `.log` does not find `Logos`.
   ///
-  /// @param name where the name begins in the path
+  /// @param name the index in the path at which the file name starts
   private static boolean hasWord(String word, String path, int name) {
     int first = skipSeparators(word, 0);
     char letter = word.charAt(first);
@@ -162,8 +163,9 @@ public final class NameQuery {
     return false;
   }
 
-  /// Compares without separators. `westernblot` finds `western_blot`, but `rat` does not find
-  /// `for_atp`: only a match that begins with a word passes separators that were not typed.
+  /// Whether the word occurs at this position, ignoring separators. Separators that the user didn't
+  /// type are skipped only if the match starts at a word boundary: `westernblot` finds
+  /// `western_blot`, but `rat` does not find `for_atp`.
   private static boolean isAt(String word, String path, int from, boolean beginsWord) {
     int at = from;
     for (int i = skipSeparators(word, 0); i < word.length(); i = skipSeparators(word, i + 1)) {
@@ -180,7 +182,8 @@ public final class NameQuery {
     return true;
   }
 
-  /// Whether a separator gives digits their meaning, as in `1.5` and `1-12`, but not in `2026-03`.
+  /// Whether a separator between digits is significant, as in `1.5` and `1-12`, but not in
+  /// `2026-03`.
   private static boolean dividesNumbers(String text, int at) {
     return isDigit(text, at - 1)
         && isDigit(text, at + 1)

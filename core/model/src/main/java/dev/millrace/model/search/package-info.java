@@ -1,4 +1,6 @@
-/// How files are found by their names.
+/// Matching for the search of files and folders by name. Start with `NameQuery`, which parses the
+/// user's text once and is then tested against each path in a listing. `FileKind` filters the
+/// matches by file extension.
 @NullMarked
 package dev.millrace.model.search;
 

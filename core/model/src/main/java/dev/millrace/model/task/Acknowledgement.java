@@ -1,6 +1,6 @@
 package dev.millrace.model.task;
 
-/// A worker's answer to an order.
+/// A worker's response to a task order.
 public enum Acknowledgement {
   /// The worker has the task, and will report how it ends.
   TAKEN,

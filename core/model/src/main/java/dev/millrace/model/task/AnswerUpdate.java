@@ -3,16 +3,17 @@ package dev.millrace.model.task;
 import dev.millrace.model.Stored;
 import java.util.List;
 
-/// What a reader of a job's answer can read next.
+/// The next part of a job's result that is available to a reader.
 public sealed interface AnswerUpdate {
-  /// Recorded pieces of a job that still runs, in order; none when the next one is not ready.
+  /// The next recorded pieces of a running job, in order. The list is empty if the next piece is
+  /// not ready.
   record Pieces(List<Stored> pieces) implements AnswerUpdate {
     public Pieces {
       pieces = List.copyOf(pieces);
     }
   }
 
-  /// The published answer. It begins with the pieces that were read before, unless one was computed
-  /// again.
+  /// The published result. It starts with the pieces that were returned earlier, unless one of them
+  /// was recomputed.
   record Whole(Stored answer) implements AnswerUpdate {}
 }

@@ -3,11 +3,10 @@ package dev.millrace.model.task;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 
-/// An attempt of a task, numbered by the balancer that ordered it. No two attempts of a balancer
-/// have the same number, whatever their jobs.
+/// Identifies a task attempt. The balancer that orders an attempt gives it a number that is unique
+/// across all of that balancer's jobs.
 ///
-/// @param epoch of that balancer; 0 on a node that is not part of a cluster
-
+/// @param epoch the balancer's epoch, or 0 on a standalone node
 public record AttemptId(long epoch, long number) {
   /// Reads what [#toString] writes.
   ///

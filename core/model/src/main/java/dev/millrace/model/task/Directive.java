@@ -4,8 +4,8 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import java.util.List;
 
-/// What a balancer wants of one worker. There is one kind for each method of the worker's port that
-/// changes something.
+/// An instruction from the balancer to one worker. There is one type for each state-changing method
+/// of the worker's interface.
 public sealed interface Directive {
   NodeId worker();
 

@@ -5,11 +5,12 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import java.util.Optional;
 
-/// An attempt that a worker runs, or whose result it keeps because no balancer has released it.
+/// An attempt that a worker is running, or whose result it still holds because no balancer has
+/// released it.
 ///
-/// @param inputOffset first byte of its piece in what its stage reads
-/// @param inputBytes length of its piece
-/// @param result absent while it is under way
+/// @param inputOffset the offset of the task's piece in its stage's input
+/// @param inputBytes the length of the piece
+/// @param result absent while the attempt is running
 public record HeldAttempt(
     AttemptId attempt,
     JobId job,

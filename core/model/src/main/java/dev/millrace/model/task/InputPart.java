@@ -5,15 +5,15 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import java.util.Optional;
 
-/// The part of one input that belongs to a task.
+/// The range of one input that a task processes.
 ///
-/// @param input its number in the job, from 0
-/// @param label how answers name it
-/// @param version the exact version that is the input
-/// @param stored where its bytes are, and their key; absent when the worker has to ask the catalog,
-///   so that a task of thousands of small inputs doesn't carry their bytes
-/// @param offset of the part in the input
-/// @param lengthBytes of the part; 0 for an empty input
+/// @param input the input's index in the job, starting at 0
+/// @param label the name under which the input appears in results
+/// @param version the input's exact version
+/// @param stored the location and key of the content. If it is absent, the worker asks the catalog,
+///   so that an order with thousands of small inputs doesn't carry their inline content
+/// @param offset the start of the range within the input
+/// @param lengthBytes the length of the range, which is 0 for an empty input
 public record InputPart(
     int input,
     String label,

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/// Some attempts of a job, and the sums of all its attempts. It is a page of the job's history, or
-/// a change to it.
+/// Some of a job's task attempts, with totals for all of them. This is used both as a page of the
+/// job's history and as an update to it.
 ///
-/// @param attempts by [TaskAttempt#index]
-/// @param nodes by node; they also count the attempts that are not kept
-/// @param usage the total of the attempts that have ended, including failed ones
+/// @param attempts ordered by [TaskAttempt#index]
+/// @param nodes the totals for each node, which include attempts that are not kept individually
+/// @param usage the total for all attempts that have ended, including failed ones
 public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes, ResourceUsage usage) {
   public static final JobHistory NONE = new JobHistory(List.of(), List.of());
 
-  /// The attempts of a page. Only the last page has fewer.
+  /// The number of attempts on a page. Only the last page has fewer.
   public static final int PAGE_ATTEMPTS = 500;
 
   public JobHistory {
@@ -65,7 +65,8 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes, Resou
     return nodes.stream().mapToInt(NodeWork::attempts).sum();
   }
 
-  /// The history of a job that is tried again: its tasks begin without blame.
+  /// Returns the history for a retried job. `BLAMED` attempts become `LOST`, so they no longer
+  /// count against their tasks.
   public JobHistory forgiven() {
     return new JobHistory(
         attempts.stream()
@@ -78,7 +79,7 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes, Resou
         usage);
   }
 
-  /// The history after all running attempts have ended in this way.
+  /// Returns a copy in which all running attempts have ended with the given outcome.
   public JobHistory stopped(TaskAttempt.Outcome how) {
     return new JobHistory(
         attempts.stream()

@@ -6,10 +6,11 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import java.util.Optional;
 
-/// What all tasks of a job have in common.
+/// The program and options that all tasks of a job share.
 ///
-/// @param digest of the program, so that a worker that has another version of it doesn't run it
-/// @param inputs how many the job has
+/// @param digest the program's digest, which prevents a worker with a different version of the
+///   program from running it
+/// @param inputs the number of inputs in the job
 /// @param imageArchitecture present if the job's environment is a container image. The balancer
 ///   uses it for placement, and doesn't send it to workers
 public record JobProgram(

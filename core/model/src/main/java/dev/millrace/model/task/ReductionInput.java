@@ -5,16 +5,18 @@ import dev.millrace.base.Check;
 import dev.millrace.model.TaskResult;
 import java.util.List;
 
-/// What a reduction reads. This is the task that computes an answer from the states of all pieces.
+/// The input of a reduction, which is the task that computes a job's result from the states of all
+/// its pieces.
 ///
-/// @param labels of all inputs of the job
-/// @param sizesBytes of the same inputs
-/// @param results of all pieces, in order; empty when they are to be read from the catalog
+/// @param labels the labels of all the job's inputs
+/// @param sizesBytes the sizes of those inputs
+/// @param results the results of all pieces in order, or empty if the worker must read them from
+///   the catalog
 public record ReductionInput(List<String> labels, List<Long> sizesBytes, List<TaskResult> results) {
-  /// About how many bytes of results an order carries.
+  /// The approximate maximum size of the results that are sent within an order.
   private static final long CARRIED_BYTES = ByteUnits.MIB;
 
-  /// What a result takes besides its state, and again for each counter.
+  /// The estimated overhead of each result and each counter, in addition to the result's state.
   private static final long ENTRY_BYTES = 64;
 
   public ReductionInput {
@@ -28,7 +30,8 @@ public record ReductionInput(List<String> labels, List<Long> sizesBytes, List<Ta
     results = List.copyOf(results);
   }
 
-  /// Whether these results fit into an order. Then the reduction need not wait for their commit.
+  /// Whether these results are small enough to send within an order, so that the reduction need not
+  /// wait for them to be committed.
   public static boolean carries(List<TaskResult> results) {
     long sizeBytes = 0;
     for (TaskResult result : results) {

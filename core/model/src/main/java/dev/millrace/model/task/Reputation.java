@@ -1,14 +1,15 @@
 package dev.millrace.model.task;
 
-/// How the results of a volunteer have turned out. The catalog stores it.
+/// A volunteer's record of correct and incorrect results, which is stored in the catalog.
 ///
-/// @param agreed pieces that were checked, and were right
-/// @param unchecked pieces that were accepted without a check
-/// @param suspended whether one was wrong. That is final, so all agreements are in a row
+/// @param agreed the number of pieces that were verified as correct
+/// @param unchecked the number of pieces that were accepted without verification
+/// @param suspended whether any result was wrong. Suspension is permanent, so the agreed results
+///   are always consecutive
 public record Reputation(long agreed, long unchecked, boolean suspended) {
   public static final Reputation NEW = new Reputation(0, 0, false);
 
-  /// The agreements after which not every piece is checked.
+  /// The number of verified results after which only a sample of a volunteer's pieces is checked.
   public static final int TRUSTED_AFTER = 10;
 
   public boolean trusted() {

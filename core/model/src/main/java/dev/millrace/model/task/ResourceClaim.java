@@ -3,14 +3,13 @@ package dev.millrace.model.task;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The resources that one attempt has reserved, or waits for.
+/// The resources that one attempt has reserved or is waiting for.
 ///
-/// Claims are granted in the order of their arrival. A claim passes an earlier one only if it can't
-/// delay it: the earlier one must still fit beside all that have passed it. So small commands use
-/// what is left over, and a large one never starves.
+/// Claims are granted in order of arrival. A claim may overtake an earlier one only if that can't
+/// delay it: the earlier claim must still fit alongside all claims that have overtaken it. Small
+/// commands can therefore use leftover resources, and a large command never starves.
 ///
-/// @param arrival larger for a later claim
-
+/// @param arrival higher for later claims
 public record ResourceClaim(long arrival, Resources demand, boolean granted) {
   public ResourceClaim withGranted(boolean other) {
     return new ResourceClaim(arrival, demand, other);

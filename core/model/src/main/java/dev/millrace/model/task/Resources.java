@@ -5,10 +5,10 @@ import dev.millrace.model.TaskLimits;
 import java.math.BigDecimal;
 import java.util.List;
 
-/// Memory and cores: what a command needs, or what a machine has for all its commands.
+/// An amount of memory and CPU: either one command's demand, or a machine's capacity for all its
+/// commands.
 ///
 /// @param milliCores thousandths of a core
-
 public record Resources(long memoryBytes, int milliCores) {
   public static final int ONE_CORE = 1000;
 
@@ -24,16 +24,17 @@ public record Resources(long memoryBytes, int milliCores) {
     return demand.memoryBytes <= memoryBytes && demand.milliCores <= milliCores;
   }
 
-  /// Whether this capacity is enough for these commands at the same time. Commands of up to one
-  /// core take turns in the slots, so cores count only beside a command that needs more.
+  /// Whether this capacity is enough to run these commands at the same time. Commands that need at
+  /// most one core are time-sliced in the slots, so cores are counted only if some command needs
+  /// more than one.
   public boolean holdsAll(List<Resources> demands) {
     return demands.stream().mapToLong(Resources::memoryBytes).sum() <= memoryBytes
         && (demands.stream().allMatch(demand -> demand.milliCores <= ONE_CORE)
             || demands.stream().mapToLong(Resources::milliCores).sum() <= milliCores);
   }
 
-  /// The part of this capacity that an attempt reserves. A second try has higher limits, but never
-  /// more than there is.
+  /// Returns the part of this capacity that an attempt reserves. A retry has higher limits, but
+  /// never reserves more than the capacity.
   public Resources shareFor(TaskLimits limits) {
     return new Resources(
         Math.min(memoryBytes, limits.memoryBytes()), Math.min(milliCores, limits.milliCores()));

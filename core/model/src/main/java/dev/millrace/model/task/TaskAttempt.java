@@ -5,15 +5,17 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeWork;
 import dev.millrace.model.TaskId;
 
-/// One attempt of a task, for people: where and when it ran, why it began, and how it ended.
+/// The record of one task attempt, for display: where and when it ran, why it started, and how it
+/// ended.
 ///
-/// @param index its position among all attempts of the job, from 0, in the order of their starts
-/// @param inputOffset first byte of its piece in what its stage reads
-/// @param slot of its worker, from 1; [#NO_SLOT] until the worker has named one
-/// @param local whether its node holds the piece
-/// @param startedMillis by the clock of the balancer
-/// @param elapsedMillis from the order to the end, or to the last news of it
-/// @param detail the beginning of the message with which it ended; can be empty
+/// @param index the position among all the job's attempts in order of start time, starting at 0
+/// @param inputOffset the offset of the task's piece in its stage's input
+/// @param slot the worker's slot, starting at 1, or [#NO_SLOT] until the worker has reported one
+/// @param local whether the node stores the piece
+/// @param startedMillis according to the balancer's clock
+/// @param elapsedMillis the time from the order to the attempt's end, or to the latest report about
+///   it
+/// @param detail the start of the message with which the attempt ended, or empty
 public record TaskAttempt(
     int index,
     AttemptId id,
@@ -38,18 +40,18 @@ public record TaskAttempt(
     RETRY,
     /// Another attempt still runs, and takes much longer than usual.
     STRAGGLER,
-    /// A worker ended or fell silent with the task, and its program can cause that. If this worker
-    /// ends too, the task is set aside.
+    /// A worker died or stopped responding while running the task, and the program may have caused
+    /// that. If this worker dies too, the task is set aside as failed.
     TRIAL,
-    /// Another attempt still runs, on a node that has fallen silent.
+    /// Another attempt is still running on a node that has stopped responding.
     SUSPECT,
     /// The task had finished, and its output was lost.
     OUTPUT_LOST,
-    /// An earlier balancer ordered it, and its worker told the present one.
+    /// A previous balancer ordered the attempt, and its worker reported it to the current balancer.
     ADOPTED,
-    /// The job went on from its recorded tasks, and an earlier attempt had left no result.
+    /// The job resumed from its recorded tasks, and an earlier attempt had left no result.
     RESUMED,
-    /// The result of a volunteer is checked.
+    /// The attempt verifies a volunteer's result.
     CHECK
   }
 
@@ -68,12 +70,12 @@ public record TaskAttempt(
     SUPERSEDED,
     /// The attempt's result was not valid.
     REFUSED,
-    /// The attempt's worker ended, and its program may be the reason. The next balancer counts it,
-    /// too.
+    /// The worker died, and the attempt's program may have been the cause. This still counts
+    /// against the task after a change of balancer.
     BLAMED,
     /// The job ended first.
     CANCELLED,
-    /// The attempt's balancer stopped before it had recorded a result, and the next one got none.
+    /// The balancer stopped before recording a result, and its successor never received one.
     ABANDONED,
     /// A volunteer finished it, and its result is only compared with that of another attempt.
     COMPARED;
@@ -92,7 +94,7 @@ public record TaskAttempt(
     return cause != Cause.FIRST || (outcome != Outcome.RUNNING && outcome != Outcome.FINISHED);
   }
 
-  /// What the attempt adds to the sums of its node.
+  /// Returns this attempt's contribution to its node's totals.
   public NodeWork work() {
     if (outcome != Outcome.FINISHED) {
       return new NodeWork(node, 1, outcome == Outcome.RUNNING ? 1 : 0, 0, 0, 0, 0);
@@ -105,7 +107,7 @@ public record TaskAttempt(
     return with(named, elapsedMillis, outcome, detail);
   }
 
-  /// The attempt after it has run until this time.
+  /// Returns a copy whose elapsed time extends to the given time.
   public TaskAttempt until(long millis) {
     return with(slot, Math.max(0, millis - startedMillis), outcome, detail);
   }

@@ -6,22 +6,23 @@ import dev.millrace.model.WriteOrder;
 import java.util.List;
 import java.util.Optional;
 
-/// One attempt of a task, as a worker is asked for it.
+/// The order that asks a worker to run one attempt of a task.
 ///
-/// @param attempt by which it is cancelled and reported
-/// @param job what its job runs
-/// @param task which of the job's tasks it is
-/// @param tried which of the task's tries
-/// @param inputOffset first byte of its piece in what its stage reads
-/// @param inputBytes length of its piece
-/// @param parts what it reads of which input, in order; empty for a task of a later stage, which
-///   reads what the stage before wrote, as the catalog records it
-/// @param output how its part of the output is written; where the answer is files its key is the
-///   prefix of theirs
-/// @param mostBytes it may write
-/// @param last whether the answer ends with its part
-/// @param reduction present when the task computes the answer from the states of all pieces
-/// @param keys of what it reads and writes, sealed for its worker; empty on a single machine
+/// @param attempt identifies the attempt in cancellations and reports
+/// @param job the job's program and options
+/// @param task which of the job's tasks to run
+/// @param tried which try of the task this is
+/// @param inputOffset the offset of the task's piece in its stage's input
+/// @param inputBytes the length of the piece
+/// @param parts the input ranges to read, in order. This is empty for a task of a later stage,
+///   which reads the previous stage's output as recorded in the catalog
+/// @param output how to write the task's output. If the result consists of files, its key is their
+///   prefix
+/// @param mostBytes the maximum number of bytes that the task may write
+/// @param last whether this task's output is the last part of the result
+/// @param reduction present if the task computes the result from the states of all pieces
+/// @param keys the keys for the data that the task reads and writes, encrypted for its worker;
+///   empty on a single machine
 public record TaskOrder(
     AttemptId attempt,
     JobProgram job,
@@ -35,10 +36,11 @@ public record TaskOrder(
     boolean last,
     Optional<ReductionInput> reduction,
     Bytes keys) {
-  /// One of several tries of a task.
+  /// Which try of a task an attempt is.
   ///
-  /// @param number from 1
-  /// @param limitFactor how many times the job's limits it may use: more after it hit one
+  /// @param number starts at 1
+  /// @param limitFactor the multiplier for the job's limits, which is raised after the task has hit
+  ///   a limit
   public record Try(int number, int limitFactor) {
     public static final Try FIRST = new Try(1, 1);
   }

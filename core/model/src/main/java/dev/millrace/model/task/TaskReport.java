@@ -7,7 +7,7 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import java.util.Map;
 
-/// What a worker tells of an attempt.
+/// A worker's report to the balancer about an attempt.
 public sealed interface TaskReport {
   AttemptId attempt();
 
@@ -16,8 +16,9 @@ public sealed interface TaskReport {
     return ResourceUsage.NONE;
   }
 
-  /// The attempt needs no slot any more and will end soon: another task may begin. Told at most
-  /// once, before the end; an attempt that ends without it has its place until then.
+  /// The attempt no longer needs a slot and will end soon, so another task may start. This is sent
+  /// at most once, before the final report. If it is not sent, the attempt keeps its place until it
+  /// ends.
   record LeftSlot(AttemptId attempt) implements TaskReport {}
 
   /// The attempt has ended, and what it wrote is durable.
@@ -29,11 +30,11 @@ public sealed interface TaskReport {
 
   /// The attempt has ended without a result.
   ///
-  /// @param code CANCELLED, BAD_INPUT, PROGRAM_FAILED, LIMIT_HIT, what reading or writing fails
-  ///   with, or BUG
-  /// @param message `what: why: what to do`
-  /// @param log the end of what the program wrote to standard error
-  /// @param details those of an [ErrorInfo]
+  /// @param code CANCELLED, BAD_INPUT, PROGRAM_FAILED, LIMIT_HIT, BUG, or the code of a read or
+  ///   write error
+  /// @param message a message of the form `what: why: what to do`
+  /// @param log the end of the program's standard error
+  /// @param details the details of an [ErrorInfo]
   record Failed(
       AttemptId attempt,
       ErrorCode code,

@@ -1,8 +1,8 @@
 package dev.millrace.model.task;
 
-/// How far an attempt has come.
+/// The progress of an attempt.
 ///
-/// @param bytesRead of its piece
-/// @param slot in which it computed last, from 1; 0 while it waits for its first one
-/// @param waitsForRoom whether other commands have the memory or the cores that it needs
+/// @param bytesRead how much of its piece the attempt has read
+/// @param slot the slot in which it last ran, starting at 1, or 0 while it waits for its first slot
+/// @param waitsForRoom whether it is waiting for memory or cores that other commands hold
 public record TaskStatus(AttemptId attempt, long bytesRead, int slot, boolean waitsForRoom) {}

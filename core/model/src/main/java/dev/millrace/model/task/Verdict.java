@@ -2,7 +2,7 @@ package dev.millrace.model.task;
 
 import dev.millrace.model.VolunteerId;
 
-/// What has become of one result of a volunteer.
+/// The outcome of verifying one result from a volunteer.
 public record Verdict(VolunteerId volunteer, Kind kind) {
   public enum Kind {
     /// A second computation gave the same result.

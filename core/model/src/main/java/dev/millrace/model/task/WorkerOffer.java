@@ -7,18 +7,20 @@ import dev.millrace.model.VolunteerId;
 import dev.millrace.model.cluster.Equipment;
 import java.util.Optional;
 
-/// What a worker can take.
+/// A worker's capacity and capabilities, which it advertises to the balancer.
 ///
-/// @param node names the worker, also in its results
-/// @param host the member that reads and writes for it: the worker's own node, or the gateway of a
-///   foreign worker
-/// @param slots how many tasks compute at once
-/// @param places how many tasks may have begun and not left their slot. Those beyond `slots` take
-///   turns with the others. A worker with 0 places gets no new task, and ends those that it has.
-/// @param scratchBytes free on the disk where its programs write
-/// @param volunteer present when a volunteer computes its tasks
-/// @param capacity what the commands on its machine may reserve together
-/// @param firstEpoch of the first balancer that the process of its host has served; 0 if unknown
+/// @param node identifies the worker, here and in its results
+/// @param host the member that reads and writes data for the worker: its own node, or the gateway
+///   for a foreign worker
+/// @param slots how many tasks can compute at once
+/// @param places how many tasks may have started without having left their slot. Tasks beyond
+///   `slots` are time-sliced with the others. A worker with 0 places gets no new tasks, but
+///   finishes those that it has
+/// @param scratchBytes the free space on the disk to which its programs write
+/// @param volunteer present if a volunteer computes the tasks
+/// @param capacity the total resources that commands on its machine may reserve
+/// @param firstEpoch the epoch of the first balancer that the host's process served, or 0 if
+///   unknown
 public record WorkerOffer(
     NodeId node,
     NodeId host,
@@ -29,7 +31,7 @@ public record WorkerOffer(
     Optional<VolunteerId> volunteer,
     Resources capacity,
     long firstEpoch) {
-  /// The most slots and the most places of a worker.
+  /// The maximum number of slots, and of places, that a worker can offer.
   public static final int PLACES = 1 << 14;
 
   public WorkerOffer {
@@ -45,8 +47,8 @@ public record WorkerOffer(
     return !node.equals(host);
   }
 
-  /// Whether this is the worker of a single machine. That one reports no equipment, because it has
-  /// the same programs and the same sandbox as its balancer.
+  /// Whether this is a standalone node's worker. Such a worker reports no equipment, because it has
+  /// the same programs and sandbox as its balancer.
   private boolean embedded() {
     return !foreign() && equipment.equals(Equipment.UNKNOWN);
   }
@@ -98,8 +100,8 @@ public record WorkerOffer(
         node, host, slots, places, equipment, scratchBytes, volunteer, capacity, epoch);
   }
 
-  /// Whether the worker's process has run since the epoch of an attempt. A foreign worker has a
-  /// process of its own, of which that is not known.
+  /// Whether the worker's process has been running since the epoch of an attempt. This is always
+  /// false for a foreign worker, which runs in a separate process whose age is unknown.
   public boolean hasOutlived(AttemptId attempt) {
     return !foreign() && firstEpoch > 0 && firstEpoch <= attempt.epoch();
   }

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The options of an instruction, and the other options of the standard tool that it replaces. It
-/// reads words as the tools do (POSIX utility syntax, with GNU's long options): several letters in
-/// one word, where the value of the last one may follow directly, and shortened long names.
-/// Immutable.
+/// Parses the options of an instruction, and recognises the other options of the standard tool that
+/// it replaces. It follows the POSIX utility syntax with GNU long options: short options can be
+/// combined in one word, the last of them can have an attached value, and long names can be
+/// abbreviated. Immutable.
 public final class KnownOptions {
   /// The reason in [Word.Unknown] for a word that is not an option.
   public static final String NOT_KNOWN = "not known";
@@ -69,7 +69,8 @@ public final class KnownOptions {
     }
   }
 
-  /// Whether an option contains the pattern of `grep`, so that the first word is not the pattern.
+  /// Whether an option supplies the pattern for `grep`, in which case the first argument is not the
+  /// pattern.
   public boolean givesPattern(Given given) {
     return instruction.equals("grep") && Set.of("regexp", "file").contains(given.option().name());
   }
@@ -156,7 +157,8 @@ public final class KnownOptions {
     return new Word.Options(List.of(withValue(given, value)), false);
   }
 
-  /// The name itself, or all names that begin with it; one for each option.
+  /// Returns the long names that match a possibly abbreviated name, one per option. An exact match
+  /// is returned alone.
   private Set<String> longNames(String begin) {
     if (begin.length() > 1 && known.containsKey(begin)) {
       return Set.of(begin);
@@ -188,12 +190,12 @@ public final class KnownOptions {
     };
   }
 
-  /// The message for an option that the instruction lacks. It shows the command that runs the tool
-  /// instead.
+  /// Returns the error message for an option that the instruction doesn't support. The message
+  /// shows how to run the real tool instead.
   ///
-  /// @param option as typed
-  /// @param arguments all that belong to the program
-  /// @param rest what stands after them: inputs, and where the answer goes
+  /// @param option the option as typed
+  /// @param arguments all the program's arguments
+  /// @param rest the words that follow them: the inputs and the output destination
   /// @param several whether there are several inputs
   public String lacking(String option, List<String> arguments, List<String> rest, boolean several) {
     StringBuilder line = new StringBuilder();

@@ -2,13 +2,14 @@ package dev.millrace.model.tool;
 
 import java.util.Map;
 
-/// The options that the standard tools (GNU coreutils 9 and grep 3) have and the instructions of
-/// their names don't declare: those that an instruction takes all the same, and after the bar those
-/// that it lacks.
+/// The options of the standard tools (GNU coreutils 9 and grep 3) that the corresponding
+/// instructions don't declare. Options before the `|` are accepted anyway, and options after it are
+/// unsupported.
 ///
-/// An option is `LETTER,LONG-NAME`, of which one may be missing; `=` after it says that it takes a
-/// value, `?` that its long name may have one attached. `#` stands for a number after a hyphen. An
-/// entry with the long name of a declared option gives that option another way to be typed.
+/// Each option is written as `LETTER,LONG-NAME`, and either part may be missing. A trailing `=`
+/// means that it takes a value, and `?` that its long form may have a value attached. `#` stands
+/// for a number after a hyphen. An entry that uses the long name of a declared option adds an alias
+/// for that option.
 final class ToolTable {
   private static final String CHECKSUM =
       "algorithm="

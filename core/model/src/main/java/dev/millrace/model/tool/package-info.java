@@ -1,5 +1,9 @@
-/// The command lines of the standard tools that instructions replace. Both the command line and the
-/// instructions use this package, so that they read options in the same way.
+/// Parses the command lines of the standard tools that instructions replace. Both the `millrace`
+/// command and the instructions use this package, so they interpret options in the same way.
+///
+/// Start with `KnownOptions`, which combines an instruction's declared options with the tool's
+/// remaining options from `ToolTable`. If a user passes an option that only the real tool supports,
+/// `ToolCommand` builds the equivalent `--exec` command for the error message.
 @NullMarked
 package dev.millrace.model.tool;
 

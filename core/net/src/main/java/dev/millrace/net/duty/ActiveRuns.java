@@ -9,8 +9,8 @@ import java.util.Map;
 
 /// Tracks the task runs in progress, and finds those that hang. Thread-safe.
 final class ActiveRuns {
-  /// Some task starts every few seconds, so a longer gap means that the process was suspended. That
-  /// time is not held against a run.
+  /// Some background task starts every few seconds, so a longer gap means that the process was
+  /// suspended. That time doesn't count towards a run's timeout.
   private static final Duration MAX_GAP = Duration.ofSeconds(15);
 
   private record Active(Duty duty, String subject, long progressNanos) {}

@@ -26,7 +26,8 @@ public final class CatalogWakeups {
     listeners.forEach(Wakeup::signal);
   }
 
-  /// Adds a listener, and returns whether it has been told of all changes since the last call.
+  /// Adds a listener, and returns whether it has been notified of every change since the previous
+  /// call.
   boolean listen(Wakeup listener) {
     return !listeners.addIfAbsent(listener) && sources.get() > 0;
   }

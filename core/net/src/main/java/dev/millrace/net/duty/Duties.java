@@ -20,12 +20,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Runs the duties of one node, each on a thread of its own, and remembers how they went.
-/// Thread-safe. See decisions 129 and 233.
+/// Runs the duties (recurring background tasks) of one node, each on its own thread, and records
+/// their outcomes. Thread-safe. See decisions 129 and 233.
 ///
-/// A step reports a failure by throwing anything, or through [DutyRun]. It is then tried again
-/// within a minute, whatever its period is. UNSUPPORTED is not a failure: such a step waits for the
-/// end of an upgrade.
+/// A step reports a failure by throwing, or through [DutyRun]. It is then retried within a minute,
+/// regardless of its period. UNSUPPORTED doesn't count as a failure, because such a step is waiting
+/// for an upgrade to finish.
 public final class Duties {
 
   /// A gateway that is not preferred runs a duty once in this many periods.
@@ -37,7 +37,7 @@ public final class Duties {
   private final Optional<Catalog> catalog;
   private final BooleanSupplier preferred;
 
-  /// Runs the duties of a node of a cluster, which forgets a duty when it stops.
+  /// Creates the runner for a cluster node, which discards a duty's state when the duty stops.
   public Duties(Clock clock) {
     this(
         clock,
@@ -47,8 +47,8 @@ public final class Duties {
         () -> true);
   }
 
-  /// Runs the duties of a machine without a cluster, whose next process goes on from the states in
-  /// a file.
+  /// Creates the runner for a standalone node, which saves the states in `file` for the next
+  /// process.
   public Duties(Clock clock, Path file) {
     this(
         clock,
@@ -71,21 +71,20 @@ public final class Duties {
     this.preferred = preferred;
   }
 
-  /// Returns a view of these duties that asks the catalog whether the store is paused. Only such a
-  /// view can run a duty that waits in a pause.
+  /// Returns a view that checks the catalog to see whether the store is paused. Duties that are
+  /// suspended during a pause can be run only through such a view.
   public Duties over(Catalog store) {
     return new Duties(clock, states, catalogWakeups, Optional.of(store), preferred);
   }
 
   /// Returns a view of these duties for a gateway of a cluster.
   ///
-  /// @param first whether this gateway does those of [DutyScope#ONE_GATEWAY]. A wrong answer only
-  ///   costs time
+  /// @param first whether this is the preferred gateway for [DutyScope#ONE_GATEWAY] duties. A wrong
+  ///   value only costs time
   public Duties preferredWhile(BooleanSupplier first) {
     return new Duties(clock, states, catalogWakeups, catalog, first);
   }
 
-  /// The node's clock.
   public Clock clock() {
     return clock;
   }
@@ -94,9 +93,9 @@ public final class Duties {
     return catalogWakeups;
   }
 
-  /// Runs a step repeatedly, as [DutySchedule] decides.
+  /// Runs a step repeatedly, at the intervals that [DutySchedule] chooses.
   ///
-  /// @return interrupts the step, and waits for its end
+  /// @return a handle that interrupts the step and waits for it to end
   public Registration start(Duty duty, Runnable step) {
     return new Loop(duty).start(loop -> run(duty, "", step, loop::isClosed));
   }
@@ -124,11 +123,11 @@ public final class Duties {
             }));
   }
 
-  /// After each period, starts a step for each subject that has none under way. Each has its own
-  /// thread, so none holds up another.
+  /// Once per period, starts a step for each subject that doesn't already have one running. Each
+  /// step has its own thread, so none can delay another.
   ///
-  /// @param steps by their subjects, whose names appear in messages
-  /// @return interrupts the steps, and waits for their end
+  /// @param steps supplies the steps, keyed by subject. Subjects appear in messages
+  /// @return a handle that interrupts the steps and waits for them to end
   public Registration startEach(Duty duty, Supplier<Map<String, Runnable>> steps) {
     return new Loop(duty)
         .start(loop -> {
@@ -157,7 +156,7 @@ public final class Duties {
     return run(duty, "", step, () -> false).failure().isEmpty();
   }
 
-  /// Runs the step of a subject in this thread, unless it has one under way.
+  /// Runs a subject's step in this thread, unless a step for that subject is already running.
   public void runOnce(Duty duty, String subject, Runnable step) {
     runAlone(duty, subject, step, () -> false);
   }
@@ -180,12 +179,13 @@ public final class Duties {
     return states.of(duty).failures() > 0;
   }
 
-  /// The states of the duties that run, and of those that the file keeps.
+  /// The states of the running duties, and of those saved in the state file.
   public List<DutyState> states() {
     return states.all();
   }
 
-  /// Writes the file, if there is one. A duty that begins or ceases to keep failing does so too.
+  /// Writes the state file, if there is one. The file is also written when a duty starts or stops
+  /// failing persistently.
   public void save() {
     states.save();
   }
@@ -205,7 +205,7 @@ public final class Duties {
                     step.run();
                   }
                 });
-    // What is interrupted may return early or throw anything.
+    // An interrupted step may return early or throw anything, so its outcome is ignored.
     if (!closed.getAsBoolean()) {
       run.failure().ifPresent(cause -> fail(duty, subject, cause));
       if (run.failure().isEmpty() && !run.wasSkipped()) {
@@ -227,7 +227,7 @@ public final class Duties {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Wakeup catalogChanged = new Wakeup();
 
-    /// This field is used by the timer's thread, and by the one that has joined it.
+    /// Accessed only by the timer thread, and by the closing thread after it has joined the timer.
     private final List<Thread> forks = new ArrayList<>();
 
     Loop(Duty duty) {

@@ -65,7 +65,7 @@ public enum Duty {
   RESOURCE_HISTORY(NODE, ofSeconds(10), "samples CPU, memory, disk and network use"),
   COMPACTION(NODE, ofMinutes(2), "removes garbage from volumes", LONG_STEPS, CALLS_DISKS),
 
-  /// Garbage is freed after its grace, at the second or third run.
+  /// Garbage is freed after its grace period, on the second or third run.
   MACHINE_GARBAGE(MACHINE, garbageGrace().dividedBy(2), "frees the chunks of deleted files"),
   MACHINE_LEDGER(MACHINE, ofSeconds(5), "counts lost and damaged files"),
   MACHINE_SCRUB(MACHINE, ofMinutes(10), "verifies the volumes that are due", CALLS_DISKS),
@@ -73,7 +73,8 @@ public enum Duty {
 
   NODES(CLUSTER_LEADER, ofMillis(100), "decides which nodes are alive"),
   REGISTRY(CLUSTER_LEADER, ofSeconds(1), "settles a change of members whose answer was lost"),
-  /// Subscribers may miss a publication, and know by the repetition that they are connected.
+  /// The version is repeated because subscribers may miss a message. The repetition also shows them
+  /// that they are connected.
   MAP_VERSION(CLUSTER_LEADER, ofSeconds(2), "announces the version of the cluster map"),
   INVENTORIES(CLUSTER_LEADER, ofMillis(250), "asks the storage nodes what they hold"),
   CENSUS(CLUSTER_LEADER, ofMillis(500), "compares their chunks with the catalog", LONG_STEPS),
@@ -113,7 +114,8 @@ public enum Duty {
   DISK_PROBE(CLUSTER_NODE, ofSeconds(2), "times a sync in the home", CALLS_DISKS),
   TOKEN_KEYS(CLUSTER_NODE, ofSeconds(30), "fetches the keys of chunk tokens in advance"),
   DISK_USAGE(CLUSTER_NODE, ofSeconds(1), "measures the disks", CALLS_DISKS),
-  /// Often, because the copies of a node that was off for long count only after a scrub.
+  /// Runs often, because the copies on a node that was offline for a long time count only after a
+  /// scrub.
   SCRUB(CLUSTER_NODE, ofSeconds(5), "verifies the volumes that are due", CALLS_DISKS),
   SUSPECT_VOLUMES(CLUSTER_NODE, ofSeconds(1), "verifies volumes after a bad read", CALLS_DISKS),
   PART_CACHE(CLUSTER_NODE, ofMillis(200), "caches the parts of popular files", CALLS_DISKS);
@@ -151,12 +153,12 @@ public enum Duty {
     this.startsLate = List.of(traits).contains(STARTS_LATE);
   }
 
-  /// The day of lifecycle rules. Only tests set the property.
+  /// The length of a day for lifecycle rules. Only tests override it.
   public static Duration lifecycleDay() {
     return ofSeconds(Long.getLong("millrace.test.lifecycle-day-seconds", ofHours(24).toSeconds()));
   }
 
-  /// The time for which the chunks of a destroyed version stay. Only tests set the property.
+  /// How long the chunks of a destroyed version are kept. Only tests override it.
   public static Duration garbageGrace() {
     return ofSeconds(Long.getLong("millrace.test.garbage-grace-seconds", 60));
   }
@@ -165,7 +167,7 @@ public enum Duty {
     return ofMillis(Math.min(ofHours(1).toMillis(), lifecycleDay().toMillis() / 4));
   }
 
-  /// The name for people, such as `catalog-copy`.
+  /// The display name, such as `catalog-copy`.
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

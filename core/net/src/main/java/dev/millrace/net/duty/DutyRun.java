@@ -3,8 +3,9 @@ package dev.millrace.net.duty;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The run of a duty that the present thread is doing. A step that returns counts as a success,
-/// unless it says otherwise here. Outside a run these calls do nothing.
+/// Lets a step report on the duty run that the current thread is executing. A step that returns
+/// normally has succeeded, unless it reports otherwise here. Outside a run, the static methods do
+/// nothing.
 public final class DutyRun {
   private static final ScopedValue<DutyRun> CURRENT = ScopedValue.newInstance();
 
@@ -17,7 +18,7 @@ public final class DutyRun {
 
   DutyRun() {}
 
-  /// Makes the run a failure, although the step catches the cause and goes on with other work.
+  /// Marks the run as failed, for a step that catches an exception and continues with other work.
   public static void failed(Throwable cause) {
     if (CURRENT.isBound() && CURRENT.get().failure == null) {
       CURRENT.get().failure = cause;
@@ -29,7 +30,7 @@ public final class DutyRun {
     return CURRENT.isBound() && CURRENT.get().failure != null;
   }
 
-  /// Says that the step has not tried its work, for example during a back-off. Earlier failures
+  /// Reports that the step didn't attempt its work, for example during a backoff. Earlier failures
   /// then still count.
   public static void skipped() {
     if (CURRENT.isBound()) {

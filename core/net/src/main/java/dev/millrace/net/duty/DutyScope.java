@@ -1,12 +1,11 @@
 package dev.millrace.net.duty;
 
-/// Where a duty runs. A machine without a cluster is its own leader and its only gateway.
+/// The nodes on which a duty runs. A standalone node is its own leader and its only gateway.
 public enum DutyScope {
-  /// The duty runs once in a cluster: within a term of the leading master, which fences its
-  /// commands.
+  /// The duty runs only on the leader, within a term that fences its commands.
   LEADER("the leader", true),
-  /// The duty runs once in a cluster, without a fence: at the preferred gateway, and now and then
-  /// at the others in case that one can't. Two runs at the same time must do no harm.
+  /// The duty normally runs on the preferred gateway, and occasionally on the others in case that
+  /// gateway can't run it. It isn't fenced, so concurrent runs must be harmless.
   ONE_GATEWAY("one gateway", true),
   GATEWAY("each gateway", true),
   NODE("each node", true),

@@ -7,11 +7,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How a duty has fared at one node. Times are wall-clock milliseconds, and 0 stands for never.
+/// The recent outcomes of one duty on one node. Times are wall-clock milliseconds, and 0 means
+/// never.
 ///
-/// @param name the [Duty#label]. A node of another release may have other duties
-/// @param failures since the last success
-/// @param lastError one line; empty without failures
+/// @param name the [Duty#label]. Nodes of other releases may have different duties
+/// @param failures the number of failures since the last success
+/// @param lastError a one-line message, or empty if there are no failures
 public record DutyState(
     String name,
     Status status,
@@ -20,18 +21,18 @@ public record DutyState(
     long firstFailureMillis,
     String lastError) {
 
-  /// A duty keeps failing after at least this many failures in a row, spread over [#TOLERANCE].
+  /// A duty counts as failing after this many consecutive failures that span at least [#TOLERANCE].
   private static final int MIN_FAILURES = 3;
 
   private static final Duration TOLERANCE = Duration.ofSeconds(30);
 
-  /// The tolerance for a node that does not answer or a resource that is used up. Elections,
-  /// restarts and lost nodes cause such failures, and `health` names them by itself.
+  /// The tolerance if a node doesn't respond or a resource is exhausted. Elections, restarts and
+  /// lost nodes cause such failures, and `health` already reports those separately.
   private static final Duration OUTAGE_TOLERANCE = Duration.ofMinutes(5);
 
   private static final int ERROR_CHARS = 600;
 
-  /// Nodes and homes exchange these names.
+  /// The names of these constants are sent between nodes and stored in homes.
   public enum Status {
     /// The duty has not run yet.
     PENDING,
@@ -40,7 +41,7 @@ public record DutyState(
     PAUSED,
     /// The duty's last run failed, which is not a problem yet.
     RETRYING,
-    /// The duty keeps failing. Only a success ends this.
+    /// The duty fails persistently. Only a successful run clears this status.
     FAILING,
     /// A run has stopped making progress. This is written as `FAILING` with an additional field,
     /// because release 0.5 rejects unknown names.
@@ -74,7 +75,7 @@ public record DutyState(
     return new DutyState(name, Status.PAUSED, lastSuccessMillis, 0, 0, "");
   }
 
-  /// @param subject what the run was about; can be empty
+  /// @param subject the item that the run was working on, or an empty string
   DutyState failed(String subject, Throwable cause, long nowMillis) {
     long firstMillis = failures == 0 ? nowMillis : Math.min(firstFailureMillis, nowMillis);
     Duration tolerance = isOutage(cause) ? OUTAGE_TOLERANCE : TOLERANCE;
@@ -101,7 +102,7 @@ public record DutyState(
             || failure.code().kind() == ErrorCode.Kind.EXHAUSTED);
   }
 
-  /// One line for each state, with its fields between tabs.
+  /// Serializes the states, one per line, with tab-separated fields.
   public static String write(List<DutyState> states) {
     StringBuilder text = new StringBuilder();
     for (DutyState it : states) {
@@ -114,7 +115,7 @@ public record DutyState(
     return text.toString();
   }
 
-  /// Reads [#write]. Fields that a later release has added are ignored.
+  /// Parses the output of [#write], ignoring fields added by later releases.
   ///
   /// @throws MillraceException CORRUPT_DATA
   public static List<DutyState> read(String text) {

@@ -19,10 +19,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The states of the duties of one node. Thread-safe.
+/// Tracks the state of each duty on one node. Thread-safe.
 ///
-/// A duty can have several subjects, such as rules or disks. It succeeds only when none of them has
-/// failed at its last run. The state of a duty ends with the duty, unless a file keeps it.
+/// A duty can have several subjects, such as rules or disks, and counts as successful only if the
+/// last run for each subject succeeded. A duty's state is discarded when the duty stops, unless it
+/// is saved in a file.
 final class DutyStates {
   private static final Logger LOG = LoggerFactory.getLogger(Duties.class);
 
@@ -97,7 +98,7 @@ final class DutyStates {
     }
   }
 
-  /// Returns false when the subject has a run already.
+  /// Marks a subject as running. Returns false if it already is.
   synchronized boolean claim(Duty duty, String subject) {
     return entry(duty).busySubjects.add(subject);
   }
@@ -106,7 +107,8 @@ final class DutyStates {
     entry(duty).busySubjects.remove(subject);
   }
 
-  /// Forgets the failures of all other subjects, and that of listing them.
+  /// Records a duty's current subjects. Forgets the failures of subjects that no longer exist, and
+  /// any failure to list the subjects.
   void listed(Duty duty, Set<String> subjects) {
     change(
         duty,
@@ -135,8 +137,9 @@ final class DutyStates {
         });
   }
 
-  /// Logs the failures 1, 2, 4, 8 and so on, so that a short period does not flood the log. Log
-  /// filters match the event and its first two fields, which are those of release 0.3.0.
+  /// Records a failure. Only the 1st, 2nd, 4th, 8th and so on are logged, so that a duty with a
+  /// short period doesn't flood the log. The event name and its first two fields are the same as in
+  /// release 0.3.0, because log filters match them.
   void failed(Duty duty, String subject, Throwable cause) {
     DutyState now =
         change(
@@ -155,7 +158,8 @@ final class DutyStates {
     }
   }
 
-  /// The log and the file are written without the lock, so that a slow disk holds up no other duty.
+  /// Updates a duty's state. The log and the file are written outside the lock, so that a slow disk
+  /// doesn't block other duties.
   private DutyState change(Duty duty, Consumer<Entry> change) {
     DutyState before;
     DutyState now;
@@ -200,7 +204,8 @@ final class DutyStates {
     return states;
   }
 
-  /// The file is not synced: it is worth no more than the log.
+  /// Writes the state file, if there is one. The file isn't synced, because it is no more important
+  /// than the log.
   void save() {
     if (file.isPresent()) {
       saving.lock();

@@ -20,18 +20,20 @@ import dev.millrace.wire.keys.KeyCalls;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The keys of jobs from the leading master, for one epoch of the primary balancer. Tasks that read
-/// the same inputs at the same worker share one answer. Thread-safe.
+/// Fetches job keys from the leader, for one epoch of the primary balancer. Tasks that read the
+/// same inputs on the same worker share one cached response. Thread-safe.
 public final class LeaderJobKeys implements JobKeys {
-  /// How long sealed keys are used. The worker keeps the key of an earlier session for longer.
+  /// How long encrypted task keys are cached. A worker retains the keys of its earlier sessions for
+  /// longer than this.
   public static final Duration KEPT_FOR = Duration.ofSeconds(15);
 
   private static final int CACHED_KEYS = 1024;
 
-  /// A piece of more inputs shares few of them with another, so its keys are not kept.
+  /// Keys for pieces with more inputs than this aren't cached, because other pieces rarely have the
+  /// same inputs.
   private static final int MAX_INPUTS_KEPT = 2;
 
-  /// @param generation of the host
+  /// The encrypted keys of a task, cached for one generation of the worker's node.
   private record Sealed(Bytes keys, int generation, long askedNanos) {}
 
   private final ClusterView view;
@@ -84,7 +86,8 @@ public final class LeaderJobKeys implements JobKeys {
       peers.callLeader(
           KeyCalls.VERIFY, new KeyCalls.Claim(job, result.id(), result.output()), KeyCalls.TIMEOUT);
     } catch (MillraceException e) {
-      // The leader can't say UNAVAILABLE: that would send its caller to look for another leader.
+      // The leader reports CHUNK_GONE instead of UNAVAILABLE, which would make its caller look for
+      // another leader.
       throw e.code() == ErrorCode.CHUNK_GONE
           ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e)
           : e;

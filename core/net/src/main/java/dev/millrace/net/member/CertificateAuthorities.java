@@ -16,11 +16,13 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// The two authorities of a cluster with their keys, as a master holds them. Thread-safe.
+/// The cluster's two certificate authorities, the root and the masters' authority, with their
+/// private keys. Only masters have them. Thread-safe.
 final class CertificateAuthorities {
   private static final String SIGNATURE = "SHA256withECDSA";
 
-  /// This prefix is signed with each head, so that the head can't be taken for a certificate.
+  /// A prefix that is signed together with each cluster map's head, so that a signed head can't be
+  /// mistaken for a certificate.
   private static final byte[] PURPOSE = "millrace map v1".getBytes(StandardCharsets.US_ASCII);
 
   private final ClusterSecrets secrets;

@@ -20,18 +20,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Finds the open members to which this node gets no connection, or no data. Thread-safe.
+/// Detects open members that this node can't connect to or send data to. Thread-safe.
 ///
-/// The leader only learns whom it hears itself, so it can't see a cut between two other nodes. A
-/// check opens a TCP connection to the data port. The other machine's kernel answers that, so a
-/// process that is only busy passes. The check then sends a request of a few full packets, which
-/// the member refuses. It fails when that request is not answered although a tiny one is.
+/// The leader only knows which nodes it hears from itself, so it can't see a partition between two
+/// other nodes. A check opens a TCP connection to the member's data port. The remote kernel accepts
+/// the connection, so a process that is merely busy still passes. The check then sends a request
+/// that fills a few packets, which the member rejects. The check fails if that request gets no
+/// response while a tiny one does.
 public final class ConnectionChecks implements Registration {
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
   private static final int PADDING_BYTES = 4096;
 
-  /// Members that are checked in turn at each step, besides those that have failed.
+  /// The number of members checked in rotation at each step, in addition to those that failed their
+  /// last check.
   private static final int MEMBERS_PER_STEP = 2;
 
   /// A member is unreachable after this many failures in a row.
@@ -46,7 +48,8 @@ public final class ConnectionChecks implements Registration {
   private final Map<Member, Long> passedNanos = new ConcurrentHashMap<>();
   private final PerNodeExecutor checks = new PerNodeExecutor("connection-check");
 
-  /// A member that starts again, or changes its state, is another key.
+  /// The consecutive failures per member. A member that restarts or changes state becomes a new
+  /// key, which resets its count.
   private final Map<Member, Integer> failures = new ConcurrentHashMap<>();
 
   private final Registration thread;

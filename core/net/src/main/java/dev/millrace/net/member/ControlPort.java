@@ -26,17 +26,18 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// This node's messenger and pulses, and the members that it keeps connections to. Thread-safe.
+/// Owns this node's control messenger and heartbeat socket, and keeps connections open to the
+/// members that it needs. Thread-safe.
 final class ControlPort implements Registration {
   /// Why connections to some members are kept.
   enum Purpose {
     /// Sessions with the masters.
     SESSIONS,
-    /// No leader is heard, and other members may have a newer map.
+    /// This node hears from no leader, and other members may have a newer map.
     SEARCH,
     /// This node is the primary balancer, and these members have workers.
     TASKS,
-    /// This node leads, and these members have not come by themselves.
+    /// This node is the leader, and these members haven't connected to it on their own.
     SUMMONS
   }
 
@@ -50,7 +51,7 @@ final class ControlPort implements Registration {
   @GuardedBy("this")
   private Map<Identity, InetSocketAddress> connected = Map.of();
 
-  /// Binds both ports.
+  /// Binds the control port and the heartbeat port.
   ControlPort(
       MemberSettings settings,
       NodeCredentials credentials,
@@ -91,7 +92,7 @@ final class ControlPort implements Registration {
     return pulses;
   }
 
-  /// Asks a member, which may be this node. Fails as [Messenger#ask].
+  /// Sends a request to a member, which may be this node. Fails like [Messenger#ask].
   <Q, A> A ask(Member member, ControlExchange<Q, A> exchange, Q request, Duration within) {
     Identity peer = Identity.of(self.cluster(), member);
     return exchange.ask(
@@ -102,8 +103,7 @@ final class ControlPort implements Registration {
                 : messenger.ask(peer, message, within));
   }
 
-  /// Listens to the versions of the map that another member publishes. Looks it up, which may
-  /// block.
+  /// Subscribes to the map versions that the leader publishes. Resolving its host name may block.
   void subscribe(Member leader, int publisherPort, Consumer<MapVersion> listener) {
     Identity peer = Identity.of(self.cluster(), leader);
     InetSocketAddress address = new InetSocketAddress(leader.addresses().host(), publisherPort);
@@ -118,7 +118,8 @@ final class ControlPort implements Registration {
     messenger.isBack(Identity.of(self.cluster(), member));
   }
 
-  /// Replaces the members for one purpose, from the next [#connect] on.
+  /// Replaces the members that are needed for one purpose. The change takes effect at the next
+  /// [#connect].
   void want(Purpose purpose, List<Member> members) {
     if (!members.equals(wanted.put(purpose, members))) {
       changed.signal();
@@ -130,13 +131,14 @@ final class ControlPort implements Registration {
     return changed;
   }
 
-  /// Looks the wanted members up, which may block, and connects to them and to no others.
+  /// Connects to the wanted members and disconnects from all others. Resolving their host names may
+  /// block.
   synchronized void connect() {
     Map<Identity, InetSocketAddress> peers = new HashMap<>();
     for (Member member : wanted.values().stream().flatMap(List::stream).toList()) {
       Identity peer = Identity.of(self.cluster(), member);
       InetSocketAddress found = member.addresses().control().resolve();
-      // A name server that fails must not end a connection that works.
+      // A DNS failure must not close a working connection.
       InetSocketAddress address = found.isUnresolved() ? connected.get(peer) : found;
       if (address != null && !peer.equals(self)) {
         peers.put(peer, address);

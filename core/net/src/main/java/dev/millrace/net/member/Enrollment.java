@@ -33,8 +33,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Makes a node a member, once in its life: it founds a cluster or joins one. Both fill the folder
-/// that [Membership] opens, and both can be repeated after a crash at any point.
+/// Makes a node a cluster member, by founding a cluster or joining one. This happens once in the
+/// node's lifetime. Both operations populate the folder that [Membership] opens, and both can be
+/// repeated after a crash at any point.
 public final class Enrollment {
   private Enrollment() {}
 
@@ -47,8 +48,9 @@ public final class Enrollment {
     return MemberFile.MAP.isIn(folder);
   }
 
-  /// The host of a master other than this node, by which the node can find its own address. It is
-  /// from the token, but from the map for a member without a token that is still valid.
+  /// Returns the host of another master, which the node uses to determine its own address. The host
+  /// comes from the join token, or from the cluster map if the node is already a member and has no
+  /// valid token.
   public static Optional<String> masterHost(
       Path folder, NodeId self, Optional<String> text, Clock clock) {
     Optional<JoinToken> token = text.map(JoinToken::parse);
@@ -63,8 +65,9 @@ public final class Enrollment {
             .findFirst();
   }
 
-  /// Makes the authorities of a new cluster, and its first map with this node as the only master.
-  /// The first leader writes them to the catalog. Does nothing for a member.
+  /// Creates a new cluster's certificate authorities and its first map, with this node as the only
+  /// master. The first leader writes them to the catalog. Does nothing if the node is already a
+  /// member.
   public static void found(
       MemberSettings settings,
       ClusterId cluster,
@@ -101,12 +104,13 @@ public final class Enrollment {
         authorities.sign(new SignedMap.Notice(map, 1, 0)));
   }
 
-  /// Joins the cluster of a token. A member of that cluster only fetches the map, and only when the
-  /// token has a master at an address that the member does not know.
+  /// Joins the cluster that issued a token. A node that already belongs to that cluster only
+  /// fetches the map, and only if the token lists a master at an address that the node doesn't
+  /// know.
   ///
-  /// @param roles empty for all that the token allows
-  /// @throws MillraceException the cluster's refusal; INVALID_ARGUMENT for a damaged token;
-  ///   CONFIGURATION for a member of another cluster; UNAVAILABLE when no leader answers
+  /// @param roles the requested roles, or empty for all that the token allows
+  /// @throws MillraceException the cluster's rejection; INVALID_ARGUMENT for a malformed token;
+  ///   CONFIGURATION for a member of another cluster; UNAVAILABLE if no leader responds
   public static Joined join(MemberSettings settings, String text, Set<Role> roles, Clock clock) {
     JoinToken token = JoinToken.parse(text);
     Path folder = settings.folder();
@@ -143,11 +147,11 @@ public final class Enrollment {
     return new Joined(map.cluster(), own.map(Member::roles).orElse(Set.of()), warnings);
   }
 
-  /// Refuses a member's home at another address that is a copy, or is meant to be a new machine.
-  /// The original may repeat its command at a new address. See
-  /// `docs/design/membership-and-repair.md`.
+  /// Rejects a member's home that is started at a new address, if the home is a copy or is
+  /// evidently meant to become a new machine. The original home may repeat its join command at a
+  /// new address. See `docs/design/membership-and-repair.md`.
   ///
-  /// @return a warning when the node goes on at another host
+  /// @return a warning if the node is allowed to continue on another host
   private static Optional<String> refuseClone(
       MemberSettings settings, ClusterMap map, JoinToken token, Clock clock) {
     Member own = map.member(settings.node()).orElse(null);
@@ -199,7 +203,8 @@ public final class Enrollment {
         .isPresent();
   }
 
-  /// A failure only warns: the token may be older than the map, and the node must start then.
+  /// Fetches the map from the masters listed in the token. A failure only produces a warning,
+  /// because the token may be older than the map, and the node must still start.
   private static Optional<String> updateMap(
       MemberSettings settings, JoinToken token, KnownMap known, Clock clock) {
     String unused = "join token: the master addresses in it were not used, because ";
@@ -221,7 +226,8 @@ public final class Enrollment {
     }
   }
 
-  /// The keys are durable before they are shown, so a node whose WELCOME was lost is known again.
+  /// Loads or creates the node's keys. They are made durable before first use, so that the cluster
+  /// recognizes a node that retries after a lost WELCOME.
   private static NodeKeys keys(Path folder) {
     if (!MemberFile.KEYS.isIn(folder)) {
       CurveKeyPair curve = CurveKeyPair.create();

@@ -3,7 +3,7 @@ package dev.millrace.net.member;
 import dev.millrace.base.Bytes;
 import java.security.SecureRandom;
 
-/// The source of secrets, salts and nonces. These must never follow from a seed.
+/// The source of secrets, salts and nonces, which must never be derivable from a seed.
 public final class Entropy {
   static final SecureRandom SOURCE = new SecureRandom();
 

@@ -10,12 +10,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What tells a home from its copy. A reboot, a new address and a new container leave it as it is.
-/// See `docs/design/membership-and-repair.md`.
+/// Identifies a home directory well enough to distinguish it from a copy. The fingerprint survives
+/// a reboot, a new address and a new container. See `docs/design/membership-and-repair.md`.
 ///
-/// @param folder its inode and its path, which a copy of the files changes; empty when unknown
-/// @param cards the permanent addresses of the network cards, which an image of the disk lacks. A
-///   container has none
+/// @param folder the folder's inode and path, which change when the files are copied; empty if
+///   unknown
+/// @param cards the permanent MAC addresses of the network cards, which a disk image doesn't carry
+///   along. A container has none
 record HomeFingerprint(String folder, List<String> cards) {
   /// The file has a line for the folder, and one for each card.
   static final Codec<HomeFingerprint> FILE =

@@ -33,13 +33,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A process that asks the masters of a token, in turn, to admit it, or for their map. Not
-/// thread-safe.
+/// Contacts the masters listed in a join token, one after another, to request admission or to fetch
+/// the cluster map. Not thread-safe.
 final class JoinClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// This time is shorter than the difference of clocks that is refused: a HELLO may wait this long
-  /// to be sent.
+  /// The request timeout. A HELLO may be queued for this long, so it must be shorter than the clock
+  /// skew at which a master rejects the node.
   private static final Duration ASK_WITHIN = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -73,7 +73,8 @@ final class JoinClient implements AutoCloseable {
 
   /// Asks the masters for admission, and fails as [Enrollment#join] does.
   Admitted apply(Set<Role> roles) {
-    // Masters close their ports to strangers some time after the last token has expired.
+    // Masters stop accepting connections from non-members some time after the last token has
+    // expired.
     boolean expired = clock.currentMillis() >= token.expiresMillis();
     long endNanos = clock.nanoTime() + (expired ? 0 : TIMEOUT.toNanos());
     MillraceException last = null;
@@ -106,10 +107,10 @@ final class JoinClient implements AutoCloseable {
             last);
   }
 
-  /// Fetches the map for a member, from the first master that answers. It does not use the token
-  /// up.
+  /// Fetches the map for an existing member from the first master that responds. This doesn't
+  /// consume the token.
   ///
-  /// @param masters the authority that signs the maps of the member's cluster
+  /// @param masters the certificate of the authority that signs the cluster's maps
   Optional<SignedMap> fetchMap(X509Certificate masters) {
     for (JoinToken.MasterAddress masterAddress : token.masters()) {
       UnaryOperator<Message> master = connect(masterAddress);
@@ -154,7 +155,7 @@ final class JoinClient implements AutoCloseable {
               Der.certificate(certificates.masters()),
               digests -> SignedMap.FETCH.ask(digests, master)));
     } catch (MillraceException e) {
-      // A follower refuses this until its own map has the new node.
+      // A follower rejects the fetch until its own map includes the new node.
       throw new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
     }
   }
@@ -164,7 +165,8 @@ final class JoinClient implements AutoCloseable {
     messenger.close();
   }
 
-  /// Knows no members, and answers nothing.
+  /// The messenger's callbacks while the node is joining: it knows no members, and rejects all
+  /// requests.
   private static final class NonMember implements Members, Receiver {
     @Override
     public Optional<Identity> withKey(Bytes curveKey) {

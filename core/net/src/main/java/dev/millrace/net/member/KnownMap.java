@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The newest cluster map that this node has. It never goes back. Thread-safe.
+/// Holds the newest cluster map that this node has seen, and never reverts to an older one.
+/// Thread-safe.
 final class KnownMap {
   private static final Logger LOG = LoggerFactory.getLogger(KnownMap.class);
 
@@ -52,12 +53,12 @@ final class KnownMap {
     this.held = Held.of(MemberFile.MAP.read(folder));
   }
 
-  /// Gets the whole map of another node, part by part.
+  /// Fetches another node's complete map, in several parts if necessary.
   ///
-  /// @param own entries that need not be sent
-  /// @param masters the authority that signs maps
-  /// @param other asks the other node
-  /// @throws MillraceException UNAUTHENTICATED for a forged map; UNAVAILABLE when it stays
+  /// @param own the entries that this node already has, which need not be sent
+  /// @param masters the certificate of the authority that signs maps
+  /// @param other sends a fetch request to the other node
+  /// @throws MillraceException UNAUTHENTICATED for a forged map; UNAVAILABLE if the map remains
   ///   incomplete
   static SignedMap fetch(
       List<Bytes> own, X509Certificate masters, Function<Set<Bytes>, SignedMap> other) {
@@ -101,8 +102,8 @@ final class KnownMap {
     return map().member(node).filter(member -> member.has(Role.MASTER)).isPresent();
   }
 
-  /// Takes a whole map with a good signature, if it is newer. A change of liveness alone is not
-  /// written to the disk.
+  /// Adopts a map if it is newer than the current one. The map must be complete and its signature
+  /// already verified. A change that affects only liveness isn't written to disk.
   void offer(SignedMap signed) {
     Held next = Held.of(signed);
     ClusterMap map = next.notice().map();

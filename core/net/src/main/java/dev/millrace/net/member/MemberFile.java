@@ -17,10 +17,10 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file in the folder of a member. It is replaced as a whole and durably, so another process can
-/// read it at any time.
+/// A file in a node's membership folder. The file is replaced atomically and durably, so another
+/// process can read it at any time.
 ///
-/// @param <T> its content
+/// @param <T> the type of its content
 record MemberFile<T>(String name, Codec<T> codec) {
   static final MemberFile<NodeKeys> KEYS = new MemberFile<>("node-keys", NodeKeys.FILE);
   static final MemberFile<Certificates> CERTIFICATES =
@@ -30,7 +30,7 @@ record MemberFile<T>(String name, Codec<T> codec) {
   /// The id of the last join token with which this home was started, from format 11 on.
   static final MemberFile<Bytes> TOKEN = new MemberFile<>("token-id", Codec.BYTES);
 
-  /// The fingerprint at the last start that was granted, from format 11 on.
+  /// The home's fingerprint at the last start that the cluster granted. Written from format 11 on.
   static final MemberFile<HomeFingerprint> FINGERPRINT =
       new MemberFile<>("fingerprint", HomeFingerprint.FILE);
 
@@ -77,8 +77,9 @@ record MemberFile<T>(String name, Codec<T> codec) {
     }
   }
 
-  /// Writes content of the length that the file has, also on a full disk. It is shorter than a
-  /// sector, which a disk writes completely or not at all.
+  /// Replaces the file with content of the same length, overwriting it in place if necessary, so
+  /// that this works on a full disk. The content is shorter than a sector, which a disk writes
+  /// atomically.
   ///
   /// @throws MillraceException IO_ERROR
   void rewrite(Path folder, T content) {
@@ -98,7 +99,8 @@ record MemberFile<T>(String name, Codec<T> codec) {
     }
   }
 
-  /// Writes what the cluster can give again. A full disk must not stop a node that runs.
+  /// Writes content that can be fetched from the cluster again. A failure is only logged, because a
+  /// full disk must not stop a running node.
   void writeIfPossible(Path folder, T content) {
     try {
       write(folder, content);

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// Makes calls in the name of a member from another process, with the certificate and the map in
-/// its folder. The member may run or not. Thread-safe.
+/// Lets another process make calls on behalf of a member, using the certificate and map in that
+/// member's folder. The member itself need not be running. Thread-safe.
 public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   private final Path folder;
   private final Clock clock;
@@ -65,10 +65,11 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     this.connections = new DataConnections(this, key, admitted -> trust.apply(root, admitted));
   }
 
-  /// Stands in for a master whose home the caller has locked, in a cluster that may have had no
-  /// leader for long. It renews that master's certificate, and accepts expired ones of the others.
+  /// Acts for a stopped master whose home the caller has locked. The cluster may have had no leader
+  /// for a long time, so the proxy renews that master's certificate and accepts expired
+  /// certificates from other nodes.
   ///
-  /// @throws MillraceException PRECONDITION_FAILED when it is not a master; KEY_WRONG
+  /// @throws MillraceException PRECONDITION_FAILED if the node isn't a master; KEY_WRONG
   public static MemberProxy ofStoppedMaster(Path folder, Supplier<MasterKeys> keys, Clock clock) {
     MemberProxy master = new MemberProxy(folder, clock, PeerTrust::ofAnyAge);
     if (!MemberFile.CERTIFICATES.read(folder).hasSecrets()) {
@@ -81,7 +82,8 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     return master;
   }
 
-  /// Returns peers for which this process answers the calls to the member itself.
+  /// Returns a `Peers` in which calls addressed to the member itself are handled in this process by
+  /// `own`.
   public Peers answering(Procedures own) {
     return new NetworkPeers(
         this,
@@ -102,7 +104,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
         MemberFile.KEYS.read(folder).tlsPrivate(), MemberFile.CERTIFICATES.read(folder).chain());
   }
 
-  /// Takes what the member has written since. Throws CORRUPT_DATA.
+  /// Reloads the map and the certificate if the member has rewritten them. Throws CORRUPT_DATA.
   public void refresh() {
     List<Long> times =
         List.of(
@@ -148,13 +150,13 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     return 0;
   }
 
-  /// This machine's time: no echo comes here.
+  /// Returns this machine's time, because a proxy receives no heartbeat echoes.
   @Override
   public long leaderMillis() {
     return clock.currentMillis();
   }
 
-  /// Tells nothing: only the caller of [#refresh] changes the map.
+  /// Never calls the listener, because the map changes only when the caller invokes [#refresh].
   @Override
   public Registration onChange(Runnable listener) {
     return () -> {};

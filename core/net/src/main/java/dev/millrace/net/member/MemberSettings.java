@@ -8,14 +8,15 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a node knows of itself before it meets its cluster.
+/// A node's own settings, which it knows before it contacts its cluster.
 ///
-/// @param folder for its keys, its certificates, its last start and its last map
-/// @param bind the address on which it listens
-/// @param addresses where others reach it. Every node has a control port and a data port
-/// @param labels added to those that it has from earlier starts
-/// @param version of Millrace
-/// @param format the highest feature format that it knows
+/// @param folder stores the node's keys, certificates, last start and last map
+/// @param bind the address to listen on
+/// @param addresses the addresses at which other nodes reach this one. Every node has a control
+///   port and a data port
+/// @param labels labels to add to those from earlier starts
+/// @param version the Millrace version
+/// @param format the highest format version that the node supports
 public record MemberSettings(
     Path folder,
     NodeId node,
@@ -31,14 +32,14 @@ public record MemberSettings(
     labels = Map.copyOf(labels);
   }
 
-  /// The labels of a new node. They always name its machine.
+  /// The labels of a new node, which always include `machine`.
   Map<String, String> firstLabels() {
     Map<String, String> all = new HashMap<>(labels);
     all.computeIfAbsent("machine", _ -> machine());
     return all;
   }
 
-  /// The beginning of the machine's id, or its address when it has none.
+  /// A prefix of the machine id, or the host address if the machine has no id.
   private String machine() {
     try {
       String id = Files.readString(MACHINE_ID).strip();

@@ -58,10 +58,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node as a member of its cluster. Thread-safe.
+/// Manages this node's membership in its cluster: its credentials, the cluster map, and its
+/// sessions with the masters. Thread-safe.
 ///
-/// [#open] needs no other node: it gives the map and the certificate that the home has, and a
-/// master certifies itself. So the data port and Raft can start. [#start] then meets the masters.
+/// [#open] works without any other node. It loads the map and certificate from the home, and a
+/// master issues its own certificate, so that the data port and Raft can start. [#start] then
+/// contacts the masters.
 public final class Membership implements ClusterView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
@@ -95,11 +97,12 @@ public final class Membership implements ClusterView, AutoCloseable {
     this.credentials = new NodeCredentials(settings.folder(), clock);
   }
 
-  /// Opens the folder that [Enrollment] has filled. Binds no port and starts no thread.
+  /// Opens the folder that [Enrollment] has populated. Binds no port and starts no thread.
   ///
-  /// @param masterKeys asked only at a master; throws a MillraceException while it has none
-  /// @throws MillraceException CORRUPT_DATA, IO_ERROR; KEY_WRONG; CONFIGURATION for the folder of
-  ///   another node
+  /// @param masterKeys called only on a master; throws a MillraceException while the node has no
+  ///   keys
+  /// @throws MillraceException CORRUPT_DATA, IO_ERROR; KEY_WRONG; CONFIGURATION if the folder
+  ///   belongs to another node
   public static Membership open(
       MemberSettings settings, Supplier<MasterKeys> masterKeys, Clock clock) {
     Membership membership = new Membership(settings, masterKeys, clock);
@@ -114,11 +117,11 @@ public final class Membership implements ClusterView, AutoCloseable {
     return membership;
   }
 
-  /// Binds the control port and the port for pulses, and begins to open sessions. Call it once.
+  /// Binds the control and heartbeat ports, and starts opening sessions. Call it only once.
   ///
-  /// @param procedures answers the calls that come to the control port
-  /// @param refused told once, on a thread of its own, when the cluster refuses this node for good
-  /// @throws MillraceException CONFIGURATION when the control port can't be bound
+  /// @param procedures handles the calls that arrive at the control port
+  /// @param refused called once, on its own thread, if the cluster permanently rejects this node
+  /// @throws MillraceException CONFIGURATION if the control port can't be bound
   public void start(
       Procedures procedures, NodeFacts facts, Consumer<MillraceException> refused, Duties duties) {
     Check.that(running == null, "started twice");
@@ -155,10 +158,10 @@ public final class Membership implements ClusterView, AutoCloseable {
     return credentials.start().generation() == 1;
   }
 
-  /// Waits until a map has shown this start of the node as open.
+  /// Waits until the cluster map lists this generation of the node as open.
   ///
-  /// @return false when the time is over
-  /// @throws MillraceException the reason why the cluster has refused this node; INTERRUPTED
+  /// @return false on timeout
+  /// @throws MillraceException the reason why the cluster rejected this node; INTERRUPTED
   public boolean awaitOpen(Duration within) {
     try {
       boolean open = decided.await(within.toNanos(), TimeUnit.NANOSECONDS);
@@ -177,7 +180,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     NodeStart start = credentials.start();
     Member own = map().member(self()).orElse(null);
     if (own == null || !start.granted()) {
-      return; // The leader's answer to HELLO decides.
+      return; // The leader's response to HELLO decides.
     }
     if (own.generation() > start.generation()) {
       refuse(
@@ -241,30 +244,30 @@ public final class Membership implements ClusterView, AutoCloseable {
     return credentials.ownKey();
   }
 
-  /// Opens the keys of jobs that the leading master has sealed for this node.
+  /// The session keys that decrypt the job keys which the leader has encrypted for this node.
   public SessionSeals seals() {
     return credentials.seals();
   }
 
-  /// The authority above the certificates of all members.
+  /// The root certificate authority, to which all members' certificates chain.
   public X509Certificate root() {
     return Der.certificate(credentials.certificates().root());
   }
 
-  /// The authority above the certificates of masters.
+  /// The authority that issues the masters' certificates.
   public X509Certificate mastersAuthority() {
     return Der.certificate(credentials.certificates().masters());
   }
 
-  /// Judges the other end on the Raft port.
+  /// The trust manager that verifies peers on the Raft port.
   public PeerTrust mastersTrust() {
     return new PeerTrust(mastersAuthority(), clock, other -> other.isIn(map())).pinnedBy(this::map);
   }
 
-  /// The master key with which a lineage begins here: the newest one of this master that may be in
-  /// use.
+  /// Returns the fingerprint of the master key with which a new catalog lineage starts: this
+  /// master's newest key that may be in use.
   ///
-  /// @param recorded in the catalog of the last lineage
+  /// @param recorded the key recorded in the previous lineage's catalog
   public KeyFingerprint newestKey(KeyFingerprint recorded) {
     MasterKeys keys = masterKeys.get();
     keys.usePrepared(recorded);
@@ -286,10 +289,10 @@ public final class Membership implements ClusterView, AutoCloseable {
     return running().sessionListener();
   }
 
-  /// Keeps the messenger connected to these members, in place of those of the last call. Fails with
-  /// UNAVAILABLE before [#start].
+  /// Keeps the messenger connected to these members, replacing the list from the previous call.
+  /// Fails with UNAVAILABLE before [#start].
   public void keepConnected(List<Member> members) {
-    // All members connect to a master by themselves.
+    // A master needs no outgoing connections, because all members connect to it.
     running().port().want(ControlPort.Purpose.TASKS, isMaster() ? List.of() : members);
   }
 
@@ -353,7 +356,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     parts.getAndSet(() -> {}).close();
   }
 
-  /// Passes what comes to the two ports on to the part that it is for.
+  /// Dispatches the messages that arrive on the control and heartbeat ports.
   private final class Incoming implements Members, Receiver, PulseListener {
     private final Procedures procedures;
     private final IntSupplier busy;

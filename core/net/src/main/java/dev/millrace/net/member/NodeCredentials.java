@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node proves itself with: its keys, its certificate and its start. A master also has
-/// the authorities. Thread-safe.
+/// The credentials with which this node authenticates: its keys, its certificate and the record of
+/// its current start. A master also holds the certificate authorities. Thread-safe.
 final class NodeCredentials {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCredentials.class);
 
@@ -44,7 +44,7 @@ final class NodeCredentials {
   @GuardedBy("this")
   private boolean fingerprinted;
 
-  /// Reads the files, and writes this start down.
+  /// Reads the credential files, and records this start on disk.
   NodeCredentials(Path folder, Clock clock) {
     this.folder = folder;
     this.clock = clock;
@@ -86,7 +86,7 @@ final class NodeCredentials {
     return authorities != null;
   }
 
-  /// @throws MillraceException UNAVAILABLE when this node does not have them
+  /// @throws MillraceException UNAVAILABLE if this node doesn't hold the certificate authorities
   CertificateAuthorities authorities() {
     CertificateAuthorities known = authorities;
     if (known == null) {
@@ -97,7 +97,8 @@ final class NodeCredentials {
     return known;
   }
 
-  /// Whether half of the certificate's life is over, or the clock was set back before its start.
+  /// Whether the certificate needs renewal: half of its lifetime has passed, or the clock was set
+  /// back to before its start.
   boolean isDue() {
     X509Certificate certificate = ownKey.newest().certificate();
     Instant now = Instant.ofEpochMilli(clock.currentMillis());
@@ -106,9 +107,10 @@ final class NodeCredentials {
         || now.isBefore(certificate.getNotBefore().toInstant());
   }
 
-  /// Takes from a master's answer what this node lacks.
+  /// Adopts whatever this node still needs from a master's WELCOME: secrets, a renewed certificate,
+  /// or its generation.
   ///
-  /// @param granted called with the generation the first time, when the grant is durable
+  /// @param granted called once with the generation, as soon as the grant is durable
   synchronized void accept(Hello.Welcome welcome, IntConsumer granted) {
     Certificates given = welcome.certificates();
     if (given.hasSecrets() && !certificates.hasSecrets()) {
@@ -131,7 +133,7 @@ final class NodeCredentials {
     }
   }
 
-  /// Opens the sealed authorities, and certifies this node as a master.
+  /// Decrypts the certificate authorities, and issues this node a master's certificate.
   synchronized void certifyAsMaster(MasterKeys masterKeys) {
     CertificateAuthorities opened =
         new CertificateAuthorities(

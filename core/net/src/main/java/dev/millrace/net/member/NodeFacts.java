@@ -6,11 +6,11 @@ import dev.millrace.wire.member.LocalProblems;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// What a node reports of itself.
+/// The sources of the status that a node reports about itself.
 ///
-/// @param usage asked at the start, and then every second
-/// @param equipment must not block. The node opens its sessions again when it changes
-/// @param busy the number of requests and tasks under way; must not block
+/// @param usage called at startup, and then every second
+/// @param equipment must not block. The node reopens its sessions when the value changes
+/// @param busy the number of requests and tasks in progress; must not block
 /// @param localProblems must not block
 public record NodeFacts(
     Supplier<NodeUsage> usage,

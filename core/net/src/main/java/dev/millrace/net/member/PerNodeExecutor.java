@@ -11,8 +11,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs tasks on threads of their own, one at a time for each node. So a node that does not answer
-/// holds up no other. A failure is only logged: the owner starts the task again. Thread-safe.
+/// Runs each task on its own thread, with at most one task per node, so that an unresponsive node
+/// doesn't delay the others. Failures are only logged, and it is up to the owner to start the task
+/// again. Thread-safe.
 public final class PerNodeExecutor implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(PerNodeExecutor.class);
 
@@ -24,7 +25,7 @@ public final class PerNodeExecutor implements Registration {
   @GuardedBy("this")
   private boolean closed;
 
-  /// @param name of the threads and in the log
+  /// @param name identifies the tasks in thread names and in the log
   public PerNodeExecutor(String name) {
     this.name = name;
   }

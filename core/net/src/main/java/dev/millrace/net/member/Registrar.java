@@ -8,21 +8,20 @@ import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.message.Heartbeat;
 
-/// What only the leading master decides about the nodes that come to its [SessionListener].
-/// Thread-safe.
+/// The leader's decisions about the nodes that contact its [SessionListener]. Thread-safe.
 ///
-/// A failure of the kind USER is a refusal for good. After any other the node tries again.
+/// A failure of kind USER rejects the node permanently. After any other failure, the node retries.
 public interface Registrar {
-  /// Admits a node that joins, or grants the start of a member.
+  /// Admits a joining node, or grants a member's restart.
   ///
-  /// @param node its key is proven
-  /// @return the node as the map has it from now on
+  /// @param node the node's identity, whose key has been authenticated
+  /// @return the node's new entry in the cluster map
   Member admit(Identity node, Hello hello);
 
-  /// The feature format in force.
+  /// The cluster's current format version.
   int format();
 
-  /// The secrets that a new master needs, sealed.
+  /// The encrypted secrets that a new master needs.
   Bytes secrets();
 
   /// Whether this is the key of a removed node. Does not block.
@@ -31,6 +30,6 @@ public interface Registrar {
   /// A node has opened a session.
   void opened(NodeId node, Ready ready);
 
-  /// A node's pulse came. Does not block.
+  /// Called when a node's heartbeat arrives. Does not block.
   void pulsed(NodeId node, Heartbeat.Pulse pulse);
 }

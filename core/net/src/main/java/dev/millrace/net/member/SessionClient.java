@@ -40,18 +40,18 @@ import javax.crypto.SecretKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's side of the sessions: it keeps one open with every master, and keeps its map new.
-/// Thread-safe.
+/// The node's side of the session protocol. It keeps a session open with every master, and keeps
+/// the cluster map up to date. Thread-safe.
 ///
 /// The leader publishes the version of each new map, and the node then fetches the differences.
-/// Probes and echoes repeat the version, for a node whose subscription does not work.
+/// Probes and heartbeat echoes repeat the version, in case the subscription doesn't work.
 ///
-/// The leader probes each node every second. A node that misses these probes goes a *round*: it
-/// connects to the masters again, says HELLO to them, and asks them and a few other members for
-/// their maps. So it finds masters that it has never heard of, and learns that it was removed.
+/// The leader probes each node every second. A node that stops receiving probes starts a recovery
+/// *round*: it reconnects to the masters, sends them HELLO, and asks them and a few other members
+/// for their maps. This is how it discovers new masters, or learns that it was removed.
 final class SessionClient implements Registration {
-  /// The pause between two rounds, and before the first. A new connection needs less, also on a
-  /// busy machine.
+  /// The delay before the first round and between rounds. It is long enough to establish a
+  /// connection, even on a busy machine.
   private static final long ROUND_NANOS = Duration.ofSeconds(4).toNanos();
 
   /// After this long without an echo, the next one means that a partition has healed.
@@ -60,13 +60,13 @@ final class SessionClient implements Registration {
   private static final long SESSION_LIFETIME_NANOS = Duration.ofHours(24).toNanos();
   private static final Duration ASK_WITHIN = Duration.ofSeconds(10);
 
-  /// Members that are asked in a round beside the masters.
+  /// The number of members, in addition to the masters, that a round asks for their maps.
   private static final int ASKED_MEMBERS = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionClient.class);
 
-  /// @param generation of the master
-  /// @param equipment as it was reported
+  /// @param generation the master's generation
+  /// @param equipment the equipment that this node reported when it opened the session
   private record Session(int generation, long openedNanos, Equipment equipment, Bytes keyId) {}
 
   private final MemberSettings settings;
@@ -80,12 +80,12 @@ final class SessionClient implements Registration {
   private final PerNodeExecutor fetches = new PerNodeExecutor("map");
   private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
 
-  /// The time of the last echo of each master that gets pulses.
+  /// The time of the last echo from each master that this node sends heartbeats to.
   private final Map<NodeId, Long> lastEchoNanos = new ConcurrentHashMap<>();
 
   private volatile long lastProbeNanos;
 
-  /// The time at which the subscription was last heard, or made.
+  /// When the subscription was created, or last delivered a message.
   private final AtomicLong subscribedNanos;
 
   @GuardedBy("this")
@@ -115,7 +115,7 @@ final class SessionClient implements Registration {
     this.subscribedNanos = new AtomicLong(lastProbeNanos);
   }
 
-  /// Starts what is due.
+  /// Starts any connections, handshakes and rounds that are due.
   synchronized void step() {
     long now = clock.nanoTime();
     ClusterMap map = maps.map();
@@ -127,7 +127,7 @@ final class SessionClient implements Registration {
       round(map, now - lastProbeNanos >= ROUND_NANOS);
     }
     if (maps.isMaster(settings.node()) && !credentials.certificates().hasSecrets()) {
-      map.leader().ifPresent(sessions::remove); // its WELCOME has them
+      map.leader().ifPresent(sessions::remove); // a new WELCOME will contain the secrets
     }
     for (Member master : masters) {
       if (!hasSession(master)) {
@@ -196,7 +196,7 @@ final class SessionClient implements Registration {
     SecretKey key = PulseKey.derive(welcome.secret(), salt, settings.node(), welcome.generation());
     credentials
         .seals()
-        .add(master.id(), new SessionSeal(key)); // The master uses it before it answers.
+        .add(master.id(), new SessionSeal(key)); // The master uses the key before it responds.
     Ready ready =
         new Ready(
             salt,
@@ -234,7 +234,8 @@ final class SessionClient implements Registration {
     try {
       return port.ask(master, Hello.EXCHANGE, hello, ASK_WITHIN);
     } catch (MillraceException e) {
-      // When another master has granted the start meanwhile, this one took it for a second one.
+      // If another master has granted this start in the meantime, this master mistook the HELLO for
+      // a second start, and the rejection doesn't count.
       if (e.code().kind() == ErrorCode.Kind.USER && start.equals(credentials.start())) {
         refused.accept(e);
       }
@@ -242,7 +243,7 @@ final class SessionClient implements Registration {
     }
   }
 
-  /// A member says that it leads.
+  /// Handles a probe from a member that claims to be the leader.
   void probed(Member sender, Probe probe) {
     announced(sender, probe.map());
     if (maps.map().leader().equals(Optional.of(sender.id()))) {

@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// A master's side of the sessions. Followers have them too, so that a new leader can verify pulses
-/// at once. The public methods are for the leader. Thread-safe.
+/// The master's side of the session protocol. Followers keep sessions too, so that a new leader can
+/// verify heartbeats immediately. The public methods are for the leader. Thread-safe.
 public final class SessionListener {
   private static final Duration INTRODUCE_WITHIN = Duration.ofSeconds(8);
 
@@ -55,7 +55,7 @@ public final class SessionListener {
     this.clock = clock;
   }
 
-  /// Lets a registrar decide until the registration is closed.
+  /// Installs the leader's registrar until the registration is closed.
   public Registration lead(Registrar leader) {
     registrar.set(leader);
 
@@ -67,12 +67,12 @@ public final class SessionListener {
     };
   }
 
-  /// The newest map here, which an earlier leader may have made.
+  /// The newest map on this node, which an earlier leader may have published.
   public SignedMap.Notice notice() {
     return maps.notice();
   }
 
-  /// The secrets in this master's home, sealed.
+  /// The encrypted cluster secrets from this master's home.
   public Bytes secrets() {
     Certificates own = credentials.certificates();
     if (!own.hasSecrets()) {
@@ -81,7 +81,7 @@ public final class SessionListener {
     return own.secrets();
   }
 
-  /// Signs a map, makes it this node's own, and tells the subscribers its version.
+  /// Signs a map, adopts it on this node, and announces its version to the subscribers.
   public void publish(SignedMap.Notice notice) {
     maps.offer(credentials.authorities().sign(notice));
     announce();
@@ -92,12 +92,13 @@ public final class SessionListener {
     port.messenger().publish(Bytes.copyOf(MapVersion.CODEC.write(maps.version())));
   }
 
-  /// What a member said when it opened its session, if this generation of it has one.
+  /// The READY message with which a member opened its session, if its current generation has a
+  /// session.
   public Optional<Ready> session(Member member) {
     return current(member).map(Session::ready);
   }
 
-  /// What seals the keys of jobs for the present process of a node, if it has a session.
+  /// The cipher that encrypts job keys for a node's current process, if the node has a session.
   public Optional<SessionSeal> seal(NodeId node) {
     return maps.map().member(node).flatMap(this::current).map(Session::seal);
   }
@@ -107,14 +108,14 @@ public final class SessionListener {
         .filter(session -> session.generation() == member.generation());
   }
 
-  /// Ends the session of a node. Its pulses do not count until it has opened another.
+  /// Closes a node's session. Its heartbeats are ignored until it opens a new one.
   public synchronized void end(NodeId node) {
     handshakes.remove(node);
     sessions.remove(node);
     port.pulses().stopListening(node);
   }
 
-  /// Asks a member how it is. Fails as [Messenger#ask].
+  /// Requests a member's status. Fails like [Messenger#ask].
   public Probe.Report probe(Member member, MapVersion map, Partitions partitions, Duration within) {
     Optional<Session> session = current(member);
     return port.ask(
@@ -152,7 +153,8 @@ public final class SessionListener {
     ClusterMap map = maps.map();
     return switch (hello.claim()) {
       case Hello.Join _ -> {
-        // The leader may be younger than the token, which then does not name it.
+        // Forward the request, because the token doesn't list a leader that joined after it was
+        // issued.
         Member other = map.leader().flatMap(map::member).orElseThrow(this::notLeader);
         yield port.ask(
             other,
@@ -161,7 +163,7 @@ public final class SessionListener {
             INTRODUCE_WITHIN);
       }
       case Hello.Rejoin(NodeStart start, long lineage) -> {
-        // A follower's map may be old, so it refuses no one for good.
+        // A follower's map may be stale, so a follower never rejects a node permanently.
         if (!start.granted()
             || lineage > map.lineage()
             || !from.isIn(map)
@@ -188,7 +190,7 @@ public final class SessionListener {
   }
 
   private Hello.Welcome admit(Registrar leader, Identity from, Hello hello) {
-    // First, so that a key that can't be certified uses no token up.
+    // Certify first, so that an invalid key doesn't consume the join token.
     Certificates certificates = credentials.authorities().certifyNode(from, hello.tlsKey());
     Member member = leader.admit(from, hello);
     if (member.has(Role.MASTER)) {

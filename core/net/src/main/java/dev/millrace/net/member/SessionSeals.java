@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The keys of this node's latest sessions with the masters. They open what a leader has sealed for
-/// this node. They exist only in memory. Thread-safe.
+/// The keys of this node's recent sessions with the masters, which decrypt the job keys that a
+/// leader has encrypted for this node. They exist only in memory. Thread-safe.
 public final class SessionSeals {
-  /// A balancer uses sealed keys for some seconds, and a node that has no leader opens a session
-  /// every 4 s. So the newest key alone would not do.
+  /// Keeping only the newest key isn't enough: a balancer caches encrypted job keys for several
+  /// seconds, and a node without a leader opens a new session every 4 s.
   static final int KEPT_PER_MASTER = 8;
 
   private record Held(NodeId master, SessionSeal seal) {}
 
-  /// The last that was added or that opened something comes first. Replaced, and never changed.
+  /// The keys, with the most recently added or used first. The list is replaced, never modified.
   @GuardedBy("this")
   private List<Held> held = List.of();
 
@@ -54,9 +54,9 @@ public final class SessionSeals {
     return held;
   }
 
-  /// Opens the keys of a task.
+  /// Decrypts a task's keys.
   ///
-  /// @throws MillraceException UNAVAILABLE when they are not sealed for this job and this process
+  /// @throws MillraceException UNAVAILABLE if they weren't encrypted for this job and this process
   public TaskKeys open(JobId job, Bytes sealed) {
     List<Held> candidates = held();
     for (Held candidate : candidates) {

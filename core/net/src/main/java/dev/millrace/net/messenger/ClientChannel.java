@@ -12,7 +12,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// The connection of a program with a client key. For the loop's thread alone, except [#ask].
+/// The connection of a program that authenticates with a client key. Confined to the event loop
+/// thread, except for [#ask].
 final class ClientChannel {
   private final ClientKey key;
   private final MessageChannel channel;
@@ -30,7 +31,8 @@ final class ClientChannel {
     this.key = key;
     this.channel = channel;
     this.state = state;
-    // An answer then proves that the client has read all that was sent before its request.
+    // With unguessable ids, a response proves that the client has read everything sent before the
+    // request.
     channel.numberRequests(() -> random.nextLong(1, Long.MAX_VALUE));
     this.handler = clients.begin(key, this::ask);
     this.sender =
@@ -90,7 +92,7 @@ final class ClientChannel {
     }
   }
 
-  /// Ends the channel. It may be called again.
+  /// Closes the channel. Calling it again is safe.
   void end() {
     String reason = "client: its connection has ended";
     channel.end(reason).forEach(pendingRequest -> pendingRequest.fail(reason));

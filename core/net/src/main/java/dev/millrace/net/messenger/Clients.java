@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Serves programs that connect with a client key. They are not members, and each of their
-/// connections stands alone. Only [Handler#answer] may block.
+/// Serves programs that connect with a client key. Clients aren't cluster members, and each
+/// connection is independent. Only [Handler#answer] may block.
 public interface Clients {
-  /// The valid key with this public half.
+  /// Finds the valid client key with this public key.
   Optional<ClientKey> withKey(Bytes publicKey);
 
   /// Called with the first message of a connection.
@@ -18,19 +18,20 @@ public interface Clients {
 
   /// The other end of a connection.
   interface Client {
-    /// Sends a request. Those of one thread arrive in order.
+    /// Sends a request to the client. Requests from one thread arrive in order.
     ///
-    /// @param within told to the client. The caller decides when to stop waiting
-    /// @return fails when the client answers with an error, or the connection ends
+    /// @param within the timeout that the client is told. The caller decides when to stop waiting
+    /// @return a future that fails if the client responds with an error or the connection closes
     CompletableFuture<Message> ask(Message request, Duration within);
   }
 
-  /// What serves one connection.
+  /// Handles the requests and events of one client connection.
   interface Handler {
-    /// Called by a virtual thread for each request. What it throws is the answer, too.
+    /// Handles a request, on a virtual thread of its own. An exception is sent as an error
+    /// response.
     Message answer(Message request);
 
-    /// A message was refused before it came here.
+    /// Called when a message was rejected before it reached this handler.
     void refused(DropReason reason);
 
     /// The connection has ended.

@@ -3,7 +3,8 @@ package dev.millrace.net.messenger;
 import dev.millrace.base.Bytes;
 import org.zeromq.ZMQ.Curve;
 
-/// The keys of a node's ZeroMQ connections (Curve25519), 32 bytes each. Prints nothing of them.
+/// The Curve25519 key pair for a node's ZeroMQ connections. Each key has 32 bytes. `toString`
+/// doesn't reveal the keys.
 public record CurveKeyPair(Bytes publicKey, Bytes secretKey) {
   public static CurveKeyPair create() {
     Curve.KeyPair pair = Curve.generateKeyPair();
@@ -12,7 +13,8 @@ public record CurveKeyPair(Bytes publicKey, Bytes secretKey) {
         Bytes.copyOf(Curve.z85Decode(pair.secretKey)));
   }
 
-  /// A key in Z85 (ZeroMQ RFC 32), as the libraries of other languages take it.
+  /// Encodes a key in Z85 (ZeroMQ RFC 32), the format that ZeroMQ libraries in other languages
+  /// expect.
   public static String text(Bytes key) {
     return Curve.z85Encode(key.toArray());
   }

@@ -1,25 +1,25 @@
 package dev.millrace.net.messenger;
 
-/// Why a message was thrown away. Each is counted.
+/// The reasons for discarding a message. Drops are counted per reason.
 public enum DropReason {
-  /// ZeroMQ doesn't say whose key it came under.
+  /// ZeroMQ attached no authenticated key to the message.
   UNPROVEN,
-  /// The frames do not make a message.
+  /// The frames can't be decoded as a message.
   UNREADABLE,
-  /// The message names another node as its sender than the one that has the key.
+  /// The sender named in the message isn't the node that owns the connection's key.
   FORGED,
   /// The sender is not a member, and may not send such a message.
   NO_MEMBER,
-  /// The message came by an older connection than the one in use.
+  /// The message arrived on a connection that a newer one has replaced.
   STALE,
   /// The message's sequence number was seen before.
   REPEATED,
-  /// A client's message answers no request, or one that was answered before.
+  /// A client sent a response to an unknown request, or to one that it had already responded to.
   UNASKED,
-  /// The message exceeds the credit of its sender, which loses the connection.
+  /// The sender exceeded its credit, and its connection is closed.
   PAST_CREDIT,
-  /// The message has more bytes than its connection may have waiting. The connection is closed.
+  /// The message exceeds the connection's limit on unprocessed bytes, and the connection is closed.
   TOO_MUCH,
-  /// A connection without a message had to make room for a newer one.
+  /// A connection that hadn't sent a message yet was evicted to make room for a newer one.
   CROWDED_OUT
 }

@@ -25,12 +25,12 @@ import zmq.Msg;
 import zmq.ZMQ;
 import zmq.io.Metadata;
 
-/// The connections that others make to this process. For the loop's thread alone.
+/// The connections that other processes open to this one. Confined to the event loop thread.
 final class InboundConnections {
 
-  /// Messages that a peer may leave unread before it loses its connection: requests and answers up
-  /// to the credit, some signs of life, and again as many, since ZeroMQ hears only after each half
-  /// of the mark what was read.
+  /// How many messages a peer may leave unread before it is disconnected. This covers a full credit
+  /// of requests and of responses, plus some keepalives. The sum is doubled, because ZeroMQ learns
+  /// what was read only after each half of the high-water mark.
   private static final int MAX_UNREAD = 2 * (2 * Messenger.CREDIT + 16);
 
   private static final int DISCONNECT_MARKER_BYTES = 32;
@@ -50,8 +50,8 @@ final class InboundConnections {
   private final byte[] disconnectMarker = new byte[DISCONNECT_MARKER_BYTES];
   private final Map<Bytes, Connection> connections = new HashMap<>();
 
-  /// The last connection of each member. Ended ones stay, so that older ones are known by their
-  /// session.
+  /// Each member's latest connection. Closed connections stay here, so that older ones can be
+  /// recognized by their session number.
   private final Map<Identity, MessageChannel> last = new HashMap<>();
 
   private volatile @Nullable Clients clients;
@@ -61,8 +61,9 @@ final class InboundConnections {
     private final Bytes key;
     private final String domain;
 
-    /// The one that it says it is. A peer can lie about its address, so that one ends together with
-    /// this one: it can't outlast the limits on inbound connections.
+    /// The TCP connection that matches the address which the peer reports. A peer can lie about its
+    /// address, so that TCP connection is closed together with this connection, and can't escape
+    /// the limits on inbound connections.
     private final Optional<PendingConnections.Connection> accepted;
 
     private MessageChannel channel;
@@ -102,7 +103,7 @@ final class InboundConnections {
     socket
         .base()
         .setEventHook(this::hear, ZMQ.ZMQ_EVENT_ACCEPTED | ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL);
-    // ZeroMQ puts this message where a connection has ended.
+    // ZeroMQ delivers this marker message when a connection closes.
     socket.base().setSocketOpt(ZMQ.ZMQ_DISCONNECT_MSG, disconnectMarker);
     try {
       Sockets.bind(socket, address);
@@ -114,7 +115,7 @@ final class InboundConnections {
     }
   }
 
-  /// Handles an event of the socket. ZeroMQ's thread calls it.
+  /// Handles a socket event. Called on ZeroMQ's thread.
   private void hear(ZMQ.Event event) {
     if (event.event == ZMQ.ZMQ_EVENT_ACCEPTED) {
       pendingConnections.accepted(event);
@@ -182,9 +183,9 @@ final class InboundConnections {
     return members.withKey(peer.curveKey()).equals(Optional.of(peer));
   }
 
-  /// Takes in what has come, up to `limit` messages.
+  /// Processes up to `limit` received messages.
   ///
-  /// @return false when there may be more
+  /// @return false if more may be waiting
   boolean receive(int limit) {
     authenticator.answerAll();
     for (int i = 0; i < limit; i++) {
@@ -219,13 +220,14 @@ final class InboundConnections {
     }
     Connection connection = connections.get(route);
     if (limiter != null && members.withKey(key).isPresent()) {
-      limiter.allow(Long.MAX_VALUE); // It may have joined by this connection.
+      limiter.allow(Long.MAX_VALUE); // The peer may have just joined over this connection.
     } else if (limiter != null && connection != null && connection.client != null) {
       limiter.allow(ReceiveLimiter.CLIENT_BYTES);
     }
   }
 
-  /// The sender of a message. A connection is pending until its first message.
+  /// Returns the connection on which a message arrived. A connection's first message takes it out
+  /// of the pending connections.
   private Connection connection(Bytes route, Bytes key, Msg frame, Envelope.Addressed envelope) {
     String domain = authenticator.domain(frame);
     Connection connection = connections.get(route);
@@ -244,7 +246,7 @@ final class InboundConnections {
 
   private void receive(Bytes route, Connection connection, Envelope.Addressed envelope) {
     if (!Sockets.isGenerated(route)) {
-      // Another peer could claim the same routing id, and get the answers.
+      // Another peer could claim the same routing id and receive the responses.
       refuse(
           connection,
           envelope,
@@ -275,7 +277,7 @@ final class InboundConnections {
     }
   }
 
-  /// @return false when the connection is not that of a client
+  /// @return false if the connection doesn't belong to a client
   private boolean receiveClient(Connection connection, Envelope.Addressed envelope) {
     if (connection.client == null && clients != null) {
       ClientKey key = clients.withKey(connection.key).orElse(null);
@@ -311,7 +313,7 @@ final class InboundConnections {
     endIfLost(channel);
   }
 
-  /// Refuses what a process does not need in order to have its start granted.
+  /// Rejects all messages except those that a process needs to get its start granted.
   private static Envelope.Addressed beforeSession(Envelope.Addressed envelope) {
     if (envelope instanceof Envelope.Whole whole
         && !BEFORE_SESSION.contains(whole.message().type())) {
@@ -332,11 +334,11 @@ final class InboundConnections {
     }
   }
 
-  /// Receives a message of a process that is not a member. Such a process may send HELLO. The
-  /// answer to any other message says what it has to do.
+  /// Handles a message from a process that isn't a member. Only HELLO is allowed. Any other message
+  /// gets an error that tells the sender to join.
   private void receiveUnknownPeer(Bytes route, Connection connection, Envelope.Addressed envelope) {
     if (last.values().remove(connection.channel)) {
-      // It was a member: what others wanted to ask it is not for it any more.
+      // The peer used to be a member. Requests that were queued for it must no longer reach it.
       end(connection.channel, "it was removed");
       connection.channel.moveTo(frameSender(route));
     }
@@ -377,7 +379,7 @@ final class InboundConnections {
     } else if (known.session() > session) {
       return false;
     } else if (known.session() == session) {
-      // A client whose ZeroMQ connected again by itself.
+      // The peer's ZeroMQ library has reconnected automatically.
       known.moveTo(frameSender(route));
       connection.channel = known;
       return true;

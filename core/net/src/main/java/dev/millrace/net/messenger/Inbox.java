@@ -11,10 +11,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// What other threads want done by the loop's thread, in order. Bounded: who brings more waits.
+/// A bounded queue of tasks that other threads submit to the event loop. Tasks run in order, and
+/// submitters block while the queue is full.
 ///
-/// A byte in a pipe wakes the loop, and is written only while it sleeps: writing one costs twenty
-/// times as much as the queue.
+/// Writing a byte to a pipe wakes the loop. That costs twenty times as much as queuing a task, so
+/// it is done only while the loop is asleep.
 final class Inbox {
   private static final int TASKS = 4096;
 
@@ -56,7 +57,8 @@ final class Inbox {
     return true;
   }
 
-  /// Adds a task without waiting, for ZeroMQ's own thread. Without room the task is dropped.
+  /// Adds a task without blocking, for use on ZeroMQ's own thread. The task is dropped if the queue
+  /// is full.
   void offer(Runnable task) {
     if (tasks.offer(task)) {
       ring();
@@ -84,7 +86,7 @@ final class Inbox {
     return closed;
   }
 
-  /// Runs the tasks that are waiting. Like all below: for the loop's thread alone.
+  /// Runs the queued tasks. This method and the ones below are confined to the event loop thread.
   void run() {
     for (int i = 0; i < TASKS; i++) {
       Runnable task = tasks.poll();

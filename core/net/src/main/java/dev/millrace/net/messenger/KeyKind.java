@@ -2,14 +2,14 @@ package dev.millrace.net.messenger;
 
 import dev.millrace.wire.message.MessageType;
 
-/// The table of the control port: how many connections each kind of key may have, and what its
-/// holder may do. Everything else is refused.
+/// The access rules of the control port: how many connections each kind of key may open, and which
+/// requests its holder may send. Everything else is rejected.
 enum KeyKind {
   /// The key of a node in the cluster map.
   MEMBER(1024),
   /// A key that was issued to a program that is not a node. Only gateways know these keys.
   CLIENT(32),
-  /// An unknown key while a join token waits to be used, or the key of a removed node.
+  /// An unknown key while a join token is outstanding, or the key of a removed node.
   UNKNOWN_PEER(64),
   /// Any other key.
   UNWANTED(0);
@@ -20,9 +20,9 @@ enum KeyKind {
     this.connections = connections;
   }
 
-  /// Whether one more connection is accepted. Each kind has its own limit of connections.
+  /// Whether another connection is accepted. Each kind has its own connection limit.
   ///
-  /// @param open connections of this kind
+  /// @param open the number of open connections of this kind
   boolean mayConnect(long open) {
     return open < connections;
   }

@@ -4,11 +4,11 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.net.trust.Identity;
 
-/// Who this process is.
+/// The identity that this process presents to its peers.
 ///
-/// @param secretKey belongs to the identity's CURVE key
-/// @param generation one more at each start of the node: its connections are distinguished from
-///   those of earlier starts by it. 0 to 2³¹ − 1, or [#NOT_GRANTED]
+/// @param secretKey the secret half of the identity's CURVE key pair
+/// @param generation increases by one at each start of the node, which distinguishes its
+///   connections from those of earlier starts. Between 0 and 2³¹ − 1, or [#NOT_GRANTED]
 public record LocalIdentity(Identity identity, Bytes secretKey, int generation) {
   /// The generation of a process whose start the cluster has not granted yet. It may run on a copy
   /// of a home, so its connections do not replace those of the node.
@@ -22,7 +22,7 @@ public record LocalIdentity(Identity identity, Bytes secretKey, int generation) 
     Check.that(generation >= NOT_GRANTED, "generation %d", generation);
   }
 
-  /// The first session of a process; each later one is greater by one.
+  /// A process's first session number. Each later session adds one.
   static long firstSession(int generation) {
     return generation == NOT_GRANTED ? NO_SESSION : ((long) generation << Integer.SIZE) + 1;
   }

@@ -4,16 +4,17 @@ import dev.millrace.base.Bytes;
 import dev.millrace.net.trust.Identity;
 import java.util.Optional;
 
-/// Who belongs to the cluster. Asked for every message, so that a node that was removed is not
-/// heard any more, and one that joined is heard at once. Must not block.
+/// Tells the messenger which keys belong to cluster members. It is consulted for every message, so
+/// that removals and joins take effect immediately. Must not block.
 public interface Members {
   Optional<Identity> withKey(Bytes curveKey);
 
-  /// Whether others may connect to say HELLO. Better not while no token waits for one: a stranger
-  /// who connects can take memory of this process.
+  /// Whether non-members may connect to send HELLO. This should be false unless a join token is
+  /// outstanding, because every connection consumes memory in this process.
   boolean mayOthersJoin();
 
-  /// Whether this is the key of a removed node. It may connect, so that it can be told.
+  /// Whether this key belongs to a removed node. Such a node may connect, so that it can be told of
+  /// its removal.
   default boolean wasRemoved(Bytes curveKey) {
     return false;
   }

@@ -17,16 +17,17 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.function.LongSupplier;
 
-/// One end of a connection, whatever carries it: numbers what goes out, judges what comes in, and
-/// keeps both ends to their credit. For the loop's thread alone.
+/// One end of a connection, independent of the transport. It numbers outgoing messages, validates
+/// incoming ones, and enforces the credit (the limit on outstanding requests) in both directions.
+/// Confined to the event loop thread.
 ///
-/// A request that was given up by who asked keeps its place in the credit until its answer comes:
-/// the other end still works on it.
+/// A request that its caller has abandoned still uses credit until its response arrives, because
+/// the peer is still working on it.
 final class MessageChannel {
-  /// Requests that wait for credit.
+  /// The maximum number of requests that may wait for credit.
   private static final int MAX_WAITING = 1024;
 
-  /// Sends the frames of a message, or says that there is no way.
+  /// Sends the frames of a message, and returns false if they can't be sent.
   interface FrameSender {
     boolean send(List<byte[]> frames);
   }
@@ -58,7 +59,7 @@ final class MessageChannel {
     return ended;
   }
 
-  /// Replaces the consecutive ids of further requests.
+  /// Uses `ids` instead of consecutive numbers for further requests.
   void numberRequests(LongSupplier ids) {
     requestIds = ids;
   }
@@ -67,7 +68,7 @@ final class MessageChannel {
     return unanswered.containsKey(requestId);
   }
 
-  /// Sends a request as soon as the other end was heard and has credit.
+  /// Queues a request. It is sent once a message has arrived from the peer and credit is available.
   void ask(PendingRequest pendingRequest) {
     if (waiting.size() == MAX_WAITING) {
       pendingRequest.fail(
@@ -93,12 +94,12 @@ final class MessageChannel {
     }
   }
 
-  /// Asks for a sign of life, outside the credit.
+  /// Sends a keepalive request, which uses no credit.
   void askAlive() {
     send(++lastRequest, 0, 0, Message.of(MessageType.ALIVE, Bytes.EMPTY));
   }
 
-  /// Answers a request that was in work.
+  /// Sends the response to a request that was being handled, which frees its credit.
   void answer(Call request, Message answer) {
     inWork--;
     reply(request, answer);
@@ -115,9 +116,9 @@ final class MessageChannel {
     }
   }
 
-  /// Takes in a message.
+  /// Processes an incoming message.
   ///
-  /// @return false when it doesn't belong here, and was dropped
+  /// @return false if the message was dropped, or the channel has ended
   boolean receive(MessengerState.Sender from, Envelope.Addressed envelope) {
     Call call = envelope.call();
     if (ended || call.session() != session) {
@@ -166,15 +167,15 @@ final class MessageChannel {
     }
   }
 
-  /// Goes on by another way: the other end connected again within its session.
+  /// Switches to a new transport after the peer has reconnected within the same session.
   void moveTo(FrameSender next) {
     frameSender = next;
     ended = false;
   }
 
-  /// Ends the connection, and the wait of those whose request was sent.
+  /// Closes the channel, and fails the requests that were already sent.
   ///
-  /// @return those whose request was not
+  /// @return the requests that hadn't been sent yet
   List<PendingRequest> end(String reason) {
     ended = true;
     unanswered.values().forEach(pendingRequest -> pendingRequest.fail(reason));

@@ -4,27 +4,28 @@ import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Message;
 import java.time.Duration;
 
-/// How nodes talk to each other, in messages of at most 64 KiB. Every request has an answer, which
-/// the other node's [Receiver] gives. Thread-safe.
+/// Exchanges request and response messages of up to 64 KiB between nodes. The peer's [Receiver]
+/// produces a response to every request. Thread-safe.
 ///
-/// At most [#CREDIT] requests to a peer are unanswered at a time; further ones wait. Nothing is
-/// promised of the order in which requests are worked on, and nothing is sent twice.
+/// At most [#CREDIT] requests to a peer are outstanding at a time, and further requests wait.
+/// Requests may be handled in any order, and are never sent twice.
 public interface Messenger extends AutoCloseable {
-  /// Unanswered requests that a peer may have with another, in each direction.
+  /// The maximum number of outstanding requests between two peers, in each direction.
   int CREDIT = 64;
 
-  /// Sends a request, and waits for its answer.
+  /// Sends a request and waits for the response.
   ///
-  /// @throws dev.millrace.base.MillraceException what the peer's [Receiver] threw; UNAVAILABLE when
-  ///   the request was not sent, since there is no connection; TIMEOUT when it was sent and no
-  ///   answer came: it may have been done; BUSY when too many wait for their turn; INTERRUPTED
+  /// @throws dev.millrace.base.MillraceException whatever the peer's [Receiver] threw; UNAVAILABLE
+  ///   if there is no connection and nothing was sent; TIMEOUT if the request was sent but got no
+  ///   response, so it may have been executed; BUSY if too many requests are queued; INTERRUPTED
   Message ask(Identity peer, Message request, Duration within);
 
-  /// Sends a message whose answer no one waits for. It may get lost; a failure is not reported.
+  /// Sends a message without waiting for a response. The message may be lost, and failures aren't
+  /// reported.
   void tell(Identity peer, Message message);
 
-  /// Ends all connections. Callers that wait for an answer get a failure. Requests of other nodes
-  /// that are being processed continue, but their answers are lost.
+  /// Closes all connections, and fails the calls that are waiting for a response. Incoming requests
+  /// that are being handled continue, but their responses are lost.
   @Override
   void close();
 }

@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What all connections of a process share: who it is, the requests of others that it works on, and
-/// the counts of what was dropped. Used by the loop's thread, the counts by any.
+/// The state that all connections of a messenger share: this node's id, the incoming requests being
+/// handled, and the counts of dropped messages. Confined to the event loop thread, except for the
+/// counts.
 final class MessengerState {
-  /// The most requests of members that are handled at a time. With 64 KiB each they take 64 MiB at
-  /// most.
+  /// The limit on concurrent requests from members. At 64 KiB each, they use at most 64 MiB.
   private static final int MEMBERS_REQUESTS = 1024;
 
-  /// The most requests of clients that are handled at a time: more than one for each connection,
-  /// also while one uses all its credit.
+  /// The limit on concurrent requests from clients. It leaves more than one per connection, even
+  /// while one connection uses all its credit.
   private static final int CLIENTS_REQUESTS = 2 * Messenger.CREDIT;
 
-  /// The most requests of other processes that are handled at a time.
+  /// The limit on concurrent requests from all other processes.
   private static final int OTHERS_REQUESTS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(MessengerState.class);
@@ -49,10 +49,10 @@ final class MessengerState {
     }
   }
 
-  /// The other end of a connection.
+  /// The peer at the other end of a connection.
   ///
-  /// @param isMember otherwise only the key is proven
-  /// @param handler answers, when it is a client
+  /// @param isMember if false, only the key in `identity` is authenticated
+  /// @param handler handles the peer's requests if it is a client
   record Sender(Identity identity, boolean isMember, Clients.@Nullable Handler handler) {}
 
   MessengerState(NodeId self, Receiver receiver, Clock clock, Inbox inbox) {
@@ -70,14 +70,14 @@ final class MessengerState {
     return clock.nanoTime();
   }
 
-  /// Hands a task to the loop's thread, as [Inbox#put]. For other threads.
+  /// Submits a task from another thread to the event loop, like [Inbox#put].
   boolean inLoop(Runnable task) {
     return inbox.put(task);
   }
 
   void drop(DropReason reason) {
     long count = dropped.merge(reason, 1L, Long::sum);
-    if (Long.bitCount(count) == 1) { // Ever more rarely, so that a sender can't fill the log.
+    if (Long.bitCount(count) == 1) { // Log at powers of two, to prevent a flood.
       LOG.info("event=message-dropped reason={} count={}", reason, count);
     }
   }
@@ -86,7 +86,7 @@ final class MessengerState {
     return dropped.getOrDefault(reason, 0L);
   }
 
-  /// Answers a request on a thread of its own.
+  /// Handles a request on its own thread.
   void work(MessageChannel channel, Sender from, Call call, Message request) {
     Load load = from.isMember() ? members : from.handler() != null ? clients : others;
     if (load.count == load.limit) {

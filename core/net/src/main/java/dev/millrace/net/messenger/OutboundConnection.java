@@ -15,9 +15,9 @@ import org.zeromq.ZMonitor;
 import zmq.Msg;
 import zmq.ZMQ;
 
-/// Keeps this process connected to one other. Each connection has a socket and a session of its
-/// own: ZeroMQ doesn't try again after a refusal, and takes long to notice a partition. For the
-/// loop's thread alone.
+/// Keeps this process connected to one peer. Each connection attempt gets a new socket and session,
+/// because ZeroMQ doesn't retry after a rejection and is slow to notice a partition. Confined to
+/// the event loop thread.
 final class OutboundConnection {
   private static final int LOST =
       ZMQ.ZMQ_EVENT_CONNECT_RETRIED
@@ -39,7 +39,7 @@ final class OutboundConnection {
   private final ReconnectPolicy reconnects;
   private @Nullable Connection connection;
 
-  /// What the log said last.
+  /// Whether the last event logged for this peer was its loss.
   private boolean isKnownLost;
 
   private record Connection(Socket socket, MessageChannel channel) {}
@@ -68,7 +68,7 @@ final class OutboundConnection {
     return reconnects.isOpen();
   }
 
-  /// Goes on with a new session on the same connection.
+  /// Starts a new session on the same connection.
   void beginSession() {
     if (connection != null) {
       Socket socket = connection.socket();
@@ -84,15 +84,15 @@ final class OutboundConnection {
     }
   }
 
-  /// The other node gave a sign of life by another way.
+  /// Reports that the peer has been heard from through another channel.
   void isBack() {
     reconnects.isBack(state.now());
     step();
   }
 
-  /// Does what is due.
+  /// Connects, disconnects or sends a keepalive, if any of these is due.
   ///
-  /// @return when there is something to do again
+  /// @return the time at which to call this method again
   long step() {
     switch (reconnects.step(state.now())) {
       case CONNECT -> connect();
@@ -107,7 +107,7 @@ final class OutboundConnection {
     return reconnects.next();
   }
 
-  /// Requests that were not sent yet go by the new connection.
+  /// Opens a new connection, which takes over the requests that haven't been sent yet.
   private void connect() {
     List<PendingRequest> unsent = hangUp("silent for too long");
     Socket socket = sockets.dealer(peer);
@@ -151,7 +151,7 @@ final class OutboundConnection {
     return last.channel().end("node " + peer.node() + " at " + address + ": " + reason);
   }
 
-  /// Ends the connection and the wait of all.
+  /// Closes the connection and fails all its requests.
   void close(String reason) {
     if (!isKnownLost) {
       isKnownLost = true;
@@ -162,9 +162,9 @@ final class OutboundConnection {
             pendingRequest.fail("node " + peer.node() + " at " + address + ": " + reason));
   }
 
-  /// Takes in what has come, up to `limit` messages.
+  /// Processes up to `limit` received messages.
   ///
-  /// @return false when there may be more
+  /// @return false if more may be waiting
   boolean receive(int limit) {
     for (int i = 0; i < limit; i++) {
       List<Msg> frames = connection == null ? null : Sockets.receive(connection.socket());

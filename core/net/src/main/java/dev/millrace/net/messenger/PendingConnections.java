@@ -12,17 +12,18 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import zmq.ZMQ;
 
-/// The connections to one port that have not sent a message yet. JeroMQ limits neither their number
-/// nor, after the greeting, their time, and each takes up to 40 KiB. When there are too many, the
-/// host that has the most loses its oldest one. So a flood from one host keeps no other host out.
-/// Thread-safe.
+/// Limits the connections to one port that haven't sent a message yet. JeroMQ limits neither their
+/// number nor, after the greeting, their lifetime, and each uses up to 40 KiB. If there are too
+/// many, the host with the most connections loses its oldest, so a flood from one host can't lock
+/// out others. Thread-safe.
 final class PendingConnections {
-  /// The most pending connections, which together take at most 10 MiB.
+  /// The maximum number of pending connections, which together use at most 10 MiB.
   static final int MAX_PENDING = 256;
 
   /// A connection that ZeroMQ has accepted.
   record Connection(InetAddress host, SocketChannel channel) {
-    /// ZeroMQ then reads the end of the connection, and closes it in its own thread.
+    /// Shuts down the input, so that ZeroMQ sees end-of-stream and closes the connection on its own
+    /// thread.
     void end() {
       try {
         channel.shutdownInput();
@@ -38,12 +39,12 @@ final class PendingConnections {
   @GuardedBy("this")
   private final SequencedMap<String, Connection> waiting = new LinkedHashMap<>();
 
-  /// @param crowdedOut called for each connection that must make room
+  /// @param crowdedOut called for each connection that is evicted
   PendingConnections(Runnable crowdedOut) {
     this.crowdedOut = crowdedOut;
   }
 
-  /// Takes the connection of a `ZMQ_EVENT_ACCEPTED`.
+  /// Registers the connection from a `ZMQ_EVENT_ACCEPTED` event.
   synchronized void accepted(ZMQ.Event event) {
     SocketChannel channel = (SocketChannel) event.arg;
     if (!(channel.socket().getRemoteSocketAddress() instanceof InetSocketAddress peer)) {
@@ -77,7 +78,7 @@ final class PendingConnections {
     return oldest;
   }
 
-  /// Takes a connection out. The caller answers for it from now on.
+  /// Removes a connection from the pending set. The caller becomes responsible for closing it.
   synchronized Optional<Connection> take(String address) {
     return Optional.ofNullable(waiting.remove(address));
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// A request, and who waits for its answer. Thread-safe.
+/// An outgoing request, with the future for its response. Thread-safe.
 final class PendingRequest {
   private final Message message;
   private final long deadlineNanos;
@@ -27,7 +27,7 @@ final class PendingRequest {
     return message;
   }
 
-  /// The time until the deadline. It is 0 when the request is late, or no one waits any more.
+  /// The time until the deadline, or 0 if it has passed or the caller has stopped waiting.
   long remainingMillis(long now) {
     return answer.isDone() ? 0 : Math.max(0, (deadlineNanos - now) / 1_000_000);
   }
@@ -48,7 +48,7 @@ final class PendingRequest {
     }
   }
 
-  /// Ends the request without an answer.
+  /// Fails the request: with TIMEOUT if it was sent, and otherwise with UNAVAILABLE.
   void fail(String reason) {
     answer.completeExceptionally(unanswered(reason));
   }

@@ -10,17 +10,18 @@ import org.jspecify.annotations.Nullable;
 import org.zeromq.ZMQ.Socket;
 import zmq.ZMQ;
 
-/// The `PUB` socket of a process, which only members may subscribe to. It has a free port of its
-/// own while there is something to publish. For the loop's thread alone, except [#port].
+/// A process's `PUB` socket, to which only members may subscribe. It is bound to an ephemeral port
+/// while there is something to publish. Confined to the event loop thread, except for [#port].
 final class Publisher {
-  /// The ZAP domain by which the [ZapAuthenticator] knows the handshakes of subscribers.
+  /// The ZAP domain by which the [ZapAuthenticator] recognizes subscribers' handshakes.
   static final String DOMAIN = "subscribers";
 
   private final InetAddress address;
   private final Members members;
   private final Sockets sockets;
 
-  /// Subscribers send no messages, so they stay here. One that loses its place subscribes again.
+  /// Subscribers never send messages, so their connections stay pending. An evicted subscriber
+  /// subscribes again.
   private final PendingConnections subscribers;
 
   private final Set<Bytes> admitted = new HashSet<>();
@@ -39,14 +40,14 @@ final class Publisher {
     return port;
   }
 
-  /// Notes a subscriber, so that it can be cut off when it is removed.
+  /// Records a subscriber, so that it can be disconnected if its node is removed from the cluster.
   void admit(Bytes key) {
     admitted.add(key);
   }
 
   void publish(Bytes news) {
     if (admitted.stream().anyMatch(key -> members.withKey(key).isEmpty())) {
-      close(); // ZeroMQ can't end one connection. The remaining members subscribe again.
+      close(); // ZeroMQ can't close a single connection. The remaining members subscribe again.
     }
     if (socket == null) {
       socket = sockets.publisher();

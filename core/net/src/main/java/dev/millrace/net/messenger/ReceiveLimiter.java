@@ -8,21 +8,21 @@ import java.util.function.Consumer;
 import zmq.Msg;
 import zmq.msg.MsgAllocator;
 
-/// Bounds what one connection has sent and the loop has not taken yet. ZeroMQ asks it for the
-/// memory of each frame. An empty frame is not CURVE, so handing out one closes the connection.
-/// Thread-safe.
+/// Limits the bytes that one connection has received but the event loop hasn't consumed yet. ZeroMQ
+/// calls this allocator for each frame. Over the limit, it returns an empty frame, which isn't
+/// valid CURVE and so closes the connection. Thread-safe.
 final class ReceiveLimiter implements MsgAllocator {
-  /// The limit until the loop has taken a whole message. It is enough for the handshake, and a
-  /// HELLO or a request.
+  /// The limit until the event loop has consumed a complete message. It is enough for the handshake
+  /// and one HELLO or request.
   static final long PENDING_BYTES = 16 * 1024;
 
-  /// The four pieces of a client's credit, and its other messages.
+  /// The limit for a client: the four pieces that its credit allows, plus its other messages.
   static final long CLIENT_BYTES = 5L * Message.PIECE_BYTES;
 
   /// What CURVE adds to a frame.
   private static final int CURVE_BYTES = 33;
 
-  /// The objects around a frame, which an empty one has, too.
+  /// The memory overhead of a frame's objects, which applies even to an empty frame.
   private static final int FRAME_BYTES = 128;
 
   private final Consumer<ReceiveLimiter> shakesHands;
@@ -34,13 +34,14 @@ final class ReceiveLimiter implements MsgAllocator {
   private long frames;
 
   /// @param shakesHands called just before ZeroMQ asks whether this connection's key is admitted
-  /// @param cutOff called when the connection is closed for its frames
+  /// @param cutOff called when the connection is closed for exceeding a limit
   ReceiveLimiter(Consumer<ReceiveLimiter> shakesHands, Runnable cutOff) {
     this.shakesHands = shakesHands;
     this.cutOff = cutOff;
   }
 
-  /// JeroMQ lets a length from 2⁶³ on pass its limit, and then takes the lower 32 bits.
+  /// Whether a frame length is valid. JeroMQ's own check lets lengths of 2⁶³ and above pass, and
+  /// then truncates them to 32 bits.
   static boolean isFrame(int bytes) {
     return bytes >= 0 && bytes <= Message.PIECE_BYTES + CURVE_BYTES;
   }
@@ -53,7 +54,8 @@ final class ReceiveLimiter implements MsgAllocator {
     } else if (++frames != 2) {
       return new Msg(bytes);
     }
-    // INITIATE. ZeroMQ opens it and writes its ZAP request without serving another connection.
+    // The second frame is CURVE's INITIATE. ZeroMQ decrypts it and writes its ZAP request without
+    // serving another connection in between.
     return new Msg(bytes) {
       @Override
       public void transfer(ByteBuffer target, int offset, int length) {
@@ -67,7 +69,7 @@ final class ReceiveLimiter implements MsgAllocator {
     limitBytes = bytes;
   }
 
-  /// Gives the connection the bytes of a message back.
+  /// Releases the bytes of a message that the event loop has consumed.
   void taken(List<Msg> message) {
     message.forEach(frame -> heldBytes.addAndGet(-(FRAME_BYTES + CURVE_BYTES + frame.size())));
   }

@@ -8,9 +8,10 @@ import org.zeromq.ZMQ.Socket;
 import zmq.SocketBase;
 import zmq.ZMQ;
 
-/// Gives each connection of a socket a [ReceiveLimiter] of its own. JeroMQ 0.6.0 reads the socket's
-/// options again for each connection, in its one thread: the allocator just before it reports the
-/// greeting, and the ZAP domain when it has opened INITIATE. So the domain can name the limiter.
+/// Gives each connection of a socket its own [ReceiveLimiter]. JeroMQ 0.6.0 rereads the socket's
+/// options for each connection, on its single I/O thread: the allocator just before it reports the
+/// greeting, and the ZAP domain after it has decrypted INITIATE. The ZAP domain can therefore
+/// identify the connection's limiter.
 final class ReceiveLimiters {
   private final SocketBase socket;
   private final Runnable cutOff;

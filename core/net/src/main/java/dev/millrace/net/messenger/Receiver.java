@@ -4,17 +4,17 @@ import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Message;
 import java.time.Duration;
 
-/// What a node does with the messages of others. Called by a virtual thread for each message; may
-/// block. What it throws is the answer, too.
+/// Handles the requests that other nodes send. Each request runs on its own virtual thread, and may
+/// block. An exception is sent as an error response.
 public interface Receiver {
-  /// Answers a member of the cluster.
+  /// Handles a request from a cluster member.
   ///
-  /// @param within how much longer the other node waits for the answer
+  /// @param within how much longer the sender will wait for the response
   Message answer(Identity from, Message request, Duration within);
 
-  /// Answers the [dev.millrace.wire.message.MessageType#HELLO] of a process that is not a member.
-  /// It can say nothing else.
+  /// Handles a [dev.millrace.wire.message.MessageType#HELLO], the only request that a non-member
+  /// may send.
   ///
-  /// @param claimed its CURVE key is proven; which node it is, it only says
+  /// @param claimed the sender's identity. Its CURVE key is authenticated, but its node id is not
   Message greet(Identity claimed, Message hello);
 }

@@ -2,8 +2,8 @@ package dev.millrace.net.messenger;
 
 import java.time.Duration;
 
-/// Decides when a node connects to another, asks it for a sign of life, and gives a connection up.
-/// It knows neither sockets nor the clock: times are given, in nanoseconds.
+/// A state machine that decides when to connect to a peer, send it a keepalive, or abandon a
+/// connection. It uses neither sockets nor a clock: callers pass in the time, in nanoseconds.
 ///
 /// ```
 ///            CONNECT               heard
@@ -14,41 +14,42 @@ import java.time.Duration;
 ///   └─────────────────────────────────────────┘ lost
 /// ```
 ///
-/// After a partition TCP takes seconds until it tries again; a new connection works at once. Hence
-/// one is made after [#IDLE_TIMEOUT_NANOS], and when a sign of life came by another way.
+/// After a partition, TCP takes seconds to retransmit, whereas a new connection works immediately.
+/// A connection is therefore replaced after [#IDLE_TIMEOUT_NANOS], or sooner if the peer has been
+/// heard from through another channel.
 ///
-/// Of a hundred connections that are made on a busy machine one to four never begin: JeroMQ 0.6.0
-/// sometimes forgets to watch a socket that has just connected, and goes on only when a time limit
-/// ends. Hence one that wasn't greeted soon is made again, a few times, before it counts as failed.
+/// On a busy machine, 1 to 4% of connections never start, because JeroMQ 0.6.0 sometimes fails to
+/// poll a newly connected socket until a timeout expires. A connection that gets no prompt greeting
+/// is therefore retried a few times before it counts as failed.
 final class ReconnectPolicy {
-  /// After this long without a message the other end is asked for one.
+  /// A keepalive is sent after this long without a message.
   static final long PING_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
 
   /// After this long without a message the connection is replaced.
   static final long IDLE_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /// After this long without a greeting a connection is made again; then twice as long, and so on.
+  /// A connection is retried after this long without a greeting. The timeout doubles with each try.
   static final long GREETING_TIMEOUT_NANOS = Duration.ofMillis(250).toNanos();
 
-  /// Connections in a row that may stay without a greeting.
+  /// How many consecutive connections may get no greeting before the attempt counts as failed.
   private static final int GREETING_TRIES = 4;
 
-  /// The first wait before a further try; each is twice as long as the one before.
+  /// The initial backoff after a failure, which doubles with each further failure.
   static final long FIRST_WAIT = Duration.ofMillis(100).toNanos();
 
-  /// How often waits are doubled: at last 6.4 s, and 192 s for a connection to open. Opening costs
-  /// 45 ms of processor time: when many connect at once, they need longer than
+  /// How often the delays double: up to 6.4 s for the backoff, and 192 s for a handshake. A
+  /// handshake costs 45 ms of CPU time, so many simultaneous handshakes take longer than
   /// [#IDLE_TIMEOUT_NANOS].
   private static final int DOUBLINGS = 6;
 
-  /// What to do.
+  /// The action that the connection's owner must take.
   enum Step {
     NONE,
-    /// Make a new connection, in place of the one that there is.
+    /// Open a new connection, replacing any existing one.
     CONNECT,
     /// Close the connection.
     CLOSE,
-    /// Ask for a sign of life.
+    /// Send a keepalive request.
     ASK
   }
 
@@ -56,9 +57,9 @@ final class ReconnectPolicy {
     /// There is no connection.
     record Down(long until, int failures) implements State {}
 
-    /// Nothing was heard yet.
+    /// A connection is being opened, and no message has arrived on it yet.
     ///
-    /// @param tries connections before this one that were not greeted
+    /// @param tries the number of preceding connections that got no greeting
     record Opening(long since, int failures, int tries, boolean greeted) implements State {}
 
     record Open(long heard, long asked) implements State {}
@@ -106,8 +107,7 @@ final class ReconnectPolicy {
     return new State.Down(now + (FIRST_WAIT << failures), Math.min(failures + 1, DOUBLINGS));
   }
 
-  /// The next time at which there is something to do. Only differences to other times mean
-  /// something.
+  /// The time at which the next action is due. Only its difference from other times is meaningful.
   long next() {
     return switch (state) {
       case State.Down(long until, _) -> until;
@@ -123,14 +123,15 @@ final class ReconnectPolicy {
     };
   }
 
-  /// The other end speaks ZeroMQ; now the keys are proven, which takes long when many connect.
+  /// Records the peer's ZeroMQ greeting. The key exchange follows, which is slow when many nodes
+  /// connect at once.
   void greeted(long now) {
     if (state instanceof State.Opening opening) {
       state = new State.Opening(now, opening.failures(), opening.tries(), true);
     }
   }
 
-  /// A message came.
+  /// Records that a message has arrived.
   void heard(long now) {
     long asked = state instanceof State.Open open ? open.asked() : now;
     state = new State.Open(now, asked);
@@ -141,8 +142,8 @@ final class ReconnectPolicy {
     state = down(now, state instanceof State.Opening opening ? opening.failures() : 0);
   }
 
-  /// The other node is there, as is known by another way: what has been silent for longer than a
-  /// sign of life takes is given up now.
+  /// Records that the peer has been heard from through another channel. A connection that is down,
+  /// or has been silent for longer than a keepalive takes, is then replaced immediately.
   void isBack(long now) {
     boolean stuck =
         switch (state) {

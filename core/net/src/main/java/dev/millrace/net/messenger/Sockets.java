@@ -19,24 +19,25 @@ import org.zeromq.ZMQ.Socket;
 import zmq.Msg;
 import zmq.msg.MsgAllocator;
 
-/// The ZeroMQ sockets of a process, set up as they must be, and the one place where their thread
-/// sleeps.
+/// Creates and configures a process's ZeroMQ sockets, and provides the one poll in which the event
+/// loop sleeps.
 ///
-/// Nothing received may ever meet a high-water mark: a full queue makes JeroMQ hand out messages as
-/// their ciphertext, without metadata (its issue 1009). Credit bounds the queues instead.
+/// Receive queues must never have a high-water mark, because a full queue makes JeroMQ deliver
+/// messages as ciphertext, without metadata (JeroMQ issue 1009). Credit bounds the queues instead.
 final class Sockets {
-  /// A handshake costs 45 ms of processor time: when 64 nodes connect at once, it takes seconds.
+  /// A handshake costs 45 ms of CPU time, so it takes seconds when 64 nodes connect at once.
   private static final int HANDSHAKE_MILLIS = 3000;
 
-  /// What CURVE adds to a frame, and more.
+  /// An upper bound on the bytes that CURVE adds to a frame.
   private static final int CURVE_BYTES = 64;
 
-  /// ZeroMQ must not connect again by itself: each connection is a session of its own.
+  /// Effectively disables ZeroMQ's automatic reconnection, because each connection must be a new
+  /// session.
   private static final int NEVER_MILLIS = 24 * 60 * 60 * 1000;
 
   private static final int KEEP_ALIVE_SECONDS = 30;
 
-  /// Connections that wait to be accepted. With ZeroMQ's 100 a few hundred silent ones hold up all
+  /// The accept backlog. With ZeroMQ's default of 100, a few hundred silent connections delay all
   /// others for seconds.
   private static final int BACKLOG = 1024;
 
@@ -46,7 +47,7 @@ final class Sockets {
   /// The longest frame from a subscriber. Its handshake needs most of it.
   private static final int SUBSCRIBER_FRAME_BYTES = 512;
 
-  /// Publications that a subscriber may leave unread. It misses further ones.
+  /// How many publications a subscriber may leave unread before it misses further ones.
   private static final int UNREAD_PUBLICATIONS = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
@@ -57,7 +58,7 @@ final class Sockets {
 
   Sockets(LocalIdentity self, SelectableChannel wakeupChannel) {
     this.self = self;
-    // A peer's odd handshake throws in ZeroMQ's own thread, which goes on.
+    // A malformed handshake throws on ZeroMQ's own thread, which keeps running.
     context.setNotificationExceptionHandler(
         (_, e) -> LOG.warn("event=connection-failed reason=\"{}\"", e.toString()));
     poller.register(wakeupChannel, ZMQ.Poller.POLLIN);
@@ -68,7 +69,7 @@ final class Sockets {
     return client(SocketType.DEALER, peer);
   }
 
-  /// A socket for all that `peer` publishes, not connected yet.
+  /// Creates an unconnected socket that subscribes to everything that `peer` publishes.
   Socket subscriber(Identity peer) {
     Socket socket = client(SocketType.SUB, peer);
     socket.subscribe(ZMQ.SUBSCRIPTION_ALL);
@@ -84,9 +85,9 @@ final class Sockets {
     return socket;
   }
 
-  /// A socket for all connections that other nodes make, not bound yet.
+  /// Creates the unbound socket that accepts connections from other nodes.
   ///
-  /// @param unread messages that a peer may leave unread; after that sending to it fails
+  /// @param unread how many messages a peer may leave unread before sending to it fails
   Socket router(int unread) {
     Socket socket = server(SocketType.ROUTER, unread);
     socket.setRouterMandatory(true);
@@ -141,7 +142,7 @@ final class Sockets {
     socket.close();
   }
 
-  /// Sleeps until there is something to read, at most so long.
+  /// Sleeps until there is something to read, for at most `millis`.
   ///
   /// @return whether a socket has a message
   boolean await(long millis) {
@@ -157,7 +158,7 @@ final class Sockets {
     socket.connect(endpoint(socket, address));
   }
 
-  /// Port 0 takes any that is free.
+  /// Binds a socket. Port 0 selects any free port.
   static void bind(Socket socket, InetSocketAddress address) {
     socket.bind(endpoint(socket, address));
   }
@@ -175,7 +176,7 @@ final class Sockets {
   }
 
   private static String endpoint(Socket socket, InetSocketAddress address) {
-    // ZeroMQ would look up a name in the thread that serves all connections.
+    // ZeroMQ would resolve a host name on the thread that serves all connections.
     Check.that(!address.isUnresolved(), "%s is not resolved", address);
     String host = address.getAddress().getHostAddress();
     String port = address.getPort() == 0 ? "*" : String.valueOf(address.getPort());
@@ -184,7 +185,8 @@ final class Sockets {
     return "tcp://" + (ipv6 ? "[" + host + "]" : host) + ":" + port;
   }
 
-  /// The next message that has arrived. Of one with too many frames only the first are kept.
+  /// Returns the next received message, or null if there is none. A message with too many frames is
+  /// truncated.
   static @Nullable List<Msg> receive(Socket socket) {
     Msg frame = socket.base().recv(ZMQ.DONTWAIT);
     if (frame == null) {
@@ -201,9 +203,9 @@ final class Sockets {
     return frames;
   }
 
-  /// The frames are not copied: they must not be changed afterwards.
+  /// Sends a message without copying its frames, so they must not be modified afterwards.
   ///
-  /// @return false when they can't be sent now, or ever
+  /// @return false if the message can't be sent, whether temporarily or permanently
   static boolean send(Socket socket, List<byte[]> frames) {
     for (int i = 0; i < frames.size(); i++) {
       int flags = ZMQ.DONTWAIT | (i < frames.size() - 1 ? ZMQ.SNDMORE : 0);

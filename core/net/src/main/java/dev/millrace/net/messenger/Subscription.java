@@ -6,12 +6,12 @@ import java.util.function.Consumer;
 import org.zeromq.ZMQ.Socket;
 import zmq.Msg;
 
-/// One connection to the [Publisher] of another process. CURVE proves who publishes. For the loop's
-/// thread alone.
+/// A connection to another process's [Publisher], whose identity CURVE authenticates. Confined to
+/// the event loop thread.
 record Subscription(Socket socket, Consumer<Bytes> listener) {
-  /// Takes in what has come, up to `limit` messages.
+  /// Processes up to `limit` received messages.
   ///
-  /// @return false when there may be more
+  /// @return false if more may be waiting
   boolean receive(int limit) {
     for (int i = 0; i < limit; i++) {
       List<Msg> frames = Sockets.receive(socket);

@@ -13,15 +13,17 @@ import org.jspecify.annotations.Nullable;
 import org.zeromq.ZMQ.Socket;
 import zmq.Msg;
 
-/// Answers ZeroMQ's question, at each handshake, whether a key may connect (ZAP, RFC 27), and marks
-/// the connection with that key. For the loop's thread alone.
+/// Decides during each ZeroMQ handshake whether a key may connect (ZAP, RFC 27), and tags the
+/// connection with that key. Confined to the event loop thread.
 ///
-/// JeroMQ lays what a peer says of itself over what this answer says: a peer may call itself
-/// anything under `User-Id`. So the key stands under a name that only this process knows.
+/// JeroMQ lets a peer's own metadata override the metadata in the ZAP response, so a peer can put
+/// anything in `User-Id`. The key is therefore stored under a random property name that only this
+/// process knows.
 final class ZapAuthenticator {
   private static final String ENDPOINT = "inproc://zeromq.zap.01";
 
-  /// Where the request id stands: version, request id, domain, address, identity, mechanism, key.
+  /// The index of the request id among a ZAP request's frames: version, request id, domain,
+  /// address, identity, mechanism, key.
   private static final int REQUEST_ID = 1;
 
   private static final int DOMAIN = 2;
@@ -32,9 +34,10 @@ final class ZapAuthenticator {
   private final String secretName;
   private final BiPredicate<String, Bytes> admits;
 
-  /// Make the authenticator before the socket that it guards: without it JeroMQ lets everyone in.
+  /// Create the authenticator before the socket that it guards, because JeroMQ admits everyone
+  /// until it exists.
   ///
-  /// @param admits asked with the ZAP domain of the socket, and the key
+  /// @param admits decides, given the socket's ZAP domain and the peer's key
   ZapAuthenticator(Sockets sockets, SecureRandom random, BiPredicate<String, Bytes> admits) {
     byte[] name = new byte[NAME_BYTES];
     random.nextBytes(name);
@@ -44,9 +47,9 @@ final class ZapAuthenticator {
     socket.bind(ENDPOINT);
   }
 
-  /// The proven key of the connection by which a message came.
+  /// Returns the authenticated key of the connection on which a message arrived.
   ///
-  /// @return null when a frame has none
+  /// @return null unless all frames carry the same key
   @Nullable Bytes key(List<Msg> frames) {
     String key = null;
     for (Msg frame : frames) {
@@ -59,7 +62,7 @@ final class ZapAuthenticator {
     return key == null ? null : Bytes.copyOf(HexFormat.of().parseHex(key));
   }
 
-  /// The ZAP domain of the connection by which a frame with a proven key came.
+  /// The ZAP domain of the connection on which an authenticated frame arrived.
   String domain(Msg frame) {
     return frame.getMetadata().get(secretName + DOMAIN_SUFFIX);
   }

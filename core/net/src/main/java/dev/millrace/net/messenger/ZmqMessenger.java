@@ -19,23 +19,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A [Messenger] over ZeroMQ with CURVE. One thread, the loop, owns all sockets of the process;
-/// others hand it what they want sent. A peer is reached by the connection that this process made
-/// to it while that is open, else by the one that the peer made. See decision 23.
+/// A [Messenger] over ZeroMQ with CURVE. A single event loop thread owns all sockets, and other
+/// threads submit their messages to it. Requests use this process's outbound connection to a peer
+/// while that is open, and otherwise the peer's inbound connection. See decision 23.
 public final class ZmqMessenger implements Messenger {
-  /// How long a message that no one waits for may take.
+  /// The timeout for a message whose response nobody waits for.
   private static final Duration TELL_WITHIN = Duration.ofSeconds(10);
 
-  /// Messages taken from a socket before others have their turn.
+  /// How many messages are read from one socket before the others get a turn.
   private static final int BATCH = 256;
 
   private static final long LONGEST_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /// The pause after a wait that ended with nothing to do. JeroMQ's I/O thread writes a signal to a
-  /// pipe and then counts it, and in between every wait ends at once. The woken loop has often
-  /// taken that thread's processor, so without a pause it would spin for its whole time slice. The
-  /// price is that a message that arrives during the pause waits for its end. JeroMQ's own thread
-  /// can spin in the same way, which can't be changed from outside.
+  /// The pause after a poll that returned with nothing to do. JeroMQ's I/O thread writes a signal
+  /// to a pipe and only then counts it, and in between every poll returns immediately. The woken
+  /// loop has often preempted that thread, so without a pause it would spin for its whole time
+  /// slice. The cost is that a message arriving during the pause is delayed until the pause ends.
+  /// JeroMQ's own thread can spin in the same way, which can't be fixed from outside.
   private static final long BACKOFF_NANOS = 50_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ZmqMessenger.class);
@@ -50,10 +50,10 @@ public final class ZmqMessenger implements Messenger {
   private long nextSession;
   private @Nullable Subscription subscription;
 
-  /// Begins to listen.
+  /// Starts the event loop, and listens if an address is given.
   ///
-  /// @param listen where others may connect, if they may; port 0 takes any that is free
-  /// @throws dev.millrace.base.MillraceException CONFIGURATION when that port can't be had
+  /// @param listen the address on which to accept connections, if any; port 0 selects any free port
+  /// @throws dev.millrace.base.MillraceException CONFIGURATION if the port can't be bound
   public ZmqMessenger(
       LocalIdentity self,
       Optional<InetSocketAddress> listen,
@@ -88,7 +88,7 @@ public final class ZmqMessenger implements Messenger {
     return Optional.ofNullable(inbound).map(InboundConnections::port);
   }
 
-  /// Messages that were thrown away for this reason.
+  /// The number of messages dropped for this reason.
   public long dropped(DropReason reason) {
     return state.dropped(reason);
   }
@@ -98,9 +98,9 @@ public final class ZmqMessenger implements Messenger {
     inbound().serve(clients);
   }
 
-  /// Connects to these nodes, and keeps connected; ends the connections to others.
+  /// Keeps connections open to these peers, and closes the outbound connections to all others.
   ///
-  /// @param peers with their addresses, resolved
+  /// @param peers the peers and their resolved addresses
   public void connect(Map<Identity, InetSocketAddress> peers) {
     Map<Identity, InetSocketAddress> wanted = Map.copyOf(peers);
     inbox.put(() -> {
@@ -128,8 +128,8 @@ public final class ZmqMessenger implements Messenger {
     return nextSession == LocalIdentity.NO_SESSION ? LocalIdentity.NO_SESSION : nextSession++;
   }
 
-  /// Gives a generation to a process that began with [LocalIdentity#NOT_GRANTED]. Its connections
-  /// stay, and begin their sessions. Requests that were sent and not answered yet fail.
+  /// Assigns a generation to a process that started with [LocalIdentity#NOT_GRANTED]. Its
+  /// connections stay open and start their sessions. Requests that are awaiting a response fail.
   public void granted(int generation) {
     inbox.put(() -> {
       nextSession = LocalIdentity.firstSession(generation);
@@ -137,8 +137,8 @@ public final class ZmqMessenger implements Messenger {
     });
   }
 
-  /// Says that a peer gave a sign of life by another way: a connection to it that has been silent
-  /// is made again at once.
+  /// Reports that a peer has been heard from through another channel, so that a silent connection
+  /// to it is replaced immediately.
   public void isBack(Identity peer) {
     inbox.put(() -> {
       OutboundConnection outbound = outboundConnections.get(peer);
@@ -148,15 +148,15 @@ public final class ZmqMessenger implements Messenger {
     });
   }
 
-  /// Sends news to the members that have subscribed. Any of them may miss it. Only for a process
-  /// that listens.
+  /// Publishes a message to the subscribed members, any of which may miss it. The process must be
+  /// listening.
   public void publish(Bytes news) {
     Publisher publisher = publisher();
     inbox.put(() -> publisher.publish(news));
   }
 
-  /// Where members can subscribe; 0 while nothing is published. It changes when a subscriber is
-  /// removed.
+  /// The port on which members can subscribe, or 0 while nothing is published. It changes when a
+  /// subscriber is removed from the cluster.
   public int publisherPort() {
     return publisher().port();
   }
@@ -174,10 +174,10 @@ public final class ZmqMessenger implements Messenger {
     return Objects.requireNonNull(inbound, "this process does not listen");
   }
 
-  /// Listens to what a peer publishes, and ends the last subscription. It connects only once, so a
-  /// caller that hears nothing subscribes again.
+  /// Subscribes to a peer's publications, replacing the previous subscription. It doesn't
+  /// reconnect, so a caller that receives nothing must subscribe again.
   ///
-  /// @param address resolved
+  /// @param address the resolved address of the peer's publisher
   /// @param listener must not block
   public void subscribe(Identity peer, InetSocketAddress address, Consumer<Bytes> listener) {
     inbox.put(() -> {
@@ -225,7 +225,8 @@ public final class ZmqMessenger implements Messenger {
       try {
         turn();
       } catch (RuntimeException e) {
-        // Each turn gets on: one odd message must not silence the node.
+        // Every turn makes progress, so keep going: one malformed message must not silence the
+        // node.
         LOG.error("event=messenger-failed", e);
       }
     }

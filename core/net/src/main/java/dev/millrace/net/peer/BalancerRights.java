@@ -16,8 +16,9 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.wire.catalog.CallCodec;
 import java.util.List;
 
-/// What a balancer may do in the catalog: it changes only jobs, and only under its epoch. Of the
-/// general records it has only the kinds whose names begin with `job`: others hold secrets. Pure.
+/// Checks which catalog calls a balancer may make. It may change only jobs, and only under its
+/// epoch. It may access only the general records whose kind begins with `job`, because others hold
+/// secrets. Pure.
 final class BalancerRights {
   private static final String JOB_KINDS = "job";
 
@@ -90,7 +91,8 @@ final class BalancerRights {
     };
   }
 
-  /// A finished output of a job that fails, which the balancer could also publish with the job.
+  /// Whether a version is a finished output of a failing job. The balancer may commit it, because
+  /// it could also have published it with the job.
   private static boolean isOutput(BucketName bucket, VersionId id, Stored stored) {
     return !bucket.equals(BucketName.CATALOG)
         && stored

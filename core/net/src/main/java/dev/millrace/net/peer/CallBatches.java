@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 
-/// Sends small calls of one procedure to a node in batches. Each call has its own outcome. The
-/// calls should have small answers and take about equally long. Thread-safe.
+/// Batches small calls of one procedure to the same node. Each call has its own outcome. The calls
+/// should have small responses and take about equally long. Thread-safe.
 final class CallBatches {
   private static final int CALL_BYTES = (int) (16 * ByteUnits.KIB);
   private static final Batcher.Bounds BOUNDS =
@@ -41,7 +41,7 @@ final class CallBatches {
     this.batched = BatchCalls.of(single);
   }
 
-  /// Answers the batches of other nodes.
+  /// Serves the batches that other nodes send.
   Registration serve(Procedures procedures, UnaryOperator<byte[]> handler) {
     return procedures.serve(batched, (_, requests) -> inParallel(requests, handler));
   }
@@ -93,7 +93,8 @@ final class CallBatches {
     return replies.stream().map(CompletableFuture::join).toList();
   }
 
-  /// A bug in one call must not pass for a refusal of the others, which may have been executed.
+  /// Turns any failure into this call's reply. A bug in one call must not look like a rejection of
+  /// the other calls, which may have been executed.
   private static Reply reply(byte[] request, UnaryOperator<byte[]> handler) {
     try {
       return new Reply.Answered(handler.apply(request));

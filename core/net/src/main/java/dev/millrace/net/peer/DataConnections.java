@@ -19,10 +19,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
-/// The connections under mutual TLS to the data ports of other members. A connection is made only
-/// when the other end proves to be the node that was asked for. Thread-safe.
+/// The mutual TLS connections to other members' data ports. A connection succeeds only if the peer
+/// authenticates as the requested node. Thread-safe.
 public final class DataConnections implements AutoCloseable {
-  /// Connections are kept for one start of a node at one address.
+  /// The connections to one generation of a node at one address.
   private record Pool(Endpoint address, int generation, ConnectionPool connections) {
     boolean reaches(Member member) {
       return generation == member.generation() && address.equals(member.addresses().data());
@@ -41,7 +41,7 @@ public final class DataConnections implements AutoCloseable {
     this(view, key, admitted -> new PeerTrust(root, clock, admitted));
   }
 
-  /// @param trust makes the judge of certificates, given who is admitted
+  /// @param trust creates the trust manager, given a test for the identities to accept
   public DataConnections(
       ClusterView view, NodeKeySelector key, Function<Predicate<Identity>, PeerTrust> trust) {
     this.view = view;
@@ -56,7 +56,7 @@ public final class DataConnections implements AutoCloseable {
         _ -> key.context(trust.apply(other -> other.node().equals(node)).pinnedBy(view::map)));
   }
 
-  /// The context of this node's own data port, which takes the members of the map.
+  /// The TLS context for this node's own data port, which accepts the members in the cluster map.
   public SSLContext serverContext() {
     return key.context(trust.apply(other -> other.isIn(view.map())).pinnedBy(view::map));
   }

@@ -23,24 +23,26 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/// A node's data port. Thread-safe.
+/// The HTTP server on a node's data port, which serves chunks and calls from other nodes.
+/// Thread-safe.
 ///
-/// | path | who may use it | answered by |
+/// | path | who may use it | handled by |
 /// |---|---|---|
 /// | `/chunks/…` | the holder of a token | the storage role |
 /// | `/calls/SERVICE/NAME` | a member that the [Service] admits | [Procedures] |
 /// | `/calls/`, upgraded | the same, for each call | [Procedures] |
 /// | `/api/…` | a member that [Service#API] admits, and this node itself | the node's API |
 ///
-/// A member is known by its certificate. It is looked up in the map at each request, so a removed
-/// node is also refused on a connection that it already has.
+/// A member is identified by its certificate. It is looked up in the cluster map for every request,
+/// so a removed node is rejected even on an existing connection.
 public final class DataPort implements AutoCloseable {
   static final String CALLS = "/calls/";
 
   private static final String BYTES = "application/octet-stream";
 
-  /// Peers send at once what they announce, but many may share a slow line. Chunks have a lower
-  /// limit of requests of their own, so that calls still get through when the disks are slow.
+  /// Peers send their bodies without delay, but many may share a slow network link. Chunk requests
+  /// have their own, lower concurrency limit, so that other calls still get through when the disks
+  /// are slow.
   private static final HttpLimits LIMITS =
       new HttpLimits(
           HttpLimits.standard().headerBytes(),
@@ -65,10 +67,10 @@ public final class DataPort implements AutoCloseable {
   private volatile HttpHandler chunks = NOT_SERVED;
   private volatile HttpHandler api = NOT_SERVED;
 
-  /// Binds the port, and answers calls from now on.
+  /// Binds the port and starts serving.
   ///
-  /// @param port 0 for any free one
-  /// @throws MillraceException UNAVAILABLE when the address can't be bound
+  /// @param port 0 for any free port
+  /// @throws MillraceException UNAVAILABLE if the address can't be bound
   public DataPort(String bind, int port, SSLContext tls, ClusterView view, Procedures procedures) {
     this.view = view;
     this.procedures = procedures;

@@ -16,9 +16,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
-/// One call to the data port of a member. Not thread-safe.
+/// A single call to a member's data port. Not thread-safe.
 ///
-/// When the member is not reached or does not answer, the cause of the failure is an `IOException`.
+/// If the member can't be reached or doesn't respond, the failure's cause is an `IOException`.
 final class HttpCall {
   private static final String HOST = "Host: millrace\r\n";
 
@@ -27,7 +27,8 @@ final class HttpCall {
   private final byte[] request;
   private final long endNanos;
 
-  /// A batch is not sent twice: a refusal inside its second answer would hide what the first did.
+  /// False for batches, which are never resent: a rejection inside the second response would hide
+  /// what the first attempt did.
   private final boolean repeatable;
 
   private boolean sent;
@@ -58,7 +59,8 @@ final class HttpCall {
     } catch (IOException e) {
       throw unanswered(e);
     } catch (MillraceException e) {
-      // The pool was replaced, or the member stops. This thread itself may go on.
+      // The pool was replaced, or the member is stopping. This thread wasn't necessarily
+      // interrupted.
       if (e.code() == ErrorCode.INTERRUPTED) {
         throw unanswered(new IOException("it is stopping or has started again", e));
       }
@@ -77,7 +79,7 @@ final class HttpCall {
     }
   }
 
-  /// A node of release 0.2 takes calls only as requests of HTTP.
+  /// Sends the call as an ordinary HTTP request, the only form that nodes of release 0.2 accept.
   private HttpReply post(HttpConnection connection) throws IOException {
     var length = Map.of("Content-Length", Integer.toString(request.length));
     connection.send(new Call("POST", DataPort.CALLS + path, length), HOST, request, request.length);
@@ -106,7 +108,7 @@ final class HttpCall {
       }
       MillraceException failure = Failure.read(body);
       if (sentBefore && failure.code().kind() != ErrorCode.Kind.USER) {
-        // This refusal says nothing of what the first request has done.
+        // This rejection doesn't tell whether the first request was executed.
         throw new MillraceException(
             ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
       }

@@ -30,14 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// first next time. If no master had accepted it by the deadline, the error would be TIMEOUT rather
 /// than UNAVAILABLE, because A may have executed it.
 public final class LeaderSearch {
-  /// The longest wait for one of several masters in the first round. A leader that is stopped or
-  /// cut off is replaced in this time. It doubles after each time-out, so that a slow call still
-  /// ends.
+  /// The initial timeout for one master. A stopped or partitioned leader is replaced within this
+  /// time. The timeout doubles after each expiry, so that a slow call can still complete.
   private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// A call that may be made at several masters, and several times.
+  /// A call that may be tried on several masters, and more than once.
   @FunctionalInterface
   public interface Attempt<A> {
     A at(NodeId master, Duration atMost);
@@ -53,11 +52,11 @@ public final class LeaderSearch {
     this.view = view;
   }
 
-  /// Makes a call at the leading master.
+  /// Makes a call on the leader.
   ///
-  /// @param within by the [paced][Clock#paced] clock
-  /// @throws MillraceException what the leader threw; UNAVAILABLE when no master took the call in
-  ///   time; TIMEOUT when one may have taken it
+  /// @param within the overall timeout, on the [paced][Clock#paced] clock
+  /// @throws MillraceException whatever the leader threw; UNAVAILABLE if no master accepted the
+  ///   call in time; TIMEOUT if a master may have accepted it
   public <A> A call(Duration within, Attempt<A> attempt) {
     long endNanos = clock.nanoTime() + within.toNanos();
     long timeoutNanos = FIRST_TIMEOUT.toNanos();
@@ -89,13 +88,14 @@ public final class LeaderSearch {
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
             throw inDoubt ? stillInDoubt(e) : e;
           }
-          // The others get as much time to elect a leader as a silent master has just cost.
+          // Skip an unresponsive master for as long as it has just cost, which gives the others
+          // time to elect a leader.
           long now = clock.nanoTime();
           if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
             passedOverUntilNanos.put(
                 master, now + Math.min(now - startNanos, FIRST_TIMEOUT.toNanos()));
           }
-          // An attempt that the end of the time cut short says nothing against its master.
+          // An attempt that the overall deadline cut short says nothing about its master.
           boolean cutShort = now - endNanos >= 0;
           failures.merge(master, e, (before, last) -> cutShort ? before : last);
         }
@@ -112,9 +112,9 @@ public final class LeaderSearch {
         inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, explain(failures));
   }
 
-  /// The leader, when it works and only this node can't reach it. No election will end that, so a
-  /// call does not wait. The map shows it: only a leader that runs can have noticed this node's
-  /// silence.
+  /// Returns the leader if it is working but this node is partitioned from it. No election will fix
+  /// that, so the call fails without waiting. The map reveals this case, because only a running
+  /// leader can have marked this node as silent.
   private Optional<Member> cutOffFrom(ClusterMap map) {
     return map.member(view.self())
         .filter(own -> own.liveness() != Liveness.OPEN && own.generation() == view.generation())
@@ -127,7 +127,8 @@ public final class LeaderSearch {
     return master.id().brief() + " at " + master.addresses().host();
   }
 
-  /// Only a refusal of the request itself also holds for an earlier attempt whose answer was lost.
+  /// Converts a failure to TIMEOUT after an earlier attempt's response was lost. Only a rejection
+  /// of the request itself also applies to that earlier attempt.
   private static MillraceException stillInDoubt(MillraceException failure) {
     return CatalogMaster.isOutcome(failure) || failure.code() == ErrorCode.INTERRUPTED
         ? failure

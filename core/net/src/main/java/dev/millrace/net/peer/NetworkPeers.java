@@ -26,7 +26,8 @@ public final class NetworkPeers implements Peers {
   private final Supplier<Messenger> messenger;
   private final LeaderSearch search;
 
-  /// @param messenger asked at each call to a control port, because it is started later
+  /// @param messenger supplies the messenger for each call to a control port, because the messenger
+  ///   is started later
   public NetworkPeers(
       ClusterView view,
       Procedures own,

@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The procedures that this node answers at the moment. Every call passes the table of [Service]
-/// here, whatever carried it. Thread-safe.
+/// The registry of the procedures that this node currently serves. Every call, whatever its
+/// transport, is checked here against the access rules in [Service]. Thread-safe.
 public final class Procedures {
-  /// Answers calls, each on a thread of its own. What it throws is the answer, too.
+  /// Handles calls, each on its own thread. An exception is sent as an error response.
   @FunctionalInterface
   public interface Handler<Q, A> {
-    /// Answers one call.
+    /// Handles one call.
     ///
-    /// @param caller proven by its key
+    /// @param caller the calling node, authenticated by its key
     A answer(NodeId caller, Q request);
   }
 
@@ -47,26 +47,26 @@ public final class Procedures {
     this.view = view;
   }
 
-  /// Answers a procedure until the registration is closed. A duty of the leading master serves its
-  /// procedures for its term only: at other times their callers get NOT_LEADER.
+  /// Serves a procedure until the registration is closed. The leader registers its procedures only
+  /// for its term, and at other times their callers get NOT_LEADER.
   public <Q, A> Registration serve(Procedure<Q, A> procedure, Handler<Q, A> handler) {
     Served<Q, A> entry = new Served<>(procedure, handler);
     Check.that(served.putIfAbsent(procedure.path(), entry) == null, "%s twice", procedure.path());
     return () -> served.remove(procedure.path(), entry);
   }
 
-  /// Answers a type of control message that has a struct of its own, for the callers of a service.
+  /// Serves a control message type that has its own struct, for the callers that `service` admits.
   public Registration serve(MessageType type, Service service, Handler<Message, Message> handler) {
     Received entry = new Received(service, handler);
     Check.that(received.putIfAbsent(type, entry) == null, "%s twice", type);
     return () -> received.remove(type, entry);
   }
 
-  /// Answers a call that came to a port.
+  /// Dispatches a call that arrived on a port.
   ///
-  /// @param path as [Procedure#path]
-  /// @throws MillraceException what the handler threw; ACCESS_DENIED; NOT_LEADER or UNAVAILABLE
-  ///   when this node does not serve the procedure now
+  /// @param path the procedure's [Procedure#path]
+  /// @throws MillraceException whatever the handler threw; ACCESS_DENIED; NOT_LEADER or UNAVAILABLE
+  ///   if this node doesn't currently serve the procedure
   public byte[] answer(NodeId caller, Service.Port port, String path, byte[] request) {
     Service service = admit(caller, port, path);
     Served<?, ?> entry = served.get(path);
@@ -76,7 +76,8 @@ public final class Procedures {
     return entry.answer(caller, request);
   }
 
-  /// Answers a [MessageType#CALL], or a message of a served type, that came to the control port.
+  /// Dispatches a [MessageType#CALL], or a message of a registered type, that arrived on the
+  /// control port.
   public Message answer(NodeId caller, Message message) {
     if (message.type() != MessageType.CALL) {
       Received entry = received.get(message.type());
@@ -91,7 +92,7 @@ public final class Procedures {
     return Message.of(MessageType.DONE, Bytes.copyOf(answer));
   }
 
-  /// Returns when the caller may use a service.
+  /// Checks that the caller may use a service.
   ///
   /// @throws MillraceException ACCESS_DENIED
   public void admit(NodeId caller, Service service) {

@@ -30,11 +30,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog of a cluster, for any node that may use it. Each call goes to the leading master,
-/// and to the next one when the leader changes. A node whose master follows answers its own
-/// queries. Thread-safe.
+/// The client for a cluster's catalog. Each call goes to the leader, and follows it when leadership
+/// changes. A node that is itself a follower serves its own queries from its replica. Thread-safe.
 public final class RemoteCatalog implements Catalog {
-  /// Requests and answers have the form of [CallCodec].
+  /// Requests and responses are encoded by [CallCodec].
   private static final Codec<byte[]> RAW = new Codec<>(bytes -> bytes, bytes -> bytes);
 
   private static final Procedure<byte[], byte[]> CALL =
@@ -43,8 +42,8 @@ public final class RemoteCatalog implements Catalog {
   private static final Procedure<byte[], byte[]> BALANCER_CALL =
       new Procedure<>(Service.BALANCERS, "catalog", RAW, RAW);
 
-  /// The time limit for a query with all its attempts, and for one attempt of a command at its
-  /// master. A command line that started a moment before has its failure within 15 s.
+  /// The time limit for a query including all retries, and for one attempt of a command on its
+  /// master. It lets a CLI command that started just before report its failure within 15 s.
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
   private final ClusterView view;
@@ -75,12 +74,14 @@ public final class RemoteCatalog implements Catalog {
     this.sender = new CommandSender(masters, Clock.system(), ids);
   }
 
-  /// The catalog for a balancer. Whatever jobs do not need is ACCESS_DENIED.
+  /// Creates the restricted client for a balancer. Calls that jobs don't need fail with
+  /// ACCESS_DENIED.
   public static RemoteCatalog ofBalancer(ClusterView view, Peers peers, IdSource ids) {
     return new RemoteCatalog(view, peers, ids, BALANCER_CALL);
   }
 
-  /// Offers this node's master to the other nodes. Calls of this node reach it without bytes.
+  /// Exposes this node's master to the other nodes. This node's own calls reach the master
+  /// directly, without serialization.
   public Registration serve(CatalogMaster master, Procedures procedures) {
     own = master;
     return Registration.of(
@@ -90,7 +91,8 @@ public final class RemoteCatalog implements Catalog {
         procedures.serve(BALANCER_CALL, (_, call) -> answer(master, call, BalancerRights::check)));
   }
 
-  /// Only a refusal by the catalog's rules is an answer. Any other failure is that of the call.
+  /// Handles a remote call. A rejection by the catalog's rules is encoded in the response, whereas
+  /// any other failure fails the call itself.
   private byte[] answer(CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> rights) {
     ReadBarrier barrier = new ReadBarrier();
     CallCodec.Call call = CallCodec.readCall(bytes, barrier);
@@ -122,7 +124,7 @@ public final class RemoteCatalog implements Catalog {
     }
   }
 
-  /// How many commands were passed to this node's master, whatever became of them.
+  /// The number of commands passed to this node's master, regardless of their outcome.
   public long commandsServed() {
     return commandsServed.get();
   }
@@ -144,7 +146,7 @@ public final class RemoteCatalog implements Catalog {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each case gives what its query's type says
+  @SuppressWarnings("unchecked") // each case returns its query's result type
   public <R> R query(CatalogQuery<R> query) {
     DutyRun.progressed();
     try {
@@ -153,7 +155,7 @@ public final class RemoteCatalog implements Catalog {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
       }
-      // While a master does not know general records, none can have been written.
+      // No general records can have been written while a master doesn't support them.
       return (R)
           switch (query) {
             case CatalogQuery.GetRecord _ -> Optional.empty();
@@ -173,7 +175,8 @@ public final class RemoteCatalog implements Catalog {
     }
   }
 
-  /// An answer may be passed on to a thread whose barrier is at another replica, which may lag.
+  /// Expires all read barriers when the responding replica changes. A result may be passed to a
+  /// thread whose barrier belongs to another replica, which may lag.
   private synchronized void noteAnswerFrom(long replica) {
     if (replica != lastReplica) {
       lastReplica = replica;
@@ -186,11 +189,12 @@ public final class RemoteCatalog implements Catalog {
     sender.close();
   }
 
-  /// All masters as one.
+  /// Presents all masters as a single one, by finding the right master for each call.
   private final class Masters implements CatalogMaster {
     private final LeaderSearch forCommands = new LeaderSearch(view);
 
-    /// Followers answer queries too, so an answer does not show who leads.
+    /// Queries need a separate search, because followers serve them too, so a response doesn't
+    /// identify the leader.
     private final LeaderSearch forQueries = new LeaderSearch(view);
 
     @Override
@@ -244,7 +248,8 @@ public final class RemoteCatalog implements Catalog {
             ? puts.call(master, call, within)
             : peers.call(master, procedure, call, within);
       } catch (MillraceException e) {
-        // No format is in force that a master does not know. So no other master has executed it.
+        // The format in force is supported by all masters, so no other master can have executed
+        // this call.
         if (e.code() == ErrorCode.HOME_VERSION) {
           throw new MillraceException(
               ErrorCode.UNSUPPORTED,
@@ -252,8 +257,8 @@ public final class RemoteCatalog implements Catalog {
                   .formatted(master.brief()),
               e);
         }
-        // A master with an old map may refuse the caller. That is not the command's outcome, and
-        // the refused request may have been the repetition of one that was executed.
+        // A master with a stale map may reject the caller. That isn't the command's outcome,
+        // because the rejected request may have been a retry of one that was executed.
         throw e.code().kind() == ErrorCode.Kind.USER ? as(ErrorCode.TIMEOUT, e) : e;
       }
     }

@@ -7,8 +7,8 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// One direction of the pulses between two nodes, for one session key: numbers them, proves them,
-/// and measures. For the thread of [Pulses] alone.
+/// The heartbeat state for one peer and session key: sequence numbers, authentication and
+/// round-trip time. Confined to the thread of [Pulses].
 final class PulseChannel {
   private final InetSocketAddress address;
   private final Mac key;
@@ -36,7 +36,7 @@ final class PulseChannel {
     return roundTripMicros;
   }
 
-  /// The number of the next heartbeat to be sent.
+  /// Allocates the sequence number of the next outgoing heartbeat.
   long count(long now) {
     sentCount++;
     if (Pulses.wantsEcho(sentCount)) {
@@ -46,10 +46,10 @@ final class PulseChannel {
     return sentCount;
   }
 
-  /// Checks a datagram that says that it comes from here. One that was heard before is refused, and
-  /// so is one that others have overtaken: it has nothing new.
+  /// Verifies a datagram that claims to come from this peer. Replayed datagrams are rejected, and
+  /// so are those overtaken by newer ones, which contain nothing new.
   ///
-  /// @return null when it is refused
+  /// @return null if the datagram is rejected
   HeartbeatCodec.@Nullable Signed accept(byte[] datagram, long now) {
     HeartbeatCodec.Signed signed = HeartbeatCodec.read(datagram, key);
     if (signed == null || signed.sequence() <= lastReceived) {
@@ -62,9 +62,9 @@ final class PulseChannel {
     return signed;
   }
 
-  /// Remembers whether it could be sent to.
+  /// Records whether the peer is unreachable.
   ///
-  /// @return true when that has changed
+  /// @return true if that has changed
   boolean isNow(boolean unreachable) {
     boolean changed = this.unreachable != unreachable;
     this.unreachable = unreachable;

@@ -4,14 +4,14 @@ import dev.millrace.model.NodeId;
 import dev.millrace.wire.message.Condition;
 import dev.millrace.wire.message.Heartbeat;
 
-/// What [Pulses] asks and tells the node that they belong to, on their own thread: must not block.
+/// The callbacks from [Pulses] to its node. They run on the heartbeat thread, and must not block.
 public interface PulseListener {
-  /// How this node is now.
+  /// Returns this node's current status, to be sent in heartbeats.
   Condition condition();
 
-  /// A node's pulse came.
+  /// Called when a node's heartbeat arrives.
   void pulsed(NodeId node, Heartbeat.Pulse pulse);
 
-  /// A master has answered a pulse of this node.
+  /// Called when a master echoes one of this node's heartbeats.
   void echoed(NodeId master, Heartbeat.Echo echo);
 }

@@ -24,16 +24,17 @@ import javax.crypto.SecretKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The pulses of this process: five a second to every master, and as a master an echo for each
-/// fifth that comes. All by one UDP socket at a random port and one thread. What isn't proven by
-/// the session's key, or was there before, is counted and dropped. Thread-safe.
+/// Sends and receives this process's heartbeats. A node sends five per second to every master, and
+/// a master echoes every fifth one that it receives. One thread and one UDP socket on a random port
+/// handle them all. Datagrams that are replayed, or not authenticated by the session key, are
+/// counted and dropped. Thread-safe.
 public final class Pulses implements AutoCloseable {
-  /// The time between two pulses.
+  /// The interval between heartbeats.
   public static final Duration PERIOD = Duration.ofMillis(200);
 
   private static final int ECHO_EACH = 5;
 
-  /// The number of datagrams that are read between two checks whether pulses are due.
+  /// How many datagrams are read before checking again whether heartbeats are due.
   private static final int BATCH = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(Pulses.class);
@@ -50,9 +51,9 @@ public final class Pulses implements AutoCloseable {
   private final Thread thread;
   private volatile boolean closed;
 
-  /// Takes a free port, and begins.
+  /// Binds a free UDP port and starts the thread.
   ///
-  /// @throws MillraceException UNAVAILABLE when this machine has none at that address
+  /// @throws MillraceException UNAVAILABLE if no port can be bound at that address
   public Pulses(InetAddress bind, NodeId self, PulseListener listener, Clock clock) {
     this.self = self;
     this.listener = listener;
@@ -71,12 +72,13 @@ public final class Pulses implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().name("pulses").start(this::run);
   }
 
-  /// The port to which others send their pulses.
+  /// The port to which other nodes send their heartbeats.
   public int port() {
     return port;
   }
 
-  /// Datagrams that were dropped: forged, repeated, or of a node without a session.
+  /// The number of datagrams dropped because they were forged, replayed, or from a node without a
+  /// session.
   public long refusedCount() {
     return refusedCount.get();
   }
@@ -85,24 +87,24 @@ public final class Pulses implements AutoCloseable {
     return sequence % ECHO_EACH == 0;
   }
 
-  /// Sends pulses to a master from now on. Replaces its session before.
+  /// Starts sending heartbeats to a master, replacing any earlier session with it.
   public void sendTo(NodeId master, InetSocketAddress address, SecretKey key) {
     masters.put(master, new PulseChannel(address, key));
   }
 
-  /// Hears the pulses of a node from now on. Replaces its session before.
+  /// Starts accepting a node's heartbeats, replacing any earlier session with it.
   ///
-  /// @param address where it gets its echoes
+  /// @param address where to send the echoes
   public void listenTo(NodeId node, InetSocketAddress address, SecretKey key) {
     nodes.put(node, new PulseChannel(address, key));
   }
 
-  /// Sends no more pulses to a node.
+  /// Stops sending heartbeats to a master.
   public void stopSending(NodeId master) {
     masters.remove(master);
   }
 
-  /// Hears no more pulses of a node.
+  /// Stops accepting a node's heartbeats.
   public void stopListening(NodeId node) {
     nodes.remove(node);
   }
@@ -122,7 +124,7 @@ public final class Pulses implements AutoCloseable {
       } catch (IOException e) {
         LOG.warn("event=pulse-not-received reason=\"{}\"", e.toString());
       } catch (RuntimeException e) {
-        // A bug of the listener, for one, must not make this node look dead.
+        // A bug, for example in the listener, must not make this node look dead.
         LOG.error("event=pulse-failed", e);
       }
     }
@@ -134,7 +136,7 @@ public final class Pulses implements AutoCloseable {
   }
 
   private void receive() throws IOException {
-    // A byte more than any heartbeat has shows what is too long.
+    // The extra byte reveals datagrams that are too long.
     ByteBuffer buffer = ByteBuffer.allocate(HeartbeatCodec.MAX_BYTES + 1);
     for (int i = 0; i < BATCH && channel.receive(buffer.clear()) != null; i++) {
       receive(Arrays.copyOf(buffer.array(), buffer.position()));
@@ -165,7 +167,8 @@ public final class Pulses implements AutoCloseable {
     }
   }
 
-  /// A packet filter or a missing route makes it throw, for this one alone.
+  /// Sends one heartbeat. A packet filter or a missing route makes sending throw, which must affect
+  /// only this peer.
   private void send(NodeId to, PulseChannel peer, Heartbeat beat) {
     long number = peer.count(clock.nanoTime());
     byte[] datagram =

@@ -1,4 +1,9 @@
-/// Signs of life by UDP, from every node to all masters and back.
+/// UDP heartbeats from every node to all masters, and the masters' echoes.
+///
+/// Start with `Pulses`, which owns the socket and its thread. Once a session is open,
+/// `PulseChannel` numbers and authenticates that peer's heartbeats with the session key. Accepted
+/// heartbeats and echoes go to the node's `PulseListener`, which must not block, because it runs on
+/// the thread that also sends this node's heartbeats.
 @NullMarked
 package dev.millrace.net.pulse;
 

@@ -7,7 +7,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/// What all requests for the chunks of one node share: connections, grants and nonces. Thread-safe.
+/// The connections, grants and nonce source shared by all chunk requests to one node. Thread-safe.
 final class ChunkConnections implements AutoCloseable {
   final NodeId node;
   final Endpoint address;
@@ -31,7 +31,7 @@ final class ChunkConnections implements AutoCloseable {
     return current;
   }
 
-  /// Uses TLS from now on. False when this caller has no certificate.
+  /// Switches to TLS. Returns false if this caller has no certificate.
   boolean changeToTls() {
     current = secure.orElse(plain);
     return secure.isPresent();

@@ -11,27 +11,27 @@ import dev.millrace.wire.access.Grant;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Judges requests about the chunks of one storage node by their tokens. Thread-safe.
+/// Authorizes chunk requests to one storage node by checking their tokens. Thread-safe.
 final class ChunkGuard {
   private final TokenKeys keys;
   private final LongSupplier leaderMillis;
 
-  /// @param leaderMillis the time of the leading master, as far as this node knows it
+  /// @param leaderMillis this node's estimate of the leader's time
   ChunkGuard(TokenKeys keys, LongSupplier leaderMillis) {
     this.keys = keys;
     this.leaderMillis = leaderMillis;
   }
 
-  /// A request that is permitted.
+  /// An authorized request.
   ///
-  /// @param grant proves the answer
+  /// @param grant the grant with which to sign the response
   record Admitted(ChunkToken token, Grant grant) {}
 
-  /// Lets a request pass, or refuses it. What the body is, the caller still has to compare with
-  /// `request`; that the epoch is not too old, the volume.
+  /// Authorizes or rejects a request. The caller must still check the body against `request`, and
+  /// the volume must still check that the epoch is current.
   ///
-  /// @throws MillraceException UNAUTHENTICATED when the token or the proof is not good, or not any
-  ///   more; ACCESS_DENIED when the token permits something else; UNAVAILABLE
+  /// @throws MillraceException UNAUTHENTICATED if the token or the signature is invalid or expired;
+  ///   ACCESS_DENIED if the token doesn't permit this request; UNAVAILABLE
   Admitted admit(SignedSummary.OfRequest request, Bytes token, String proof) {
     ChunkToken said =
         ChunkToken.decode(token.toArray()).orElseThrow(() -> refused("it can't be read"));
@@ -49,8 +49,8 @@ final class ChunkGuard {
     return new Admitted(said, grant);
   }
 
-  /// Returns only keys of about this time, so that no one can make the node ask for any number of
-  /// others. A master's clock may already be in the next hour.
+  /// Looks up only the keys of the previous, current and next hour, so that a client can't make the
+  /// node fetch arbitrarily many keys. A master's clock may already be in the next hour.
   private Optional<TokenKey> key(int number) {
     int now = TokenIssuer.keyNumber(leaderMillis.getAsLong());
     return Math.abs(number - now) <= 1 ? keys.key(number) : Optional.empty();
@@ -77,7 +77,8 @@ final class ChunkGuard {
     }
   }
 
-  /// Refuses a stream that is longer than its token permits. Its request announces no length.
+  /// Rejects a stream that is longer than its token permits. Streams need this separate check
+  /// because their requests declare no length.
   static void checkLength(ChunkId chunk, int bytes, Access access) {
     if (bytes > access.mostBytes()) {
       throw new MillraceException(

@@ -8,7 +8,7 @@ import dev.millrace.wire.SealedChunk;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// The names and numbers that both ends of a request about a chunk use.
+/// The header names and constants of the HTTP protocol for chunks, shared by client and server.
 final class ChunkHttp {
   static final String PATH = "/chunks/";
 
@@ -18,16 +18,16 @@ final class ChunkHttp {
   static final String NONCE = "millrace-nonce";
   static final String PROOF = "millrace-proof";
 
-  /// The header by which a PUT asks for interim answers. These answers have it too.
+  /// The header with which a PUT asks for interim responses. Those responses carry it too.
   static final String PROGRESS = "millrace-progress";
 
-  /// Marks a request for which no user waits.
+  /// Marks a background request that no user is waiting for.
   static final String REPAIR = "millrace-repair";
 
-  /// The progress that asks for the body of a stream.
+  /// The progress value that tells the client to send a stream's body.
   static final String ACCEPTED = "accepted";
 
-  /// The detail of an answer to a stream that was not stored, without a fault of the node.
+  /// The response detail for a stream that wasn't stored, through no fault of the node.
   static final String DECLINED = "declined";
 
   /// This prefix is followed by the number of plaintext bytes in a chunk that may still be
@@ -55,13 +55,13 @@ final class ChunkHttp {
 
   private ChunkHttp() {}
 
-  /// The failure for a body that is not the one that was proven.
+  /// The error for a body that doesn't match its signed checksum.
   static MillraceException changed(ChunkId chunk) {
     return new MillraceException(
         ErrorCode.UNAVAILABLE, "chunk " + chunk + ": it was altered in transit: send it again");
   }
 
-  /// The CRC32C of a body that has `head`, then the sealed frames of the chunks.
+  /// The CRC32C of a body that consists of `head` followed by the chunks' encrypted frames.
   static int crc(byte[] head, List<SealedChunk> chunks) {
     CRC32C crc = new CRC32C();
     crc.update(head);

@@ -29,20 +29,20 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One call about a chunk to another node, which may be sent several times. Only proven answers are
-/// trusted: any other one is UNAVAILABLE. Not thread-safe.
+/// One chunk request to another node, including its retries. Only correctly signed responses are
+/// trusted, and any other response is reported as UNAVAILABLE. Not thread-safe.
 final class ChunkRequest {
   private static final int FAILURE_BYTES = (int) (16 * ByteUnits.KIB);
 
-  /// A request is sent again at once for three reasons: an idle connection was closed, the token
-  /// was refused, the node asks for TLS.
+  /// There are three reasons for an immediate retry: an idle connection was closed, the token was
+  /// rejected, or the node requires TLS.
   private static final int MAX_TRIES = 4;
 
   /// After a rotation of the master key, a node refuses new tokens until it has the next map.
   private static final Duration NEXT_MAP = Duration.ofMillis(200);
 
-  /// A longer body is sent by another thread. On a full line it waits for room in the socket, and
-  /// the node's reports of progress must be read meanwhile.
+  /// Longer bodies are sent by a second thread. On a saturated link, sending blocks on the socket,
+  /// and the node's progress reports must be read in the meantime.
   private static final int SHORT_BODY_BYTES = SealedChunk.SEALED_FRAME_BYTES;
 
   private static final byte[] NOTHING = {};
@@ -58,7 +58,7 @@ final class ChunkRequest {
   private byte[] target = NOTHING;
   private IntConsumer arrived = _ -> {};
 
-  /// Whether the last failure is one that the next try does not meet.
+  /// Whether an immediate retry can avoid the last failure.
   private boolean again;
 
   private boolean late;
@@ -77,7 +77,7 @@ final class ChunkRequest {
     this.detail = detail;
   }
 
-  /// Sends `first`, and then the sealed frames of the chunks.
+  /// Sends `first`, followed by the chunks' encrypted frames.
   void send(byte[] first, List<SealedChunk> then) {
     head = first;
     chunks = then;
@@ -90,7 +90,7 @@ final class ChunkRequest {
     return make();
   }
 
-  /// Reads the body of the answer.
+  /// Sends the request, and reads the response body into `into`.
   SignedSummary.OfResponse receive(byte[] into) {
     target = into;
     return make();
@@ -117,7 +117,8 @@ final class ChunkRequest {
           throw unanswered(e);
         }
       } catch (MillraceException e) {
-        // The node stops, or its connections were replaced. This thread itself may go on.
+        // The node is stopping, or its connections were replaced. This thread wasn't necessarily
+        // interrupted.
         throw e.code() == ErrorCode.INTERRUPTED ? unanswered(e) : e;
       }
     }
@@ -219,7 +220,8 @@ final class ChunkRequest {
       }
       sent = true;
     } catch (IOException _) {
-      // The connection has ended. Reading from it gives the node's answer, or fails too.
+      // The connection has closed. Reading from it will either return the node's response or fail
+      // too.
     }
   }
 

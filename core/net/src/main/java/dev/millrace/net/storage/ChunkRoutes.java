@@ -41,12 +41,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Serves the chunks of this node under `/chunks/`, to those who have a token. Thread-safe.
+/// The HTTP handler for `/chunks/`, which serves this node's chunks to holders of a token.
+/// Thread-safe.
 ///
-/// A request takes memory only after its proof was checked. From then on every answer is proven,
-/// also a failure. A request whose disk hangs keeps its place, its buffer and a platform thread.
+/// A request gets memory only after its signature has been verified. From then on, every response
+/// is signed, including errors. A request whose disk hangs keeps its concurrency slot, its buffer
+/// and a platform thread.
 public final class ChunkRoutes implements HttpHandler {
-  /// More requests at once are answered with BUSY.
+  /// Concurrent requests beyond this limit are rejected with BUSY.
   static final int MAX_REQUESTS = 256;
 
   private static final double HEAP_SHARE = 0.2;
@@ -72,7 +74,7 @@ public final class ChunkRoutes implements HttpHandler {
   private final ReplayFilter seen;
   private final ChunkStreams streams;
 
-  /// Buffers for all requests to this node, as many as suit the heap.
+  /// Creates the buffer pool for all requests to this node, sized to suit the heap.
   public static BufferPool defaultPool() {
     return new BufferPool(
         Math.clamp(
@@ -81,9 +83,9 @@ public final class ChunkRoutes implements HttpHandler {
             MAX_BUDGET_BYTES));
   }
 
-  /// @param chunks of this node
-  /// @param others from which this node fetches the chunks of a chain
-  /// @param tls whether callers must also show the certificate of a member
+  /// @param chunks this node's chunks
+  /// @param others the nodes from which this node fetches chunks in a replication chain
+  /// @param tls whether callers must also present a member's certificate
   public ChunkRoutes(
       ChunkService chunks,
       StorageNodes others,
@@ -103,7 +105,7 @@ public final class ChunkRoutes implements HttpHandler {
     this.streams = new ChunkStreams(this.chunks, others, peers, admission);
   }
 
-  /// The number of requests that are being served, without those of repairs.
+  /// The number of requests in progress, excluding repairs.
   public int busy() {
     return Math.max(0, MAX_REQUESTS - places.availablePermits() - repairs.get());
   }
@@ -191,7 +193,7 @@ public final class ChunkRoutes implements HttpHandler {
             + ": it has reached its limit of concurrent chunk transfers: try again soon");
   }
 
-  /// A request that is permitted.
+  /// Handles one authorized request.
   private final class Request {
     private final Exchange exchange;
     private final SignedSummary.OfRequest asked;
@@ -289,7 +291,8 @@ public final class ChunkRoutes implements HttpHandler {
       answer(ChunkHttp.OK, stored ? ChunkHttp.NO_DETAIL : ChunkHttp.DECLINED, NOTHING);
     }
 
-    /// The proof has no CRC, because the frames may not be here yet. The writer's trailer has it.
+    /// Forwards a chunk to the next member of a chain. The signature covers no CRC, because the
+    /// frames may not have arrived yet. The writer's trailer supplies the CRC instead.
     private void forward() {
       Matcher detail = FORWARD.matcher(asked.detail());
       if (!detail.matches()) {
@@ -391,7 +394,8 @@ public final class ChunkRoutes implements HttpHandler {
           .orElseThrow(ChunkRoutes.this::tooBusy);
     }
 
-    /// Takes the body first: the caller reads no answer before it has sent all of it.
+    /// Sends an error response. The request body is consumed first, because the client reads no
+    /// response until it has sent the whole body.
     void refuse(int status, MillraceException failure) {
       if (!bodyTaken) {
         try {
@@ -434,7 +438,7 @@ public final class ChunkRoutes implements HttpHandler {
     }
   }
 
-  /// Fetches the keys of tokens before requests need them.
+  /// Prefetches the keys that verify tokens, before requests need them.
   public void fetchKeysAhead() {
     keys.fetchAhead();
   }

@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A storage node as a link in the chains of large chunks. Thread-safe. See decision 150.
+/// A storage node's part in the chain replication of large chunks. Thread-safe. See decision 150.
 ///
 /// ```
 ///           PUT, frames, trailer        GET                 GET
@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
 ///    └──── PUT from=B, trailer ──────────────────────────┘
 /// ```
 ///
-/// Each member fetches the frames from the one before it while they arrive there, and answers the
-/// writer itself. So no member acts or answers in the name of another one.
+/// Each member fetches the frames from its predecessor as they arrive there, and responds directly
+/// to the writer. No member therefore acts or responds on behalf of another.
 final class ChunkStreams {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStreams.class);
 
@@ -68,8 +68,8 @@ final class ChunkStreams {
 
   /// Receives and stores a chunk.
   ///
-  /// @param buffer has room for its frames
-  /// @return false when its source has not delivered it, which says nothing about this node
+  /// @param buffer must be large enough for all the chunk's frames
+  /// @return false if the preceding member didn't deliver the chunk, which isn't this node's fault
   boolean receive(
       SignedSummary.OfRequest asked,
       ChunkGuard.Admitted admitted,
@@ -126,9 +126,9 @@ final class ChunkStreams {
     }
   }
 
-  /// Gets the frames from the source on a thread of its own. The request's thread tells the writer
-  /// meanwhile that this node is alive, so that it is not blamed for a source or a leader that
-  /// hangs.
+  /// Fetches the frames from the preceding member on a separate thread. Meanwhile, the request's
+  /// thread reports progress to the writer, so that this node isn't blamed if the source or the
+  /// leader hangs.
   private final class Fetch {
     private final ChunkContext context;
     private final Thread thread;
@@ -155,7 +155,8 @@ final class ChunkStreams {
       thread = Thread.ofVirtual().name("millrace-fetch").unstarted(fetch);
     }
 
-    /// Whether the buffer has all frames. It is no longer written to on return.
+    /// Runs the fetch, and returns whether all frames arrived. Nothing writes to the buffer after
+    /// this returns.
     boolean await(ProgressReports reports) {
       thread.start();
       try {
@@ -172,7 +173,8 @@ final class ChunkStreams {
     }
   }
 
-  /// The source that a writer has named, if the leader has it as another member of the volume.
+  /// Returns the client for the source that the writer named, provided that the leader lists the
+  /// source as another member of the volume.
   private RemoteChunks member(NodeId source, Opening opening) {
     List<NodeId> known =
         members
@@ -193,10 +195,10 @@ final class ChunkStreams {
         "node " + source.brief() + ": not another member of the volume: specify one that is");
   }
 
-  /// Writes all sealed frames of a chunk: from memory while it arrives, and from the disk once it
-  /// is stored.
+  /// Writes all of a chunk's encrypted frames to `out`: from memory while the chunk is arriving,
+  /// and from disk once it is stored.
   ///
-  /// @param frame has room for exactly one frame
+  /// @param frame a buffer of exactly one frame
   void forward(ChunkId id, int sealedBytes, byte[] frame, OutputStream out) throws IOException {
     int at = 0;
     IncomingChunk incoming = incomingChunks.get(id);

@@ -24,11 +24,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// The storage nodes of the cluster map: this node by a direct call, the others over HTTP with
-/// tokens from the leading master. Thread-safe.
+/// Provides access to a cluster's storage nodes: to this node by direct calls, and to the others
+/// over HTTP with tokens from the leader. Thread-safe.
 public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
-  /// Connections are kept for one start of a node at one address. They also end when it begins to
-  /// crawl or hang, so that the writes that it holds back go elsewhere.
+  /// The cache key for the connections to one generation of a node at one address. The connections
+  /// are also closed when the node becomes very slow or hangs, so that the writes stuck on it move
+  /// elsewhere.
   private record Start(NodeId node, int generation, Endpoint address, boolean tooSlow) {}
 
   private final ClusterView view;
@@ -130,16 +131,16 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
         .collect(Collectors.toMap(Member::id, member -> member.addresses().data()));
   }
 
-  /// New grants to pass on to a caller, in the order of the nodes.
+  /// Fetches new grants to pass on to a caller, in the order of `nodes`.
   public List<Grant> grants(List<NodeId> nodes, Access access) {
     return grants.fetch(nodes.stream().map(node -> new ChunkUse(node, access)).toList());
   }
 
-  /// New grants for the visitor of a link, in the order of their uses.
+  /// Fetches short-lived grants for the visitor of a shared link, in the order of `uses`.
   ///
-  /// @param uses each reads one single chunk
-  /// @throws MillraceException UNAVAILABLE when the leader is of an earlier version, whose grants
-  ///   all have the long life
+  /// @param uses each must read a single chunk
+  /// @throws MillraceException UNAVAILABLE if the leader runs an earlier release, which issues only
+  ///   long-lived grants
   public List<Grant> visitorGrants(List<ChunkUse> uses) {
     List<Grant> made = grants.fetch(uses);
     long latestMillis = view.leaderMillis() + Grants.LIFETIME.toMillis() / 2;

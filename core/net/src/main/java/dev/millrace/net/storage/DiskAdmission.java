@@ -17,34 +17,37 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Admits calls to the disks of a node, and lends them their buffers. Thread-safe.
+/// Admission control for calls to a node's disks, which also lends each call its buffer.
+/// Thread-safe.
 ///
-/// A call to a disk that hangs keeps its place and its buffer. So one of several disks gets at most
-/// half of the places, and leaves the memory for one large buffer to the others.
+/// A call to a hung disk keeps its concurrency slot and its buffer. On a node with several disks,
+/// each disk therefore gets at most half of the slots, and must leave enough memory for one large
+/// buffer to the others.
 public final class DiskAdmission {
-  /// This time is less than the shortest deadline of a caller, who then knows that the node is
-  /// alive.
+  /// How long a call waits for admission. This is shorter than any caller's deadline, so the caller
+  /// learns that the node is alive.
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
   private static final int MAX_CALLS = ChunkRoutes.MAX_REQUESTS / 2;
 
-  /// Each early call has a second call, by which the next member fetches the chunk.
+  /// The limit on early calls, which store a chunk that its writer is still receiving. Each causes
+  /// a second call, in which the next member fetches the chunk.
   private static final int MAX_EARLY_CALLS = MAX_CALLS / 2;
 
   private static final long RECENT_NANOS = 2 * TIMEOUT.toNanos();
   private static final byte[] NO_BUFFER = {};
 
-  /// Where the volumes of a node are. Must not block.
+  /// Maps a node's volumes to its disks. Must not block.
   @FunctionalInterface
   public interface Layout {
-    /// The disk that a call would use. The result is empty when the node has only one, or not this
+    /// The disk that a call would use, or empty if the node has only one disk or doesn't have the
     /// volume.
     ///
-    /// @throws MillraceException UNAVAILABLE when the disk is known to hang
+    /// @throws MillraceException UNAVAILABLE if the disk is known to hang
     Optional<DiskId> diskFor(VolumeId volume, boolean write);
   }
 
-  /// What a call holds until it has ended. Close it once.
+  /// The slot and buffer that an admitted call holds until it ends. Close it exactly once.
   static final class Permit implements Registration {
     final byte[] buffer;
     private final Registration giveBack;
@@ -79,8 +82,8 @@ public final class DiskAdmission {
 
   /// Admits a call.
   ///
-  /// @param frames the room in its buffer; 0 for a call that needs none
-  /// @return empty when the disk or the node stays busy
+  /// @param frames the buffer size that the call needs, or 0 for no buffer
+  /// @return empty if the disk or the node is still busy after the timeout
   /// @throws MillraceException UNAVAILABLE, INTERRUPTED
   Optional<Permit> admit(VolumeId volume, boolean write, int frames) {
     long endNanos = Clock.system().nanoTime() + TIMEOUT.toNanos();
@@ -102,10 +105,10 @@ public final class DiskAdmission {
         bytes -> new Permit(bytes, Registration.of(share.get(), () -> pool.release(bytes))));
   }
 
-  /// Admits a put. It waits as long as other chunks are arriving: their memory is then held by a
-  /// full line, and not by a disk that hangs.
+  /// Admits a put. It keeps waiting as long as other chunks are arriving, because the memory is
+  /// then tied up by a saturated network link rather than by a hung disk.
   ///
-  /// @param goingOn runs every 1.5 s of such a wait
+  /// @param goingOn called every 1.5 s during such a wait
   Optional<Permit> admitPut(VolumeId volume, int frames, Runnable goingOn) {
     Optional<Permit> permit = admit(volume, true, frames);
     while (permit.isEmpty() && Clock.system().nanoTime() - arrivedNanos < RECENT_NANOS) {
@@ -125,9 +128,10 @@ public final class DiskAdmission {
     arrivedNanos = Clock.system().nanoTime();
   }
 
-  /// Admits the put of a chunk that its writer is still receiving. That may take long, so it gets
-  /// only memory that no other put waits for. It leaves room for a large chunk, in the pool and in
-  /// the share of its disk, also when the next members fetch all such chunks.
+  /// Admits the put of a chunk that its writer is still receiving. Such a put may take long, so it
+  /// only gets memory that no other put is waiting for. It must leave enough for one large chunk,
+  /// both in the pool and in its disk's share, even if the next members fetch all such chunks at
+  /// once.
   synchronized Optional<Permit> admitEarly(VolumeId volume, int frames) {
     Size size = Size.of(frames);
     int calls = earlyCalls.get() + 1;
@@ -148,8 +152,8 @@ public final class DiskAdmission {
         it -> new Permit(it.buffer, Registration.of(it, earlyCalls::decrementAndGet)));
   }
 
-  /// Admits the write of a batch. Its chunks have buffers of their own, so the permit's buffer only
-  /// stands for their memory.
+  /// Admits the write of a batch. Its chunks have their own buffers, so the permit's buffer only
+  /// accounts for their memory.
   Optional<Permit> admitBatch(VolumeId volume, int sizeBytes, Runnable goingOn) {
     return admitPut(volume, Math.ceilDiv(sizeBytes, SealedChunk.SEALED_FRAME_BYTES), goingOn);
   }

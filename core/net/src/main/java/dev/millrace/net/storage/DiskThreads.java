@@ -17,14 +17,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Moves calls to a disk from virtual threads to platform threads. Thread-safe.
+/// Runs disk calls on platform threads instead of virtual threads. Thread-safe.
 ///
-/// A virtual thread that waits for a file keeps its carrier, and the JDK adds no other one for most
-/// file operations. So one hung call for each core would stop all virtual threads of the process.
+/// A virtual thread that blocks on a file pins its carrier, and for most file operations the JDK
+/// doesn't add another carrier. One hung call per core would therefore stop all virtual threads in
+/// the process.
 ///
-/// The caller waits until the call has ended, even when it is interrupted. So it may lend its
-/// buffers, and its own limit on requests is also the limit on these threads. For a call that ends
-/// at a deadline, see [OwnChunks].
+/// The caller waits for the call to finish, even if it is interrupted. It can therefore safely lend
+/// its buffers, and its own limit on requests also limits these threads. For calls with a deadline,
+/// see [OwnChunks].
 public final class DiskThreads {
   private static final long IDLE_SECONDS = 10;
 
@@ -39,7 +40,8 @@ public final class DiskThreads {
 
   private DiskThreads() {}
 
-  /// Returns what `work` returns, and throws what it throws. A platform thread does it itself.
+  /// Runs `work` on a platform thread, and passes on its result or exception. A caller that is
+  /// already on a platform thread runs it directly.
   public static <T> T call(Supplier<T> work) {
     if (!Thread.currentThread().isVirtual()) {
       return work.get();

@@ -10,8 +10,8 @@ import dev.millrace.wire.access.TransferCalls;
 import dev.millrace.wire.access.TransferCalls.KeyName;
 import java.util.Optional;
 
-/// The keys of this storage node, from the leading master. They are fetched before they are needed,
-/// so that requests do not wait during an election. Thread-safe.
+/// Caches the keys with which this storage node verifies tokens. They are fetched from the leader
+/// ahead of time, so that requests don't wait during an election. Thread-safe.
 final class FetchedKeys implements TokenKeys {
   /// The cache holds the keys of the last hour, this one and the next, and one to be replaced.
   private static final int CACHED_KEYS = 4;
@@ -44,7 +44,7 @@ final class FetchedKeys implements TokenKeys {
       keys.put(name, key);
       return key;
     } catch (MillraceException e) {
-      // The caller has proven nothing yet, so it is told nothing about the masters.
+      // The caller isn't authenticated yet, so the message reveals nothing about the masters.
       throw new MillraceException(
           ErrorCode.UNAVAILABLE, "token: it can't be checked now: try again in a moment", e);
     }

@@ -6,14 +6,15 @@ import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Grant;
 import java.time.Duration;
 
-/// Where a caller of storage nodes gets its permissions. Thread-safe.
+/// Supplies the grants (a token and its signing key) that authorize requests to storage nodes.
+/// Thread-safe.
 public interface Grants {
-  /// How long a grant lasts. A storage node subtracts it from the end of a token to learn when the
-  /// token was made, so all versions in a cluster must agree on it.
+  /// The lifetime of a grant. A storage node subtracts it from a token's expiry to learn when the
+  /// token was issued, so all releases in a cluster must use the same value.
   Duration LIFETIME = Duration.ofMinutes(5);
 
-  /// How long a grant to read one single chunk lasts. The visitor of a link gets these, and they
-  /// must not outlast the link by more.
+  /// The lifetime of a grant to read a single chunk. Visitors of a shared link get such grants,
+  /// which must not outlive the link by more than this.
   Duration VISITOR_LIFETIME = Duration.ofSeconds(5);
 
   /// How long a grant of this access lasts.
@@ -23,12 +24,13 @@ public interface Grants {
         : LIFETIME;
   }
 
-  /// A grant that permits this. May block.
+  /// Returns a grant for this operation. May block.
   ///
-  /// @param epoch of the chunk's volume; it matters only for a write
-  /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT when it can't be asked for
+  /// @param epoch the epoch of the chunk's volume, which matters only for writes
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT if no grant can be
+  ///   requested
   Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch);
 
-  /// Tells that the node did not accept that grant, so that the next call gets a new one.
+  /// Reports that the node rejected a grant, so that the next call fetches a new one.
   void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch);
 }

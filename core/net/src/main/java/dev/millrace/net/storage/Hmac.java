@@ -9,12 +9,12 @@ import javax.crypto.spec.HKDFParameterSpec;
 
 /// HMAC-SHA256 (RFC 2104) and HKDF-SHA256 (RFC 5869) from the JDK.
 final class Hmac {
-  /// Length of keys and codes.
+  /// The length of keys and MACs.
   static final int BYTES = 32;
 
   private Hmac() {}
 
-  /// The code of the parts, one after another.
+  /// Returns the HMAC of the concatenated parts.
   static byte[] of(Bytes key, byte[]... parts) {
     Mac mac = Digests.hmacSha256(key.toArray());
     for (byte[] part : parts) {
@@ -23,9 +23,9 @@ final class Hmac {
     return mac.doFinal();
   }
 
-  /// Another key, made from a uniform one.
+  /// Derives a key from a uniformly random key.
   ///
-  /// @param info selects it
+  /// @param info the context that selects which key is derived
   static Bytes derive(Bytes key, byte[] info) {
     try {
       return Bytes.copyOf(

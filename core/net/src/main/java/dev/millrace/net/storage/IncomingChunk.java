@@ -3,8 +3,8 @@ package dev.millrace.net.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Waits;
 
-/// The sealed frames of a chunk that this node is receiving, for the next member of its chain. They
-/// are not verified yet. Thread-safe.
+/// Shares the encrypted frames of a chunk that this node is still receiving with the next member of
+/// its replication chain. The frames haven't been verified yet. Thread-safe.
 final class IncomingChunk {
   private final byte[] buffer;
 
@@ -14,7 +14,7 @@ final class IncomingChunk {
   @GuardedBy("this")
   private boolean ended;
 
-  /// @param buffer is filled from its beginning, and lent until [#end]
+  /// @param buffer filled from the start by the receiver, and borrowed until [#end]
   IncomingChunk(byte[] buffer) {
     this.buffer = buffer;
   }
@@ -24,15 +24,15 @@ final class IncomingChunk {
     notifyAll();
   }
 
-  /// Says that the chunk is stored, or that it will not be.
+  /// Signals that the chunk has been stored or abandoned.
   synchronized void end() {
     ended = true;
     notifyAll();
   }
 
-  /// Waits for bytes from an offset on, and copies as many as have arrived and fit.
+  /// Waits until there are bytes at `offset`, and copies as many as have arrived and fit.
   ///
-  /// @return their number; 0 after [#end]
+  /// @return the number of bytes copied, or 0 after [#end]
   synchronized int copy(int offset, byte[] target) {
     try {
       while (!ended && arrivedBytes <= offset) {

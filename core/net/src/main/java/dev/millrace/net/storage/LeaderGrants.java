@@ -12,7 +12,8 @@ import dev.millrace.wire.access.TransferCalls;
 import java.util.List;
 import java.util.Optional;
 
-/// Grants for whole volumes from the leading master, each used for half of its life. Thread-safe.
+/// Fetches grants for whole volumes from the leader, and caches each for half of its lifetime.
+/// Thread-safe.
 final class LeaderGrants implements Grants {
   private static final int CACHED_GRANTS = 4096;
 
@@ -38,7 +39,7 @@ final class LeaderGrants implements Grants {
     return fresh;
   }
 
-  /// New grants, in the order of their uses.
+  /// Fetches new grants, in the order of `uses`.
   List<Grant> fetch(List<ChunkUse> uses) {
     return peers.callLeader(TransferCalls.GRANTS, uses, LeaseDuty.TIMEOUT);
   }

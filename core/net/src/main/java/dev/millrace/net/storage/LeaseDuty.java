@@ -27,14 +27,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// Gives out leases of volumes, tokens for chunks and the keys that check them, for one term of the
-/// leading master. Thread-safe.
+/// The leader's service that issues volume leases, chunk tokens and the keys that verify those
+/// tokens. An instance lasts for one term. Thread-safe.
 ///
-/// Every member may read sealed chunks: repair needs that. Only those who get leases may write
-/// them, and only those who have the master keys may delete them. Each lineage has its own keys, so
-/// the tokens of masters that were replaced by a restore open nothing.
+/// Every member may read encrypted chunks, because repair requires it. Only nodes that may get
+/// leases may write chunks, and only nodes that hold the master keys may delete them. Each catalog
+/// lineage has its own keys, so tokens from masters that a restore has replaced are useless.
 public final class LeaseDuty implements Registration {
-  /// How long callers wait for this duty. It covers an election.
+  /// The timeout for calls to this service, which is long enough to cover an election.
   static final Duration TIMEOUT = Duration.ofSeconds(14);
 
   private final Term term;
@@ -46,7 +46,7 @@ public final class LeaseDuty implements Registration {
   private final Clock clock;
   private final List<Registration> served;
 
-  /// @param secret asked at each use, because a rotation of the master key changes it
+  /// @param secret called for each use, because a master key rotation changes the secret
   public LeaseDuty(
       Term term,
       ClusterView view,
@@ -122,7 +122,7 @@ public final class LeaseDuty implements Registration {
       if (e.code() != ErrorCode.UNAVAILABLE) {
         throw e;
       }
-      // As a failure, this would send the caller to look for another leader.
+      // Throwing UNAVAILABLE would make the caller look for another leader.
       return new LeaseAnswer(Optional.empty(), Duration.ZERO, 0, String.valueOf(e.getMessage()), 0);
     }
   }
@@ -132,7 +132,8 @@ public final class LeaseDuty implements Registration {
     return new TransferCalls.ShortfallAnswer(
         leases.shortfall(asked.policy(), asked.volumes()),
         losses.among(asked.chunks()),
-        // That takes a look at every volume, so only a request without any other question gets it.
+        // Computing `possible()` examines every volume, so it is done only for requests that ask
+        // nothing else.
         !asked.volumes().isEmpty() || !asked.chunks().isEmpty() || losses.possible());
   }
 

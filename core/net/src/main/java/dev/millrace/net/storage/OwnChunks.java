@@ -21,11 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// The chunks of this node for callers in its own process. As with another node, a call ends at its
-/// deadline or by an interrupt, even when the disk hangs. Thread-safe.
+/// Gives callers in this process access to this node's chunks. As with a remote node, a call ends
+/// at its deadline or on an interrupt, even if the disk hangs. Thread-safe.
 ///
-/// Nothing can stop a call to a disk. So it runs on another thread and with another buffer, and
-/// keeps both when its caller gives up. With the caller's buffer, a late write could store
+/// A disk call can't be cancelled. It therefore runs on another thread with its own buffer, and
+/// keeps both if its caller gives up. If it used the caller's buffer, a late write could store
 /// plaintext.
 public final class OwnChunks implements ChunkService {
   private static final long IDLE_SECONDS = 10;

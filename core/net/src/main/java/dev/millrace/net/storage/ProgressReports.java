@@ -8,14 +8,15 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Map;
 
-/// Tells a writer by interim answers that its put is going on. The writer can't see that itself,
-/// because the buffers of its socket hold several MB. Not thread-safe.
+/// Sends interim HTTP responses that tell a writer that its put is making progress. The writer
+/// can't see this itself, because its socket buffers hold several MB. Not thread-safe.
 final class ProgressReports {
   static final Duration INTERVAL = Duration.ofMillis(250);
 
   private final Exchange exchange;
 
-  /// A writer of an earlier version would take a report for the answer.
+  /// Whether the writer asked for reports. A writer of an earlier release would mistake one for the
+  /// final response.
   private final boolean wanted;
 
   private long lastNanos = Clock.system().nanoTime();
@@ -25,7 +26,7 @@ final class ProgressReports {
     this.wanted = exchange.header(ChunkHttp.PROGRESS).isPresent();
   }
 
-  /// Asks for the body of a stream.
+  /// Tells the writer to send the stream's body.
   void accepted() {
     send(ChunkHttp.ACCEPTED);
   }
@@ -42,7 +43,7 @@ final class ProgressReports {
     lastNanos = Clock.system().nanoTime();
   }
 
-  /// The body of the request, whose bytes count as progress.
+  /// Returns the request body, wrapped so that reading it reports progress.
   InputStream body() {
     InputStream body = exchange.body();
     return new BlockInput() {

@@ -27,22 +27,23 @@ import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
-/// The chunks of a storage node in another process. Only proven answers are trusted: any other one
-/// is UNAVAILABLE. An interrupt of a virtual thread cancels its call. Thread-safe.
+/// The HTTP client for the chunks of a storage node in another process. Only correctly signed
+/// responses are trusted, and any other response is reported as UNAVAILABLE. Interrupting a virtual
+/// thread cancels its call. Thread-safe.
 public final class RemoteChunks implements ChunkService, AutoCloseable {
   private static final byte[] NOTHING = {};
 
   private final ChunkConnections connections;
   private final StreamQueue queue;
 
-  /// Whether the node takes batches. A node of an earlier version refuses one as malformed.
+  /// Whether the node accepts batches. Nodes of earlier releases reject them as malformed.
   private volatile boolean takesBatches = true;
 
-  /// Whether the node takes streams. A node of an earlier version refuses one as malformed.
+  /// Whether the node accepts streams. Nodes of earlier releases reject them as malformed.
   private volatile boolean takesStreams = true;
 
-  /// @param tls for connections to this node; absent when the caller is not a member
-  /// @param alwaysTls whether TLS is used even when the node does not ask for it
+  /// @param tls the TLS context for this node, or empty if the caller isn't a member
+  /// @param alwaysTls whether to use TLS even if the node doesn't require it
   public RemoteChunks(
       NodeId node, Endpoint address, Grants grants, Optional<SSLContext> tls, boolean alwaysTls) {
     this.connections = new ChunkConnections(node, address, grants, tls, alwaysTls);
@@ -92,9 +93,9 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     }
   }
 
-  /// Reads all frames of a chunk that may still be arriving at the node. Nothing verifies them.
+  /// Reads all frames of a chunk that may still be arriving at the node, without verifying them.
   ///
-  /// @param arrived gets the number of bytes in `target` whenever it grows
+  /// @param arrived called with the number of bytes in `target` whenever it grows
   void fetch(ChunkContext context, ChunkId id, int plainBytes, byte[] target, IntConsumer arrived) {
     request(context, Operation.READ, id, ChunkHttp.FORWARD + plainBytes).receive(target, arrived);
   }
@@ -123,8 +124,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     putEach(context, chunks);
   }
 
-  /// Puts the chunks by single calls, all at once, so that they still share a sync. Returns when no
-  /// buffer is in use any more.
+  /// Puts the chunks with separate but concurrent calls, so that they still share a sync. Returns
+  /// only once no buffer is in use.
   private void putEach(ChunkContext context, List<SealedChunk> chunks) {
     List<Future<?>> puts = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -175,7 +176,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
       if (e.code() != ErrorCode.INVALID_RANGE) {
         throw e;
       }
-      return Optional.empty(); // A node of an earlier version gives only single chunks.
+      return Optional.empty(); // Earlier releases serve only single chunks.
     } catch (IOException e) {
       throw new IllegalStateException("bug: a batch is larger than its limit", e);
     }

@@ -34,9 +34,9 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Leases from the leading master. A few are kept for a moment and given out in turn, so that a
-/// small put costs no call. They are dropped when the cluster map changes, and when a write fails.
-/// Thread-safe.
+/// Fetches volume leases from the leader. A few are cached briefly and used in rotation, so that a
+/// small put needs no extra call. Cached leases are dropped when the cluster map changes or a write
+/// fails. Thread-safe.
 public final class RemoteLeases implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteLeases.class);
 
@@ -62,7 +62,7 @@ public final class RemoteLeases implements VolumeLeases {
   private final Map<Slot, CompletableFuture<Done>> renewals = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
 
-  /// Leases that age by this clock.
+  /// Creates an empty cache, whose leases age according to `clock`.
   public RemoteLeases(ClusterView view, Peers peers, Clock clock) {
     this.view = view;
     this.peers = peers;
@@ -75,7 +75,8 @@ public final class RemoteLeases implements VolumeLeases {
     return kept(slot, avoid).orElseGet(() -> renew(slot, avoid));
   }
 
-  /// Callers that each asked the leader would get different volumes, and could share nothing.
+  /// Gives concurrent callers the same cached lease. If each asked the leader, they would get
+  /// different volumes and couldn't share requests or syncs.
   @Override
   public VolumeLease openShared(StoragePolicy policy, Set<NodeId> avoid) {
     Slot slot = slot(policy, clock.nanoTime() / SHARED_FOR.toNanos());
@@ -94,7 +95,7 @@ public final class RemoteLeases implements VolumeLeases {
         .filter(lease -> Collections.disjoint(avoid, lease.volume().members()));
   }
 
-  /// Waits for a renewal that is under way, unless that hangs.
+  /// Renews a lease, or waits for a renewal that is already in progress, unless that renewal hangs.
   private VolumeLease renewShared(Slot slot, Set<NodeId> avoid) {
     var own = new CompletableFuture<Done>();
     CompletableFuture<Done> earlier = renewals.putIfAbsent(slot, own);
@@ -117,7 +118,8 @@ public final class RemoteLeases implements VolumeLeases {
     return lease;
   }
 
-  /// Asks until a volume takes writes: a new leader has none before it has heard the nodes.
+  /// Requests a lease, retrying until a volume is writable. A new leader has none until it has
+  /// heard from the nodes.
   private VolumeLease ask(TransferCalls.LeaseRequest request) {
     long endNanos = clock.paced().nanoTime() + LeaseDuty.TIMEOUT.toNanos();
     while (true) {

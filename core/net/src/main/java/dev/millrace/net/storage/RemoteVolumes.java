@@ -18,7 +18,8 @@ import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
 import java.util.List;
 
-/// The volumes of another node, as one leading master orders them. Thread-safe.
+/// The client through which the leader manages another node's volumes. Every request carries the
+/// leader's fencing token. Thread-safe.
 public final class RemoteVolumes implements VolumeService {
   /// The time limit for orders that a writer may be waiting for.
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);

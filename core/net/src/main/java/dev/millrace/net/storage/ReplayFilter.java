@@ -14,18 +14,20 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Lets each request to a storage node pass at most once, in bounded memory. Thread-safe.
+/// Rejects replayed requests to a storage node by remembering their nonces, in bounded memory.
+/// Thread-safe.
 ///
-/// A nonce is forgotten only together with its token, which is refused from then on. The caller
-/// asks a master for another token, as after an expiry. A token is retired like this
+/// A nonce is forgotten only by *retiring* its token, which is rejected from then on. The client
+/// then asks a master for a new token, as it does after an expiry. A token is retired:
 ///
-/// - when there are too many nonces, and it has expired or has the most of them;
-/// - when there are too many tokens, and it ends first;
-/// - when it was made before this process began, because an earlier one may have seen its nonces.
-///   This rule compares clocks. It matters for tokens of earlier versions, which name no
-///   generation.
+/// - if there are too many nonces, and the token has expired or has the most nonces;
+/// - if there are too many tokens, and it is the first to expire;
+/// - if it was issued before this process started, because an earlier process may have seen its
+///   nonces. This rule compares clocks. It is needed for tokens from earlier releases, which
+///   contain no generation.
 ///
-/// Tokens are told apart by their ends. Those that end in the same millisecond share their fate.
+/// Tokens are identified by their expiry time, so tokens that expire in the same millisecond are
+/// retired together.
 final class ReplayFilter {
   /// This many nonces take about 7 MiB.
   static final int MAX_NONCES = 131_072;
@@ -47,8 +49,9 @@ final class ReplayFilter {
   private final Clock clock;
   private final long startNanos;
 
-  /// The nonces, by the time at which their token ends. An empty set marks a retired one. Time
-  /// alone removes no entry, because the leader's time can go back.
+  /// The nonces seen, keyed by their token's expiry time. An empty set marks a retired token.
+  /// Entries are never removed merely because time has passed, since the leader's clock can go
+  /// backwards.
   @GuardedBy("this")
   private final NavigableMap<Long, Set<Long>> nonces = new TreeMap<>();
 
@@ -59,8 +62,8 @@ final class ReplayFilter {
   @GuardedBy("this")
   private long floorMillis = Long.MIN_VALUE;
 
-  /// The time at which this process began, by the leader's clock. The earliest estimate counts, so
-  /// that a clock that was ahead does not keep new tokens out.
+  /// When this process started, on the leader's clock. The earliest estimate is kept, so that a
+  /// clock that was once ahead doesn't lock out new tokens.
   @GuardedBy("this")
   private long startMillis = Long.MAX_VALUE;
 
@@ -73,10 +76,10 @@ final class ReplayFilter {
     this.startNanos = clock.nanoTime();
   }
 
-  /// Judges a request whose proof is good, and remembers it.
+  /// Checks whether a correctly signed request is a replay, and remembers its nonce.
   ///
-  /// @param untilMillis the end of its token
-  /// @param lifetime of its token
+  /// @param untilMillis the token's expiry time
+  /// @param lifetime the token's lifetime
   synchronized Verdict note(long untilMillis, Duration lifetime, long nonce) {
     long nowMillis = leaderMillis.getAsLong();
     long ageMillis =

@@ -8,19 +8,20 @@ import dev.millrace.wire.access.Grant;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/// What a request about a chunk, or its answer, says in short. It is proven by the HMAC of its text
-/// under the grant's proof key. So one who sees a token on its way can neither use it nor answer in
-/// the node's place.
+/// The signed summary of a chunk request or response. The signature, called the *proof*, is the
+/// HMAC of the summary's text under the grant's proof key. An eavesdropper who sees a token can
+/// therefore neither use it nor forge the node's response.
 sealed interface SignedSummary {
   /// The fields, with a space between them.
   String text();
 
-  /// A request: `PUT 00000000000000070000000000000001 plain=5000 5016 0a1b2c3d 0123456789abcdef`.
+  /// The summary of a request, such as `PUT 00000000000000070000000000000001 plain=5000 5016
+  /// 0a1b2c3d 0123456789abcdef`.
   ///
-  /// @param detail what the header field `Millrace-Detail` has; `-` when it has none
-  /// @param bodyBytes length of its body
-  /// @param crc CRC32C of its body
-  /// @param nonce a random number, which the answer repeats
+  /// @param detail the value of the `Millrace-Detail` header, or `-` if there is none
+  /// @param bodyBytes the length of the body
+  /// @param crc the CRC32C of the body
+  /// @param nonce a random number, which the response repeats
   record OfRequest(String method, ChunkId chunk, String detail, long bodyBytes, int crc, long nonce)
       implements SignedSummary {
     @Override
@@ -29,10 +30,10 @@ sealed interface SignedSummary {
     }
   }
 
-  /// An answer: `200 plain=5000 5016 0a1b2c3d 0123456789abcdef`.
+  /// The summary of a response, such as `200 plain=5000 5016 0a1b2c3d 0123456789abcdef`.
   ///
-  /// @param status of HTTP
-  /// @param detail what the header field `Millrace-Detail` has; `-` when there is none
+  /// @param status the HTTP status
+  /// @param detail the value of the `Millrace-Detail` header, or `-` if there is none
   record OfResponse(int status, String detail, long bodyBytes, int crc, long nonce)
       implements SignedSummary {
     @Override
@@ -45,12 +46,12 @@ sealed interface SignedSummary {
     return Long.toString(bodyBytes) + ' ' + HexFormat.of().toHexDigits(crc) + ' ' + Text.hex(nonce);
   }
 
-  /// The proof in 64 hexadecimal digits.
+  /// Returns the signature as 64 hexadecimal digits.
   default String proof(Grant grant) {
     return HexFormat.of().formatHex(Hmac.of(grant.proof(), text().getBytes(US_ASCII)));
   }
 
-  /// Whether this is what was proven.
+  /// Whether `proof` is the valid signature of this summary.
   default boolean isProven(Grant grant, String proof) {
     return MessageDigest.isEqual(proof(grant).getBytes(US_ASCII), proof.getBytes(US_ASCII));
   }

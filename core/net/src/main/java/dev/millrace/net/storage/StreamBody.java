@@ -13,8 +13,9 @@ import java.time.Duration;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the frames of a feed and its [StreamTrailer]. It has a thread of its own, so that the
-/// thread of the request can read the member's reports meanwhile. Only that thread calls it.
+/// Sends a feed's frames and its [StreamTrailer] as a request body. It sends on a separate thread,
+/// so that the request's thread can read the member's progress reports in the meantime. Only the
+/// request's thread may call its methods.
 final class StreamBody {
   private static final Duration WAIT_STEP = Duration.ofMillis(500);
 
@@ -26,8 +27,8 @@ final class StreamBody {
   private volatile boolean sent;
   private volatile boolean stalled;
 
-  /// @param withFrames false when the member gets them from another one
-  /// @param accepted runs when the member is ready for the chunk
+  /// @param withFrames false if the member fetches the frames from another member
+  /// @param accepted called when the member is ready for the chunk
   StreamBody(ChunkFeed feed, boolean withFrames, Progress progress, Runnable accepted) {
     this.feed = feed;
     this.withFrames = withFrames;
@@ -35,7 +36,7 @@ final class StreamBody {
     this.accepted = accepted;
   }
 
-  /// Begins to send, unless it has begun.
+  /// Starts the sending thread, unless it has already started.
   void begin(HttpConnection connection, SignedSummary.OfRequest asked, Grant grant) {
     if (thread == null) {
       thread =
@@ -51,7 +52,7 @@ final class StreamBody {
         connection.close();
       }
     } catch (IOException | MillraceException _) {
-      // The thread of the request reads the reason, or has ended this one.
+      // The request's thread will read the error, or has stopped this thread.
     }
   }
 
@@ -86,19 +87,19 @@ final class StreamBody {
     return true;
   }
 
-  /// Whether the member can have the whole body.
+  /// Whether the member may have received the whole body.
   boolean isSent() {
     return sent;
   }
 
-  /// Whether the request was broken off because the feed has stalled.
+  /// Whether the request was aborted because the feed stalled.
   boolean hasStalled() {
     return stalled;
   }
 
-  /// Returns when neither the feed nor the connection is used any more.
+  /// Waits until the sending thread no longer uses the feed or the connection.
   ///
-  /// @param connectionOpen false when the connection was closed
+  /// @param connectionOpen false if the connection was closed
   void end(boolean connectionOpen) {
     Thread sender = thread;
     if (sender != null) {

@@ -11,14 +11,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Bounds the bytes that this process has in flight to one node. Further streams wait in the order
-/// of their arrival. Thread-safe.
+/// Limits the bytes that this process has in flight to one node. Further streams wait in order of
+/// arrival. Thread-safe.
 ///
-/// Only complete chunks count: the others travel no faster than their writers get them. On a line
-/// that can't keep up they become complete too, and then no further one begins.
+/// Only complete chunks count, because the others travel no faster than their writers receive them.
+/// If the network link can't keep up, those become complete too, and then no new stream starts.
 final class StreamQueue {
-  /// This limit is above what a single writer has under way. Many more connections would starve
-  /// each other on a slow line, and crowd out heartbeats and small requests.
+  /// This is more than a single writer has in flight. Many more connections would starve each other
+  /// on a slow link, and crowd out heartbeats and small requests.
   static final int MAX_COMPLETE = 6;
 
   private final NodeId node;

@@ -12,17 +12,18 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// The end of a stream: what the writer knows only when its chunk is complete.
+/// The trailer of a streamed chunk, which contains the data that the writer knows only once the
+/// chunk is complete.
 ///
 /// ```
-/// up to 4,096 bytes 0, which show that the writer is alive
+/// up to 4,096 zero bytes, which show that the writer is alive
 /// the byte 1
 /// the length of the recovery header (4 bytes, big-endian), and that header
-/// the proof (64 hexadecimal digits) of: END, chunk, detail, that length, CRC, nonce of the request
+/// the signature (64 hex digits) of: END, chunk, detail, that length, CRC, request nonce
 /// ```
 ///
-/// The CRC32C covers the sealed frames and then the header. So each member verifies its bytes
-/// against the writer's, also when another member has passed them on.
+/// The CRC32C covers the encrypted frames and then the header. Each member thus verifies its bytes
+/// against the writer's, even if another member forwarded them.
 final class StreamTrailer {
   static final byte PADDING = 0;
   private static final byte MARK = 1;
@@ -31,7 +32,7 @@ final class StreamTrailer {
 
   private StreamTrailer() {}
 
-  /// @param crc has taken the frames
+  /// @param crc the running checksum, which already covers the frames
   static ByteBuffer write(Bytes recovery, CRC32C crc, SignedSummary.OfRequest asked, Grant grant) {
     byte[] header = recovery.toArray();
     return ByteBuffer.allocate(1 + Integer.BYTES + header.length + PROOF_BYTES)
@@ -42,8 +43,8 @@ final class StreamTrailer {
         .flip();
   }
 
-  /// Reads the rest of a body, and returns the recovery header. The result is absent when the
-  /// trailer or the frames are not those that the writer has sent.
+  /// Reads the trailer and returns its recovery header, or empty if the trailer or the frames
+  /// differ from what the writer sent.
   static Optional<Bytes> read(
       InputStream body, CRC32C crc, SignedSummary.OfRequest asked, Grant grant) throws IOException {
     DataInputStream in = new DataInputStream(body);

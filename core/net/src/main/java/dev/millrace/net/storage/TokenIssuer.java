@@ -13,13 +13,15 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Makes tokens, at a master. Thread-safe.
+/// Issues chunk tokens on a master. Thread-safe.
 ///
-/// Each storage node has a key of its own for each hour: HKDF-SHA256 of the masters' secret, with
-/// `millrace token v1`, the number of the hour and the node's id as info. So a new leader makes
-/// good tokens at once, and what a storage node knows opens no other one.
+/// Each storage node has its own key for each hour. The key is the HKDF-SHA256 of the masters'
+/// secret, with `millrace token v1`, the hour number and the node id as info. A new leader can
+/// therefore issue valid tokens immediately, and one storage node's keys give no access to another
+/// node.
 public final class TokenIssuer {
-  /// The longest life of a token: a key is trusted until the hour after its own ends.
+  /// The maximum lifetime of a token. A key is trusted only until the end of the hour after its
+  /// own.
   public static final Duration LONGEST_LIFETIME = Duration.ofHours(1);
 
   private static final byte[] PURPOSE = "millrace token v1".getBytes(US_ASCII);
@@ -27,8 +29,8 @@ public final class TokenIssuer {
   private final Bytes secret;
   private final Clock clock;
 
-  /// @param secret 32 random bytes that all masters know, and no other node
-  /// @param clock of the leading master
+  /// @param secret 32 random bytes that only the masters know
+  /// @param clock the leader's clock
   public TokenIssuer(Bytes secret, Clock clock) {
     Check.that(secret.length() == Hmac.BYTES, "secret of %d bytes", secret.length());
     this.secret = secret;
@@ -40,7 +42,7 @@ public final class TokenIssuer {
     return (int) TimeUnit.MILLISECONDS.toHours(millis);
   }
 
-  /// The key of a storage node, which may know it, and no other node.
+  /// Derives a storage node's key for one hour. It must not be given to any other node.
   public TokenKey key(NodeId node, int number) {
     byte[] info =
         ByteBuffer.allocate(PURPOSE.length + Integer.BYTES + 2 * Long.BYTES)
@@ -52,10 +54,10 @@ public final class TokenIssuer {
     return new TokenKey(Hmac.derive(secret, info));
   }
 
-  /// Permits something at one storage node.
+  /// Issues a grant for an access to one storage node.
   ///
-  /// @param generation of that node
-  /// @param lifetime from now on; at most [#LONGEST_LIFETIME]
+  /// @param generation that node's generation
+  /// @param lifetime counted from now; at most [#LONGEST_LIFETIME]
   public Grant grant(NodeId node, int generation, Access access, NodeId client, Duration lifetime) {
     Check.that(lifetime.compareTo(LONGEST_LIFETIME) <= 0, "a token for %s", lifetime);
     long now = clock.currentMillis();

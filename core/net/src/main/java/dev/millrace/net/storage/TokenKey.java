@@ -10,8 +10,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// The key that one storage node shares with the masters for an hour. Who has it can make tokens
-/// for this node, and for no other. Prints nothing of the key.
+/// The key that one storage node shares with the masters for an hour. Its holder can issue tokens
+/// for that node only. `toString` doesn't reveal the key.
 ///
 /// @param value 32 bytes
 public record TokenKey(Bytes value) {
@@ -21,7 +21,7 @@ public record TokenKey(Bytes value) {
     Check.that(value.length() == Hmac.BYTES, "key of %d bytes", value.length());
   }
 
-  /// Makes a token: what it says, then its HMAC.
+  /// Signs a token by appending its HMAC, and returns the resulting grant.
   Grant grant(ChunkToken token) {
     byte[] said = token.encode();
     byte[] proven = Arrays.copyOf(said, ChunkToken.ENCODED_BYTES + Hmac.BYTES);
@@ -29,8 +29,8 @@ public record TokenKey(Bytes value) {
     return granted(proven);
   }
 
-  /// The grant of which a caller has shown the token; absent when the token was not made with this
-  /// key.
+  /// Verifies a token that a caller has presented, and reconstructs its grant. Returns empty if the
+  /// token wasn't signed with this key.
   Optional<Grant> verify(Bytes token) {
     byte[] proven = token.toArray();
     if (proven.length != ChunkToken.ENCODED_BYTES + Hmac.BYTES) {

@@ -4,12 +4,12 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import java.nio.ByteBuffer;
 
-/// What the keys of all tokens for chunks are derived from.
+/// The secret from which all chunk token keys are derived.
 ///
-/// @param ofMasters 32 random bytes that all masters know, and no other node
-/// @param masterKey the number of the master key in use
+/// @param ofMasters 32 random bytes that only the masters know
+/// @param masterKey the number of the current master key
 /// @param salt derived from that key, so that a master that was removed before a rotation can't
-///   make tokens
+///   issue tokens
 public record TokenSecret(Bytes ofMasters, int masterKey, Bytes salt) {
   TokenIssuer issuer(long lineage, Clock clock) {
     byte[] info =

@@ -14,17 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Gets one chunk back from whatever is left of it: a whole copy, or enough shards of one policy.
-/// Not thread-safe.
+/// Reconstructs one chunk from whatever remains of it: a whole copy, or enough shards of one
+/// policy. Not thread-safe.
 public final class ChunkAssembly {
   private final Map<StoragePolicy.Erasure, Map<ChunkId, SealedChunk>> shards = new HashMap<>();
 
-  /// Makes a whole chunk or a shard from other parts of its volume. They are asked in order, until
-  /// there are enough.
+  /// Rebuilds a whole chunk or a shard from other parts of its volume. The sources are read in
+  /// order until enough data has been found.
   ///
-  /// @param wanted its id at the node that will keep it
-  /// @return absent when too little of the chunk is left
-  /// @throws MillraceException when a node did not answer, and the others did not have enough
+  /// @param wanted the id under which the destination node will store the result
+  /// @return empty if too little of the chunk remains
+  /// @throws MillraceException if a node didn't respond, and the others didn't have enough
   public static Optional<SealedChunk> rebuild(
       ChunkId wanted, List<VolumePart> sources, StorageNodes nodes) {
     Optional<Shard> shard = Shard.in(wanted.volume());
@@ -61,9 +61,9 @@ public final class ChunkAssembly {
     return Optional.empty();
   }
 
-  /// Takes a copy of the chunk, or one of its shards.
+  /// Adds a copy of the chunk, or one of its shards.
   ///
-  /// @return the chunk, as soon as it is known
+  /// @return the chunk, once it can be reconstructed
   public Optional<SealedChunk> add(SealedChunk part) {
     Shard shard = Shard.in(part.id().volume()).orElse(null);
     if (shard == null) {
@@ -76,7 +76,7 @@ public final class ChunkAssembly {
     if (all.size() <= needed) {
       return all.size() == needed ? StripeCoder.join(all) : Optional.empty();
     }
-    // One of them has wrong bytes under good checksums, so each is left out in turn.
+    // One shard has wrong bytes despite valid checksums, so try leaving out each in turn.
     for (SealedChunk suspect : all) {
       Optional<SealedChunk> whole =
           StripeCoder.join(

@@ -17,11 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cuts sealed chunks into shards, and joins them again. It needs no key: parity is computed over
-/// sealed bytes, with the shorter shards filled up with zeros. Thread-safe. See decision 57.
+/// Splits encrypted chunks into shards, and joins them again. No key is needed, because parity is
+/// computed over the ciphertext, with shorter shards padded with zeros. Thread-safe. See decision
+/// 57.
 ///
-/// A shard has the shape of a chunk, so volumes store, verify and scrub it like one. An empty data
-/// shard is stored as one byte, so that every member has a record of every chunk.
+/// A shard has the same format as a chunk, so volumes store, verify and scrub it in the same way.
+/// An empty data shard is stored as one byte, so that every member has a record of every chunk.
 public final class StripeCoder {
   private static final Logger LOG = LoggerFactory.getLogger(StripeCoder.class);
   private static final Map<StoragePolicy.Erasure, ReedSolomon> CODES = new ConcurrentHashMap<>();
@@ -38,7 +39,7 @@ public final class StripeCoder {
         });
   }
 
-  /// The sealed size of a stripe's longest shard.
+  /// The encrypted size of a stripe's longest shard.
   public static int shardBytes(Stripe stripe) {
     return SealedChunk.sealedLength(stripe.shardBytes(0));
   }
@@ -51,9 +52,9 @@ public final class StripeCoder {
     return cutInto(chunk, policy, buffers);
   }
 
-  /// All shards of a chunk, by position. The first one stays in the chunk's buffer.
+  /// Returns all shards of a chunk, in stripe order. The first shard stays in the chunk's buffer.
   ///
-  /// @param others take the other shards: one for each, of at least [#shardBytes]
+  /// @param others one buffer for each remaining shard, of at least [#shardBytes]
   public static List<SealedChunk> cut(
       SealedChunk chunk, StoragePolicy.Erasure policy, byte[][] others) {
     byte[][] buffers = new byte[policy.members()][];
@@ -61,7 +62,7 @@ public final class StripeCoder {
     return cutInto(chunk, policy, buffers);
   }
 
-  /// @param buffers the first one begins with the first shard
+  /// @param buffers one buffer per shard. The first must already start with the first shard
   private static List<SealedChunk> cutInto(
       SealedChunk chunk, StoragePolicy.Erasure policy, byte[][] buffers) {
     Stripe stripe = new Stripe(policy, chunk.plainBytes());
@@ -104,8 +105,8 @@ public final class StripeCoder {
     code(policy).restore(sources, inputs, wanted, output, length);
   }
 
-  /// The chunk of which these are k different shards. The result is absent when it does not have
-  /// the checksum that the chunk had when it was cut.
+  /// Reconstructs a chunk from k different shards. Returns empty if the result doesn't match the
+  /// checksum recorded when the chunk was split.
   public static Optional<SealedChunk> join(List<SealedChunk> shards) {
     SealedChunk first = shards.getFirst();
     StoragePolicy.Erasure policy = position(first).policy();

@@ -17,18 +17,18 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// A balancer's side of its sessions with one host. It numbers what goes out and what comes in, so
-/// that each directive and each event counts once and in order, whichever messages are lost,
-/// repeated or late. One batch is unacknowledged at a time. Pure; not thread-safe.
+/// The balancer's side of its sessions with one worker host. It numbers outgoing directives and
+/// incoming events, so that each is applied exactly once and in order, even if messages are lost,
+/// duplicated or delayed. At most one batch is unacknowledged at a time. Pure; not thread-safe.
 final class BalancerSession {
   /// How long a host may delay its acknowledgement, to send the results of short tasks with it.
   static final int LINGER_MILLIS = 2;
 
-  /// A batch takes no further directive when it has this many directives, inputs and extents.
+  /// A batch is full once its directives, inputs and extents add up to this number.
   static final int BATCH_ENTRIES = 512;
 
-  /// The directives that are kept for a host that does not answer. Without the others it only keeps
-  /// some results longer.
+  /// How many directives are queued for a host that doesn't respond. Dropping the rest only makes
+  /// the host keep some results for longer.
   static final int KEPT_DIRECTIVES = 4096;
 
   private final long epoch;
@@ -50,7 +50,7 @@ final class BalancerSession {
     }
   }
 
-  /// Whether the host has answered in this session.
+  /// Whether the host has responded in this session.
   boolean isOpen() {
     return process != 0;
   }
@@ -64,7 +64,7 @@ final class BalancerSession {
     return isOpen() && unacknowledged.isEmpty() && !waiting.isEmpty();
   }
 
-  /// Begins the next batch, which is to be sent as long as [#awaits] says so.
+  /// Starts the next batch, which must be resent for as long as [#awaits] returns true.
   WorkerRequest nextBatch() {
     Check.that(hasBatch(), "no batch");
     JobProgram job = null;
@@ -88,7 +88,7 @@ final class BalancerSession {
         : 1;
   }
 
-  /// Whether a request is of the present session.
+  /// Whether a request belongs to the current session.
   boolean owns(WorkerRequest request) {
     return request.session() == session;
   }
@@ -98,10 +98,10 @@ final class BalancerSession {
     return owns(request) && request.batch() == batch && !unacknowledged.isEmpty();
   }
 
-  /// Takes an answer of the present session.
+  /// Processes a response in the current session.
   ///
-  /// @return its events that were not heard before
-  /// @throws MillraceException BAD_INPUT when it does not continue the session
+  /// @return the events in it that are new
+  /// @throws MillraceException BAD_INPUT if the response is inconsistent with the session
   List<WorkerEvent> hear(WorkerStatus status) {
     if (status.skipped() > heard
         || status.taken() > batch
@@ -119,13 +119,13 @@ final class BalancerSession {
     return fresh;
   }
 
-  /// Whether no event has been heard that came after this answer.
+  /// Whether no event newer than this response has been received.
   boolean isLatest(WorkerStatus status) {
     return status.skipped() + status.events().size() == heard;
   }
 
-  /// Begins another session. Orders that were not acknowledged are dropped. The other directives
-  /// may be done twice, so they are sent in the new session.
+  /// Starts a new session. Unacknowledged task orders are dropped. The other directives are
+  /// idempotent, so they are resent in the new session.
   void restart(long nextSession) {
     unacknowledged.reversed().forEach(waiting::addFirst);
     unacknowledged.clear();

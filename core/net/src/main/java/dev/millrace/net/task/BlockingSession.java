@@ -8,8 +8,8 @@ import dev.millrace.wire.task.WorkerStatus;
 import java.util.List;
 import java.util.Optional;
 
-/// Adds the lock and the waiting to a [BalancerSession]. It calls nothing else under its lock.
-/// Thread-safe.
+/// A thread-safe, blocking wrapper around a [BalancerSession]. It calls no other code while it
+/// holds its lock.
 final class BlockingSession {
   @GuardedBy("this")
   private final BalancerSession state;
@@ -29,13 +29,13 @@ final class BlockingSession {
     notifyAll();
   }
 
-  /// Holds requests back, or lets them go again.
+  /// Pauses or resumes the sending of requests.
   synchronized void pause(boolean pause) {
     paused = pause;
     notifyAll();
   }
 
-  /// The next poll; absent when it was closed.
+  /// Waits until a poll may be sent and returns it, or returns empty after a close.
   synchronized Optional<WorkerRequest> awaitPoll() throws InterruptedException {
     while (paused && !closed) {
       wait();
@@ -43,7 +43,7 @@ final class BlockingSession {
     return closed ? Optional.empty() : Optional.of(state.poll());
   }
 
-  /// The next batch; absent when it was closed.
+  /// Waits for the next batch and returns it, or returns empty after a close.
   synchronized Optional<WorkerRequest> awaitBatch() throws InterruptedException {
     while ((paused || !state.hasBatch()) && !closed) {
       wait();

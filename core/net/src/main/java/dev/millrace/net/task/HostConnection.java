@@ -31,8 +31,8 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The threads between a balancer and one host. One sends batches, one polls, and each result that
-/// names chunks is verified on a thread of its own. Thread-safe.
+/// Runs the threads that connect a balancer to one worker host. One thread sends batches, another
+/// polls, and each result that refers to chunks is verified on its own thread. Thread-safe.
 ///
 /// The threads are never interrupted. A call to this node runs on the caller's thread and may read
 /// a volume, and an interrupt would close that volume's channel for all its users.
@@ -45,14 +45,14 @@ final class HostConnection implements Registration {
   /// The pause after a request that failed.
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-  /// Results of a host that are verified at the same time.
+  /// How many of a host's results may be verified concurrently.
   private static final int VERIFICATIONS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(HostConnection.class);
 
-  /// What the connections of one balancer have in common.
+  /// The state that all of a balancer's connections share.
   ///
-  /// @param sessions the number of the last session that any of them began
+  /// @param sessions the number of the last session that any of the connections started
   record Shared(
       ClusterView view,
       TaskTransport transport,
@@ -82,7 +82,7 @@ final class HostConnection implements Registration {
     start(() -> repeat(blockingSession::awaitBatch, this::send));
   }
 
-  /// Takes what the map says of the host.
+  /// Applies the host's latest entry in the cluster map.
   void follow(Member latest) {
     member = latest;
     host.follow(latest);
@@ -91,7 +91,8 @@ final class HostConnection implements Registration {
     }
   }
 
-  /// Waits until the host's workers are offered, or it is clear that the host does not answer.
+  /// Waits until the host's workers have been offered, or the host has turned out to be
+  /// unresponsive.
   void awaitKnown(long nanos) throws InterruptedException {
     var _ = known.await(nanos, TimeUnit.NANOSECONDS);
   }
@@ -118,7 +119,8 @@ final class HostConnection implements Registration {
     }
   }
 
-  /// Events may have been skipped, so only a new session is safe.
+  /// Handles a bug by starting a new session, which is the only safe option because events may have
+  /// been skipped.
   private void broke(RuntimeException bug) {
     LOG.error("event=host-link-failed node={}", member.id(), bug);
     host.giveUp(bug.toString());
@@ -155,7 +157,8 @@ final class HostConnection implements Registration {
     }
   }
 
-  /// The batch with each order changed. Where that fails, the attempt fails and is left out.
+  /// Applies `change` to each task order in a batch. If it throws, that attempt is reported as
+  /// failed and omitted from the batch.
   private WorkerRequest withOrders(WorkerRequest batch, UnaryOperator<TaskOrder> change) {
     List<Directive> directives = new ArrayList<>();
     for (Directive directive : batch.directives()) {
@@ -211,7 +214,7 @@ final class HostConnection implements Registration {
     }
   }
 
-  /// Why a result can't be trusted; absent when its chunks are those of its task.
+  /// Returns the reason why a result can't be trusted, or empty if its chunks belong to its task.
   private Optional<MillraceException> rejection(JobId job, TaskResult result) {
     verifications.acquireUninterruptibly();
     try {
@@ -233,8 +236,8 @@ final class HostConnection implements Registration {
     close();
   }
 
-  /// The balancer hears nothing after this, and the threads end with their calls. The host's
-  /// attempts go on.
+  /// Closes the connection. The balancer gets no further events, and the threads exit when their
+  /// current calls return. The host's attempts keep running.
   @Override
   public void close() {
 

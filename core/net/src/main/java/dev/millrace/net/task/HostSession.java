@@ -20,12 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// What a host has told one balancer, and what it still has to tell. Pure; not thread-safe.
+/// A worker host's side of a session: the events that it has sent to one balancer, and those that
+/// it still has to send. Pure; not thread-safe.
 ///
-/// Events come only from requests and from attempts that are under way. So they stop growing when
-/// the balancer is gone.
+/// Events arise only from requests and from running attempts, so the queue stops growing when the
+/// balancer is gone.
 final class HostSession {
-  /// An answer takes no further event when it has about this size.
+  /// The approximate size at which a response is full.
   static final long ANSWER_BYTES = 2 * ByteUnits.MIB;
 
   private static final int EVENT_BYTES = 512;
@@ -36,7 +37,7 @@ final class HostSession {
   private final Deque<WorkerEvent> unheard = new ArrayDeque<>();
   private final Map<NodeId, WorkerOffer> offers = new HashMap<>();
 
-  /// The attempts whose end the balancer waits for, with their workers.
+  /// The attempts whose completion the balancer is waiting for, mapped to their workers.
   private final Map<AttemptId, NodeId> inFlight = new HashMap<>();
 
   private long heard;
@@ -60,9 +61,9 @@ final class HostSession {
         : Long.compare(request.epoch(), epoch);
   }
 
-  /// Forgets the events that the balancer has heard.
+  /// Discards the events that a request acknowledges.
   ///
-  /// @return whether the request has a batch that was not done yet
+  /// @return whether the request contains a batch that hasn't been executed yet
   boolean take(WorkerRequest request) {
     for (; heard < Math.min(request.heard(), sent); heard++) {
       unheard.removeFirst();
@@ -72,9 +73,9 @@ final class HostSession {
     return fresh;
   }
 
-  /// Tells of a worker that is new, or whose offer has changed.
+  /// Queues an event if a worker is new or its offer has changed.
   ///
-  /// @param inventory asked for a new one
+  /// @param inventory supplies the attempts that the worker holds; called only for a new worker
   void offer(WorkerOffer offer, Supplier<List<HeldAttempt>> inventory) {
     WorkerOffer before = offers.put(offer.node(), offer);
     if (before == null) {
@@ -103,9 +104,9 @@ final class HostSession {
     }
   }
 
-  /// Notes an order.
+  /// Records that a task was ordered.
   ///
-  /// @return false when the attempt is under way already, or the worker is not offered
+  /// @return false if the attempt is already running, or the worker isn't offered
   boolean begin(NodeId worker, AttemptId attempt) {
     return offers.containsKey(worker) && inFlight.putIfAbsent(attempt, worker) == null;
   }
@@ -124,7 +125,7 @@ final class HostSession {
     return inFlight.size();
   }
 
-  /// Whether an event was in no answer yet.
+  /// Whether any event hasn't been sent yet.
   boolean hasNews() {
     return heard + unheard.size() > sent;
   }

@@ -26,29 +26,29 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The workers of one member as a balancer knows them, from the host's answers and from the cluster
-/// map. Thread-safe. Its lock keeps in order what the balancer hears, and no call of the balancer
-/// needs that lock.
+/// The balancer's view of one member's workers, built from the host's responses and the cluster
+/// map. Thread-safe. Its lock orders the notifications to the balancer, and no call from the
+/// balancer needs that lock.
 ///
 /// ```
-///            answer              suspect in the map, or polls fail
+///           response             suspect in the map, or polls fail
 ///  unknown ──────────► offered ◄───────────────────────────────────► suspected
 ///     ▲                   │                                              │
 ///     └───────────────────┴──────────────────────────────────────────────┘
-///        lost in the map, polls fail for long, or the process is another one
+///        lost in the map, polls fail for long, or the process has restarted
 /// ```
 final class RemoteHost {
-  /// The leading master may hear a host that the balancer can't reach. So the balancer suspects a
-  /// host whose polls have failed for this long.
+  /// The balancer suspects a host whose polls have failed for this long. The cluster map isn't
+  /// enough, because the leader may still hear from a host that the balancer can't reach.
   static final Duration SUSPECT_AFTER = Duration.ofSeconds(1);
 
-  /// The balancer gives the host up after this long.
+  /// The balancer treats a host as lost once its polls have failed for this long.
   static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
-  /// The most workers of a host.
+  /// The maximum number of workers per host.
   static final int WORKERS = 1024;
 
-  /// The most attempts that are taken over from a worker.
+  /// The maximum number of attempts adopted from one worker.
   private static final int INVENTORY = 1 << 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(RemoteHost.class);
@@ -84,7 +84,7 @@ final class RemoteHost {
     this.listeners = shared.listeners();
   }
 
-  /// Takes what the map says of the host.
+  /// Applies the host's latest entry in the cluster map.
   synchronized void follow(Member member) {
     liveness = member.liveness();
     boolean absent = liveness == Liveness.LOST || liveness == Liveness.JOINING;
@@ -102,9 +102,10 @@ final class RemoteHost {
     judge();
   }
 
-  /// Takes an answer.
+  /// Processes a response from the host.
   ///
-  /// @return the results that name chunks. They are to be verified, and then passed to [#report]
+  /// @return the results that refer to chunks. The caller must verify them, and then pass them to
+  ///   [#report]
   /// @throws MillraceException BAD_INPUT
   synchronized List<Unverified> answered(WorkerRequest request, WorkerStatus status) {
     if (!blockingSession.owns(request)) {
@@ -146,8 +147,9 @@ final class RemoteHost {
     return !result.output().extents().isEmpty();
   }
 
-  /// A result that names chunks counts as under way until it is verified. That can take long after
-  /// the loss of a node, and must not delay the worker's offer.
+  /// Returns the attempts collected for a newly offered worker. A result that refers to chunks
+  /// counts as still running until it is verified. Verification can be slow after the loss of a
+  /// node, and must not delay the worker's offer.
   @GuardedBy("this")
   private List<HeldAttempt> takeInventory(NodeId worker, List<Unverified> unverified) {
     List<HeldAttempt> taken = new ArrayList<>();
@@ -205,7 +207,7 @@ final class RemoteHost {
     }
   }
 
-  /// Takes the failure of a request.
+  /// Handles a failed request.
   synchronized void failed(WorkerRequest request, MillraceException failure, long nowNanos) {
     if (!blockingSession.owns(request)) {
       return;
@@ -234,7 +236,7 @@ final class RemoteHost {
     }
   }
 
-  /// Loses all workers, and begins another session.
+  /// Reports all the host's workers as lost, and starts a new session.
   synchronized void giveUp(String reason) {
     for (NodeId worker : List.copyOf(workers.keySet())) {
       lose(worker, reason);
@@ -243,8 +245,9 @@ final class RemoteHost {
     blockingSession.restart(shared.sessions().incrementAndGet());
   }
 
-  /// A member's own worker leaves only when its node is stopped in order. Its attempts fail before
-  /// it is lost, so that the balancer does not blame their programs.
+  /// Handles a worker's departure. A member's own worker leaves only when its node shuts down
+  /// cleanly. Its attempts are failed before it is reported as lost, so that the balancer doesn't
+  /// blame their programs.
   @GuardedBy("this")
   private void leave(NodeId node) {
     RemoteWorker worker = workers.get(node);
@@ -270,8 +273,8 @@ final class RemoteHost {
     }
   }
 
-  /// Ends the workers here without a word to anyone, so that the next balancer finds their
-  /// attempts.
+  /// Drops the workers without notifying the host or the listeners, so that the next balancer can
+  /// adopt their attempts.
   synchronized void detach() {
     blockingSession.close();
     workers.values().forEach(RemoteWorker::lose);

@@ -30,8 +30,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// A worker of another process, from its first offer until it is lost. It turns calls into
-/// directives, and knows from the host's events which attempts the worker has. Thread-safe.
+/// A proxy for a worker in another process, which lives from the worker's first offer until it is
+/// lost. It translates calls into directives, and tracks the worker's attempts from the host's
+/// events. Thread-safe.
 final class RemoteWorker implements Worker {
   /// An attempt that the worker has. Guarded by the [RemoteWorker].
   private static final class InFlight {
@@ -164,7 +165,8 @@ final class RemoteWorker implements Worker {
   @Override
   public synchronized void endJob(JobId job) {
     kept.values().removeIf(held -> held.job().equals(job));
-    // Some of these may have finished there. Ending the job would leave their chunks as orphans.
+    // Some of these may already have finished on the worker. Just ending the job would orphan their
+    // chunks.
     discard(
         inFlight.values().stream()
             .map(attempt -> attempt.held)
@@ -184,8 +186,8 @@ final class RemoteWorker implements Worker {
         .toList();
   }
 
-  /// Cancels its attempts, and waits until they are reported or the worker is lost. The worker's
-  /// process goes on.
+  /// Cancels the worker's attempts, and waits until they are reported or the worker is lost. The
+  /// worker's process keeps running.
   @Override
   public void close() {
     Waits.uninterrupted(this::stop);
@@ -212,9 +214,9 @@ final class RemoteWorker implements Worker {
     return Optional.ofNullable(inFlight.get(attempt)).map(found -> found.held.job());
   }
 
-  /// Notes how far an attempt has come.
+  /// Records an attempt's progress.
   ///
-  /// @return false when it is not under way here, or a figure is out of range
+  /// @return false if the attempt isn't running on this worker, or a value is out of range
   synchronized boolean advance(TaskStatus status) {
     InFlight found = inFlight.get(status.attempt());
     if (found == null
@@ -224,7 +226,7 @@ final class RemoteWorker implements Worker {
         || status.slot() > offer.slots()) {
       return false;
     }
-    // Two answers can overtake each other.
+    // Responses can arrive out of order.
     if (status.bytesRead() >= found.status.bytesRead()) {
       found.status = status;
     }
@@ -270,8 +272,9 @@ final class RemoteWorker implements Worker {
     notifyAll();
   }
 
-  /// Takes no further order and no further report. If the worker returns, it discards the attempts
-  /// whose end was not reported, and forgets the results that the balancer has.
+  /// Marks the worker as lost, so that it accepts no further orders or reports. If the worker
+  /// returns, it is told to discard its unreported attempts, and to release the results that the
+  /// balancer already has.
   synchronized void lose() {
     discard(List.copyOf(inFlight.keySet()));
     release(List.copyOf(kept.keySet()));

@@ -31,9 +31,10 @@ public final class RemoteWorkers implements Workers, Registration {
   private final Registration following;
   private final Thread follower;
 
-  /// Begins to ask the hosts what they have. From then on they refuse earlier balancers.
+  /// Starts polling the hosts for their workers and attempts. From then on, the hosts reject
+  /// earlier balancers.
   ///
-  /// @param epoch for which no other instance was made
+  /// @param epoch the balancer's epoch, which no other instance may have used
   public RemoteWorkers(
       ClusterView view, TaskTransport transport, JobKeys keys, long epoch, Clock clock) {
     this.shared =

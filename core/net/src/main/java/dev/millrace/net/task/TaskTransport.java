@@ -23,17 +23,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Carries a balancer's requests to the hosts of workers. They go to the control port. They go to
-/// the data port when the request or its answer is too large, or while the control port is not
+/// Carries a balancer's requests to worker hosts. Requests normally go to the control port. They
+/// use the data port if the request or its response is too large, or while the control port isn't
 /// connected. Thread-safe.
 public final class TaskTransport {
-  /// The time for a body that is too large for the control port.
+  /// The timeout for a body that is too large for the control port.
   private static final Duration LARGE_WITHIN = Duration.ofSeconds(15);
 
-  /// A first question may make the worker test its sandbox.
+  /// The timeout for questions about a program. It is long because the first question may make the
+  /// worker test its sandbox.
   private static final Duration QUESTION_WITHIN = Duration.ofSeconds(60);
 
-  /// A silent worker delays the logs of the others by this much.
+  /// The timeout for listing running tasks. An unresponsive worker delays the other workers' logs
+  /// by this much.
   private static final Duration RUNNING_WITHIN = Duration.ofSeconds(2);
 
   private final ClusterView view;
@@ -41,7 +43,7 @@ public final class TaskTransport {
   private final Supplier<Messenger> messenger;
   private final Consumer<List<Member>> connections;
 
-  /// @param connections told the members to which the messenger should stay connected
+  /// @param connections receives the members to which the messenger should stay connected
   public TaskTransport(
       ClusterView view,
       Peers peers,
@@ -57,10 +59,10 @@ public final class TaskTransport {
     connections.accept(hosts);
   }
 
-  /// Sends a request once, and waits for its answer.
+  /// Sends a request once, and waits for the response.
   ///
-  /// @throws MillraceException as [Peers]; INVALID_ARGUMENT when the request can never be taken;
-  ///   BAD_INPUT when the answer is damaged
+  /// @throws MillraceException as for [Peers]; INVALID_ARGUMENT if the request can never be
+  ///   accepted; BAD_INPUT if the response is malformed
   WorkerStatus exchange(Member host, WorkerRequest request, Duration within) {
     Bytes body = TaskEnvelope.body(request, Encoding.PROTOBUF);
     if (body.length() > Message.BODY_BYTES) {

@@ -39,9 +39,9 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts the workers of this process at the service of the primary balancer. It obeys the highest
-/// epoch that it has seen. It only answers, so it has no thread and need not know where the primary
-/// is. Thread-safe.
+/// Serves this process's workers to the primary balancer, and obeys only the highest epoch that it
+/// has seen. It only responds to requests, so it needs no thread and doesn't have to know where the
+/// primary is. Thread-safe.
 public final class WorkerHost implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerHost.class);
 
@@ -51,10 +51,11 @@ public final class WorkerHost implements Registration {
   private final AtomicLong refused = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Polls wait for this.
+  /// Polls wait on this condition for new events.
   private final Condition news = lock.newCondition();
 
-  /// Batches wait a moment for this, so that short tasks cost one request and one answer together.
+  /// Batches wait briefly on this condition for all attempts to finish, so that short tasks need
+  /// only one request and one response.
   private final Condition idle = lock.newCondition();
 
   private final Registration served;
@@ -68,7 +69,7 @@ public final class WorkerHost implements Registration {
   @GuardedBy("lock")
   private long firstEpoch;
 
-  /// Begins to answer, with no worker yet.
+  /// Starts serving, initially without workers.
   public WorkerHost(NodeId self, Procedures procedures, RandomGenerator random) {
     this.self = self;
     this.process = random.nextLong() | 1;
@@ -88,8 +89,8 @@ public final class WorkerHost implements Registration {
                 (_, asked) -> worker(asked.worker()).instruction(asked.question())));
   }
 
-  /// Offers a worker until the registration is closed. The balancer then takes it for lost. Close
-  /// the worker after that, so that its attempts don't count as cancelled.
+  /// Offers a worker until the registration is closed, after which the balancer considers it lost.
+  /// Close the worker only after that, so that its attempts don't count as cancelled.
   public Registration add(Worker worker) {
     NodeId node = worker.offer().node();
     worker.reportTo(report -> change(current -> current.report(node, report)));
@@ -108,7 +109,7 @@ public final class WorkerHost implements Registration {
     return workers.values().stream().flatMap(worker -> worker.status().stream()).toList();
   }
 
-  /// How many requests were damaged or out of date.
+  /// The number of requests rejected as malformed or stale.
   public long refusedRequests() {
     return refused.get();
   }
@@ -156,7 +157,7 @@ public final class WorkerHost implements Registration {
 
   private MillraceException refuse(NodeId caller, MillraceException reason) {
     long count = refused.incrementAndGet();
-    if (Long.bitCount(count) == 1) { // Ever more rarely, so that a sender can't fill the log.
+    if (Long.bitCount(count) == 1) { // Log at powers of two, to prevent a flood.
       LOG.info(
           "event=worker-request-refused from={} count={} reason=\"{}\"",
           caller,
@@ -220,7 +221,7 @@ public final class WorkerHost implements Registration {
   private void obey(HostSession current, Directive directive) {
     Worker worker = workers.get(directive.worker());
     if (worker == null) {
-      return; // An event says that it has left.
+      return; // An event tells the balancer that the worker has left.
     }
     switch (directive) {
       case Directive.Start start -> start(current, worker, start);

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The listeners of the workers of a cluster, and what they were told, so that a later listener can
-/// be told the same. Thread-safe.
+/// Notifies listeners about a cluster's workers, and remembers the current state so that it can be
+/// replayed to later listeners. Thread-safe.
 final class WorkerListeners {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerListeners.class);
 
@@ -36,9 +36,9 @@ final class WorkerListeners {
     return () -> listeners.remove(listener);
   }
 
-  /// Tells of a worker or of its new offer.
+  /// Announces a new worker, or a worker's changed offer.
   ///
-  /// @return false when another worker has its id
+  /// @return false if a different worker has the same id
   synchronized boolean offer(Worker worker) {
     if (!workers.computeIfAbsent(worker.offer().node(), _ -> worker).equals(worker)) {
       return false;
@@ -59,10 +59,10 @@ final class WorkerListeners {
     listeners.forEach(listener -> listener.lost(node));
   }
 
-  /// Counts something that a host said, and that the listeners don't get to hear.
+  /// Counts an invalid message from a host, which isn't passed on to the listeners.
   void refuse(NodeId host, String reason) {
     long count = refused.incrementAndGet();
-    if (Long.bitCount(count) == 1) { // Ever more rarely, so that a host can't fill the log.
+    if (Long.bitCount(count) == 1) { // Log at powers of two, to prevent a flood.
       LOG.info("event=worker-status-refused from={} count={} reason=\"{}\"", host, count, reason);
     }
   }

@@ -36,18 +36,20 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 ///   └────► masters ──► certificates of masters
 /// ```
 ///
-/// Where only masters may speak, the masters' authority is the one that is trusted, and a node's
-/// certificate is refused. Thread-safe.
+/// Connections that are reserved for masters trust only the masters' authority, and so reject
+/// ordinary node certificates. Thread-safe.
 public final class CertificateAuthority {
-  /// How long a node's certificate is good.
+  /// The validity period of a node's certificate.
   public static final Duration NODE_LIFETIME = Duration.ofHours(24);
 
-  /// An authority is good at all times, because the clock may be wrong at the founding, and
-  /// replacing an authority means joining again. The end is that of RFC 5280, section 4.1.2.5.
+  /// An authority never expires, because the clock may be wrong when the cluster is founded, and
+  /// replacing an authority requires all nodes to rejoin. The end date is the one from RFC 5280,
+  /// section 4.1.2.5.
   private static final Validity ALWAYS =
       new Validity(Instant.EPOCH, Instant.parse("9999-12-31T23:59:59Z"));
 
-  /// Clocks differ: a certificate is good at once where the clock is slow.
+  /// Certificates are backdated by this much, so that they are immediately valid on nodes whose
+  /// clocks are slow.
   private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
 
   private static final String CURVE = "secp256r1";
@@ -80,7 +82,7 @@ public final class CertificateAuthority {
         new Credential(pair.getPrivate(), List.of(certificate)), true, clock, random);
   }
 
-  /// An authority whose key was kept.
+  /// Restores an authority from its saved key and certificate.
   public static CertificateAuthority of(Credential own, Clock clock, SecureRandom random) {
     X509Certificate certificate = own.certificate();
     boolean root =
@@ -88,7 +90,7 @@ public final class CertificateAuthority {
     return new CertificateAuthority(own, root, clock, random);
   }
 
-  /// The authority for certificates of masters. Made by the root.
+  /// Creates the intermediate authority for masters' certificates. Call this on the root.
   public CertificateAuthority forMasters(ClusterId cluster) {
     KeyPair pair = newKeyPair(random);
     X509Certificate certificate =
@@ -160,7 +162,7 @@ public final class CertificateAuthority {
       this.validity = validity;
     }
 
-    /// @param below how many authorities may follow this one
+    /// @param below the path length limit: how many intermediate authorities may follow this one
     CertificateDraft authority(int below) {
       try {
         extensions.add(

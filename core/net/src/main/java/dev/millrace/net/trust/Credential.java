@@ -5,8 +5,8 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// A private key and the certificates that vouch for it: its own first, then that of each issuer
-/// but the one that everybody knows. Prints nothing of the key.
+/// A private key with its certificate chain: the key's own certificate first, followed by each
+/// issuer's except the root's. `toString` doesn't reveal the key.
 public record Credential(PrivateKey key, List<X509Certificate> chain) {
   public Credential {
     chain = List.copyOf(chain);

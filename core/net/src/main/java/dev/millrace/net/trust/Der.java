@@ -12,7 +12,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
 
-/// Certificates and keys as bytes. Reading fails with INVALID_ARGUMENT.
+/// Converts certificates and keys to and from DER. Decoding fails with INVALID_ARGUMENT.
 public final class Der {
   private Der() {}
 

@@ -20,16 +20,17 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Whom a certificate is for. The subject is `O=cluster, CN=node`, both in hexadecimal; the node's
-/// CURVE key is in an extension of its own, so that TLS and ZeroMQ know one identity, not two.
+/// A node's identity, as stated in its certificate. The subject is `O=cluster, CN=node`, both in
+/// hexadecimal. The node's CURVE key is in a custom extension, so that TLS and ZeroMQ share one
+/// identity.
 ///
-/// @param curveKey the public key of its ZeroMQ connections (RFC 26, CurveZMQ), 32 bytes
+/// @param curveKey the 32-byte public key of the node's ZeroMQ connections (RFC 26, CurveZMQ)
 public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
   /// Length of a CURVE key in bytes.
   public static final int CURVE_KEY_BYTES = 32;
 
-  /// An object identifier below 2.25 belongs to who made its UUID (ITU-T X.667); this one was made
-  /// at random for this purpose.
+  /// The OID of the CURVE key extension. OIDs under 2.25 belong to whoever generated their UUID
+  /// (ITU-T X.667), and this UUID was generated at random for this purpose.
   static final ASN1ObjectIdentifier CURVE_KEY =
       new ASN1ObjectIdentifier(
           "2.25." + new BigInteger("5c0f4b0e6e1b4d0f9a63b5b0c2f7a911", 16).toString());
@@ -38,9 +39,9 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
     Check.that(curveKey.length() == CURVE_KEY_BYTES, "CURVE key of %d bytes", curveKey.length());
   }
 
-  /// What a certificate says.
+  /// Extracts the identity from a certificate.
   ///
-  /// @throws MillraceException UNAUTHENTICATED when it is not one of a node
+  /// @throws MillraceException UNAUTHENTICATED if it isn't a node certificate
   public static Identity of(X509Certificate certificate) {
     try {
       X500Name subject = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());

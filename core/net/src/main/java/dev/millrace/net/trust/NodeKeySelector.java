@@ -12,9 +12,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// What this process shows of itself in TLS: its newest certificate, whatever the other end asks
-/// for. It is renewed while connections live; those that are open keep the one they began with.
-/// Thread-safe.
+/// A TLS key manager that always presents this node's newest certificate, whatever the peer asks
+/// for. The certificate can be renewed at any time, and open connections keep the one that they
+/// started with. Thread-safe.
 public final class NodeKeySelector extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
@@ -24,7 +24,7 @@ public final class NodeKeySelector extends X509ExtendedKeyManager {
     this.newest = first;
   }
 
-  /// Shows another certificate from now on.
+  /// Presents this certificate in all further handshakes.
   public void renew(Credential next) {
     newest = next;
   }
@@ -33,8 +33,8 @@ public final class NodeKeySelector extends X509ExtendedKeyManager {
     return newest;
   }
 
-  /// A context for connections to and from those that `trust` accepts. One that is kept lets
-  /// sessions be resumed.
+  /// Creates a TLS context for connections to and from the peers that `trust` accepts. Reuse the
+  /// context to allow session resumption.
   public SSLContext context(PeerTrust trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");

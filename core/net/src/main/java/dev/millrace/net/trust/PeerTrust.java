@@ -27,17 +27,19 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Judges the other end of a TLS connection by its certificate alone: issued below one authority,
-/// good at this time, and of a node that is admitted. Addresses and host names say nothing: nodes
-/// move. There are no revocation lists: a removed node is not admitted any more. Thread-safe.
+/// A TLS trust manager that verifies a peer by its certificate alone. The certificate must chain to
+/// one authority, be currently valid, and belong to an admitted node. Addresses and host names are
+/// ignored, because nodes move. There are no revocation lists: a removed node is simply no longer
+/// admitted. Thread-safe.
 public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
   private final Function<X509Certificate, Date> moment;
   private final Predicate<Identity> admitted;
   private final BiPredicate<NodeId, Bytes> hasKey;
 
-  /// @param authority whose certificates are good, directly or by an authority below it
-  /// @param admitted asked at each handshake, after the certificate was found good
+  /// @param authority the trusted authority, which may have issued a certificate directly or
+  ///   through an intermediate
+  /// @param admitted consulted in each handshake, after the certificate has been validated
   public PeerTrust(X509Certificate authority, Clock clock, Predicate<Identity> admitted) {
     this(
         authority,
@@ -57,22 +59,23 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     this.hasKey = hasKey;
   }
 
-  /// Returns a trust that also accepts certificates that have expired. This is for fetching sealed
+  /// Returns a trust manager that also accepts expired certificates. It is used to fetch encrypted
   /// chunks from a cluster that has no leader to renew them.
   public static PeerTrust ofAnyAge(X509Certificate authority, Predicate<Identity> admitted) {
     return new PeerTrust(authority, X509Certificate::getNotAfter, admitted, (_, _) -> true);
   }
 
-  /// Whether a node whose certificate was found good is still admitted.
+  /// Whether a node whose certificate was validated earlier is still admitted.
   public boolean admits(Identity identity) {
     return admitted.test(identity);
   }
 
-  /// Returns a trust that also refuses a certificate whose key is not the one that the map has for
-  /// its node. So the thief of a master, who has the authorities, can't pass as another member.
+  /// Returns a trust manager that also requires a certificate's key to match the key that the
+  /// cluster map has for that node. Someone who steals a master, and with it the authorities, then
+  /// can't impersonate another member.
   ///
-  /// The dates of a certificate with a pinned key do not matter, because the map withdraws it. So a
-  /// wrong clock cuts no node off.
+  /// The dates of a certificate with a pinned key are ignored, because the map can revoke it. A
+  /// wrong clock therefore doesn't disconnect a node.
   public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
     return new PeerTrust(
         authority,
@@ -94,7 +97,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
 
   private void check(X509Certificate[] chain) throws CertificateException {
     try {
-      // What the authority itself is vouched for by is of no interest.
+      // Ignore the trusted authority's own certificate and everything above it.
       List<X509Certificate> below =
           Arrays.stream(chain).takeWhile(certificate -> !certificate.equals(authority)).toList();
       CertPath path = CertificateFactory.getInstance("X.509").generateCertPath(below);
@@ -151,8 +154,8 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     check(chain);
   }
 
-  /// Names no issuer, so that the other end shows its certificate no matter who issued it, and
-  /// hears why it is refused.
+  /// Lists no issuers, so that the peer presents its certificate whoever issued it, and learns why
+  /// it is rejected.
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return new X509Certificate[0];

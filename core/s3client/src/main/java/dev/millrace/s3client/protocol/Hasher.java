@@ -9,11 +9,11 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.zip.Checksum;
 
-/// A digest or a CRC that is being computed. Not thread-safe.
+/// A common interface for computing a digest or a CRC incrementally. Not thread-safe.
 public interface Hasher {
   void update(byte[] bytes, int offset, int length);
 
-  /// The value, with its highest byte first. Call it once.
+  /// Returns the value in big-endian order. Call it only once.
   byte[] finish();
 
   /// The digest with this name in the JDK.
@@ -48,13 +48,13 @@ public interface Hasher {
     };
   }
 
-  /// Adds the last bytes, and gives the value.
+  /// Adds the final bytes, and returns the value.
   default byte[] finish(byte[] last) {
     update(last, 0, last.length);
     return finish();
   }
 
-  /// Adds the last bytes, and gives the value.
+  /// Adds the final bytes, and returns the value.
   default byte[] finish(Bytes last) {
     byte[] buffer = new byte[Math.clamp(last.length(), 1, 64 << 10)];
     try (InputStream in = last.stream()) {

@@ -2,7 +2,7 @@ package dev.millrace.s3client.protocol;
 
 import java.util.regex.Pattern;
 
-/// The rule for headers that come from a query or a form, where any text can stand.
+/// Validates headers that come from a query string or a form, and so may contain arbitrary text.
 public final class HeaderText {
   private static final Pattern NAME = Pattern.compile("[-!#$%&'*+.^_`|~0-9A-Za-z]+");
 

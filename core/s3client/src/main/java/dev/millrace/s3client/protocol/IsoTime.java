@@ -3,13 +3,13 @@ package dev.millrace.s3client.protocol;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 
-/// Reads the times of S3.
+/// Parses S3 timestamps.
 public final class IsoTime {
   private static final int LAST_YEAR = 9999;
 
   private IsoTime() {}
 
-  /// A time of ISO 8601 with its zone.
+  /// Parses an ISO 8601 time with a zone offset, and throws `error` if it is invalid.
   public static long millis(String text, S3Error error) {
     try {
       OffsetDateTime time = OffsetDateTime.parse(text.strip());

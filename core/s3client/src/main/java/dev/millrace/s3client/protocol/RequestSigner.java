@@ -34,7 +34,7 @@ public final class RequestSigner {
     return region;
   }
 
-  /// A query in the form that is signed.
+  /// Returns the canonical query string that is signed.
   public static String query(Map<String, String> parameters) {
     return new TreeMap<>(parameters)
         .entrySet().stream()
@@ -42,17 +42,17 @@ public final class RequestSigner {
             .collect(Collectors.joining("&"));
   }
 
-  /// The headers that sign a request which has none of its own.
+  /// Returns the signing headers for a request that has no headers of its own.
   public Map<String, String> sign(
       String method, String host, String path, String query, Bytes body, long nowMillis) {
     return sign(method, host, path, query, Map.of(), body, nowMillis);
   }
 
-  /// All headers to send, except `Host`. The signature covers each of them.
+  /// Returns all headers to send, except `Host`. The signature covers all of them.
   ///
-  /// @param host the value of the header `Host`
-  /// @param path encoded
-  /// @param query of [#query]
+  /// @param host the value of the `Host` header
+  /// @param path the encoded path
+  /// @param query the result of [#query]
   /// @param own the request's own headers, with names in lower case
   public Map<String, String> sign(
       String method,

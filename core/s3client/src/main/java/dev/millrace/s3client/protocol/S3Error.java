@@ -125,7 +125,7 @@ public enum S3Error {
     return code;
   }
 
-  /// The failure with the usual message.
+  /// Returns an exception with the default message.
   public S3Exception exception() {
     return exception(message);
   }
@@ -134,7 +134,7 @@ public enum S3Error {
     return new S3Exception(this, other);
   }
 
-  /// The code for a failure of Millrace.
+  /// Maps a Millrace error code to an S3 error.
   public static S3Error of(ErrorCode code) {
     return switch (code) {
       case INVALID_ARGUMENT, INVALID_KEY, BAD_INPUT -> INVALID_ARGUMENT;

@@ -2,8 +2,8 @@ package dev.millrace.s3client.protocol;
 
 import dev.millrace.base.MillraceException;
 
-/// A refusal in the terms of S3, which has more codes than [ErrorCode]. [S3Error#exception] makes
-/// one.
+/// An error expressed in S3's codes, which are finer-grained than [ErrorCode]. Create one with
+/// [S3Error#exception].
 public final class S3Exception extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -14,8 +14,8 @@ public final class S3Exception extends RuntimeException {
     this.error = error;
   }
 
-  /// Converts a failure of Millrace for an S3 client. Messages that suggest the names of other
-  /// buckets or keys, or that count the work of others, are replaced.
+  /// Converts a Millrace exception for an S3 client. Messages that may suggest the names of other
+  /// buckets or keys, or reveal other users' load, are replaced.
   public static S3Exception of(MillraceException failure) {
     S3Error error = S3Error.of(failure.code());
     return switch (error) {
@@ -24,7 +24,7 @@ public final class S3Exception extends RuntimeException {
     };
   }
 
-  /// The refusal of a feature, which `what` names as the subject of a sentence.
+  /// Returns the error for an unsupported feature. `what` becomes the subject of the message.
   public static S3Exception notImplemented(String what) {
     return S3Error.NOT_IMPLEMENTED.exception(what + " is not implemented");
   }
@@ -33,7 +33,7 @@ public final class S3Exception extends RuntimeException {
     return error;
   }
 
-  /// The body of the answer.
+  /// Returns the body of the error response.
   public XmlWriter document() {
     return XmlWriter.withoutNamespace("Error")
         .add("Code", error.code())

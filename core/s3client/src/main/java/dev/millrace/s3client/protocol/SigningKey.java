@@ -8,11 +8,11 @@ import dev.millrace.base.Text;
 import java.security.MessageDigest;
 import javax.crypto.Mac;
 
-/// The key of Signature Version 4 for one secret, day and region. Thread-safe.
+/// The Signature Version 4 signing key for one secret, day and region. Thread-safe.
 public final class SigningKey {
   public static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
-  /// This instance holds the key. Each signature is made with a copy of it.
+  /// Holds the key. Each signature is computed with a clone of this instance.
   private final Mac prototype;
 
   /// @param scope `DAY/REGION/s3/aws4_request`
@@ -24,7 +24,7 @@ public final class SigningKey {
     this.prototype = Digests.hmacSha256(key);
   }
 
-  /// Whether `signature` is that of `text`. The time does not depend on where they differ.
+  /// Whether `signature` is valid for `text`. The comparison takes constant time.
   public boolean signed(String text, String signature) {
     return MessageDigest.isEqual(sign(text).getBytes(UTF_8), signature.getBytes(UTF_8));
   }

@@ -18,7 +18,7 @@ public final class UriCoding {
     return encode(text).replace("%2F", "/");
   }
 
-  /// Returns a text as it is in a header: one character for each byte of its UTF-8.
+  /// Converts text to its form in a header, with one character for each UTF-8 byte.
   public static String bytesOf(String text) {
     return new String(text.getBytes(UTF_8), ISO_8859_1);
   }
@@ -34,7 +34,7 @@ public final class UriCoding {
     return decode(text.replace('+', ' '));
   }
 
-  /// Decodes a path, in which `+` is itself.
+  /// Decodes a path, in which `+` is a literal plus sign.
   ///
   /// @throws S3Exception InvalidURI
   public static String decode(String text) {

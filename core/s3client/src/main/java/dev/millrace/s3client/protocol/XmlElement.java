@@ -17,9 +17,10 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/// An element of a request's XML, without namespaces and attributes. Wrong XML is MalformedXML.
+/// An element of an S3 XML document, without namespaces or attributes. Invalid XML causes a
+/// MalformedXML error.
 ///
-/// @param text exactly as it was sent, with its white space
+/// @param text exactly as it was sent, including white space
 public record XmlElement(String name, String text, List<XmlElement> children) {
   private static final int MAX_DEPTH = 16;
 
@@ -32,16 +33,16 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     children = List.copyOf(children);
   }
 
-  /// Parses a document. One with a document type is refused, so it has no entities.
+  /// Parses a document. Documents with a DTD are rejected, so there can be no custom entities.
   ///
-  /// @param root the name that its root must have
+  /// @param root the required name of the root element
   public static XmlElement parse(byte[] document, String root) {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     XmlElement element;
     try {
-      // Decoded here, because the parser prints its own failures of decoding to standard error.
+      // Decode here, because the parser prints its own decoding errors to standard error.
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(document)).toString();
       element =
           read(
@@ -102,7 +103,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     return optional(child).orElseThrow(() -> malformed(name + " has no " + child));
   }
 
-  /// The text of a child, if it is there.
+  /// The text of a child, if the child exists.
   public Optional<String> text(String child) {
     return optional(child).map(XmlElement::text);
   }
@@ -125,7 +126,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     };
   }
 
-  /// Refuses children with other names, so that none is ignored.
+  /// Rejects children with other names, so that none is silently ignored.
   public XmlElement only(String... names) {
     for (XmlElement child : children) {
       if (!List.of(names).contains(child.name)) {
@@ -135,7 +136,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     return this;
   }
 
-  /// Answers NotImplemented when one of these children asks for a feature, and drops those that are
+  /// Throws NotImplemented if one of these children requests a feature, and drops those that are
   /// empty or `false`.
   public XmlElement withoutFeatures(String... names) {
     List<XmlElement> rest = new ArrayList<>();

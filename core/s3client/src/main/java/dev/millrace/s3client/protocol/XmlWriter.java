@@ -12,7 +12,7 @@ import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
-/// Writes the XML of an answer. Not thread-safe.
+/// Writes an S3 XML document. Not thread-safe.
 ///
 /// ```java
 /// new XmlWriter("Tagging").open("TagSet").open("Tag").add("Key", key).close().close().bytes();
@@ -108,7 +108,7 @@ public final class XmlWriter {
     });
   }
 
-  /// Closes all open elements, and gives the document.
+  /// Closes all open elements, and returns the document.
   public byte[] bytes() {
     write(xml::writeEndDocument).write(xml::flush);
     return text.toString().getBytes(UTF_8);

@@ -15,9 +15,9 @@ public final class LifecycleXml {
 
   private LifecycleXml() {}
 
-  /// Reads a rule.
+  /// Parses a rule.
   ///
-  /// @param unnamed its id, if it has none
+  /// @param unnamed the id to use if the rule has none
   public static LifecycleRule rule(XmlElement xml, String unnamed) {
     if (xml.children().stream().anyMatch(child -> child.name().endsWith("Transition"))) {
       throw S3Error.NOT_IMPLEMENTED.exception(
@@ -61,7 +61,8 @@ public final class LifecycleXml {
     return rule;
   }
 
-  /// MinIO takes a number of versions without days.
+  /// Parses the expiration of noncurrent versions. Like MinIO, it accepts a number of versions
+  /// without a number of days.
   private static LifecycleRule.Noncurrent noncurrent(XmlElement xml) {
     Optional<Long> keep =
         xml.only("NoncurrentDays", "NewerNoncurrentVersions")
@@ -98,7 +99,8 @@ public final class LifecycleXml {
     return xml.number();
   }
 
-  /// All conditions must hold, inside `And` or beside it.
+  /// Parses a rule's filter. All its conditions must hold, whether they are inside `And` or beside
+  /// it.
   private static LifecycleRule.Filter filter(XmlElement rule) {
     Optional<XmlElement> filter = rule.optional("Filter");
     if (filter.isEmpty()) {

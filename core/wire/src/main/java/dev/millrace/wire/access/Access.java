@@ -9,18 +9,19 @@ import dev.millrace.wire.volume.RecordShape;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// One thing that may be done with the chunks of a volume.
+/// One permitted operation on the chunks of a volume.
 ///
-/// @param epoch of the volume; its members refuse a write that has an older one
-/// @param only the one chunk that it is about; absent: any of the volume
-/// @param mostBytes the longest body that may be sent
+/// @param epoch the volume's epoch. Its members reject writes that carry an older one
+/// @param only the single chunk to which the permission applies, or absent for any chunk in the
+///   volume
+/// @param mostBytes the maximum size of the request body
 public record Access(
     Operation operation, VolumeId volume, long epoch, Optional<ChunkId> only, int mostBytes) {
   /// The longest body of any request: the largest chunk with the largest recovery header.
   public static final int CHUNK_BODY_BYTES =
       SealedChunk.sealedLength(Limits.CHUNK_BYTES) + RecordShape.MAX_RECOVERY_BYTES;
 
-  /// What may be done, with its number in [ChunkToken].
+  /// An operation on chunks, with the number that encodes it in a [ChunkToken].
   public enum Operation {
     READ(1),
     WRITE(2),

@@ -10,28 +10,29 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
-/// What a capability token says. Its bytes, to which a MAC is added:
+/// The contents of a capability token for chunk access. It is encoded as follows, and a MAC is then
+/// appended:
 ///
 /// ```
 ///   0  u8   format, 1
 ///   1  u8   operation: 1 read, 2 write, 3 delete
-///   2  u8   1 when it is about one chunk
+///   2  u8   1 if it applies to a single chunk
 ///   3  u8   mark of the storage node's generation
-///   4  u32  number of the key
+///   4  u32  key number
 ///   8  u64  volume
 ///  16  u64  epoch
-///  24  u64  lower half of the chunk's id; 0 when it is about any chunk
-///  32  u64  longest body, in bytes
+///  24  u64  lower half of the chunk's id; 0 if it applies to any chunk
+///  32  u64  maximum body size, in bytes
 ///  40  u64  client, upper half
 ///  48  u64  client, lower half
-///  56  u64  end, in milliseconds since 1970
+///  56  u64  expiry, in milliseconds since 1970
 /// ```
 ///
-/// @param client the node that it was made for
-/// @param start the [mark][#markOf] of the storage node's generation; 0 from a master of an earlier
-///   version
-/// @param keyNumber of the node's key under which it is proven
-/// @param untilMillis when it ends, by the leading master's clock
+/// @param client the node to which the token was issued
+/// @param start the [mark][#markOf] of the storage node's generation, or 0 if a master of an
+///   earlier release issued the token
+/// @param keyNumber identifies the storage node's key that authenticates the token
+/// @param untilMillis when the token expires, by the leader's clock
 public record ChunkToken(Access access, NodeId client, int start, int keyNumber, long untilMillis) {
   public static final int ENCODED_BYTES = 64;
 
@@ -43,14 +44,15 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
     Check.that(start >= 0 && start <= MARKS, "mark %d", start);
   }
 
-  /// A generation in one byte, from 1 to 255. Any 255 generations in a row have different marks.
+  /// Reduces a generation to a one-byte mark, from 1 to 255. Any 255 consecutive generations have
+  /// distinct marks.
   public static int markOf(int generation) {
     return 1 + Math.floorMod(generation, MARKS);
   }
 
-  /// Whether the token may have been made for this start of its storage node.
+  /// Whether the token could have been issued for the current run of its storage node.
   ///
-  /// @param generation of the node; 0 until its start is granted
+  /// @param generation the node's generation, or 0 until its start has been granted
   public boolean suits(int generation) {
     return start == 0 || (generation > 0 && start == markOf(generation));
   }
@@ -73,7 +75,8 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
         .array();
   }
 
-  /// Reads the first 64 bytes of what may be anything; absent when [#encode] doesn't write them.
+  /// Decodes the first 64 bytes of untrusted input. Returns empty if they are not a valid result of
+  /// [#encode].
   public static Optional<ChunkToken> decode(byte[] bytes) {
     if (bytes.length < ENCODED_BYTES) {
       return Optional.empty();

@@ -2,5 +2,5 @@ package dev.millrace.wire.access;
 
 import dev.millrace.model.NodeId;
 
-/// Something that a caller wants to do at one storage node.
+/// An access that a caller requests on one storage node.
 public record ChunkUse(NodeId node, Access access) {}

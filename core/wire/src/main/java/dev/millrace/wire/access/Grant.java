@@ -2,9 +2,9 @@ package dev.millrace.wire.access;
 
 import dev.millrace.base.Bytes;
 
-/// Permission to use chunks of one storage node.
+/// Permission to access chunks on one storage node.
 ///
-/// @param token says what is permitted; sent with each request
-/// @param proof the key that proves requests under the token, and their answers; never sent with
-///   them
+/// @param token states what is permitted, and is sent with each request
+/// @param proof the key that authenticates requests made with the token, and their responses. It is
+///   never sent with them
 public record Grant(Bytes token, Bytes proof) {}

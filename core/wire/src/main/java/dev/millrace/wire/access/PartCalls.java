@@ -15,11 +15,11 @@ import java.util.List;
 
 /// The calls by which popular files are spread over the caches of storage nodes. See decision 56.
 public final class PartCalls {
-  /// The frames of a part, which are what a reader asks for at once. The last part of a chunk may
-  /// have fewer.
+  /// The number of frames in a part, which is the unit that a reader requests. A chunk's last part
+  /// may have fewer.
   public static final int FRAMES = 8;
 
-  /// Sealed frames of a chunk, from a multiple of [#FRAMES] on.
+  /// Consecutive encrypted frames of a chunk, starting at a multiple of [#FRAMES].
   public record Part(ChunkId chunk, int firstFrame, int frames) {
     public Part {
       Check.that(
@@ -33,14 +33,14 @@ public final class PartCalls {
   /// A part, and nodes that have it.
   public record Located(Part part, List<NodeId> nodes) {}
 
-  /// Asks about a shared file.
+  /// Asks the leader about a shared file.
   ///
-  /// @param counts whether a download of it begins
+  /// @param counts whether this request starts a download, and so should be counted
   public record Request(ObjectRef version, boolean counts) {}
 
-  /// What the leading master knows of a shared file.
+  /// The leader's record of a shared file's downloads and cached parts.
   ///
-  /// @param cached the parts that have arrived, each with its node
+  /// @param cached the parts that have been cached, each with its node
   public record Spread(long requests, List<Located> cached) {
     public static final Spread NONE = new Spread(0, List.of());
   }
@@ -78,8 +78,8 @@ public final class PartCalls {
               message -> new Request(ValueCodec.read(message.getVersion()), message.getCounts())),
           SPREAD);
 
-  /// Names all parts that a storage node is to cache, each with its sources. The answer has those
-  /// that it holds, without nodes.
+  /// Tells a storage node all the parts that it should cache, and where to fetch each. The response
+  /// lists the parts that it already holds, without nodes.
   public static final Procedure<List<Located>, List<Located>> CACHE =
       new Procedure<>(Service.BULK_ORDERS, "cache-parts", PARTS, PARTS);
 

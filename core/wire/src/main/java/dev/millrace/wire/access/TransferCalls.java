@@ -25,22 +25,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// What readers and writers of chunks ask the leading master, and what it asks them.
+/// The calls between the leader and the nodes that read and write chunks.
 public final class TransferCalls {
-  /// One of the keys of a storage node.
+  /// Identifies one of a storage node's token keys.
   ///
-  /// @param masterKey as the cluster map names it
-  /// @param number hours since 1970
+  /// @param masterKey the master key number, as in the cluster map
+  /// @param number the hour of the key, counted since 1970
   public record KeyName(long lineage, int masterKey, int number) {}
 
   /// Asks for a volume to write to.
   public record LeaseRequest(StoragePolicy policy, Set<NodeId> avoid) {}
 
-  /// A volume to write to.
+  /// The response to a lease request.
   ///
-  /// @param volume absent when none takes writes now
-  /// @param target the copies that the policy asks for
-  /// @param reason why there are fewer members, or no volume
+  /// @param volume the volume to write to, or absent if none currently accepts writes
+  /// @param target the number of copies that the policy requires
+  /// @param reason why the volume has fewer members, or why there is no volume
   /// @param logMillis the time of the last log entry that the leader has applied
   public record LeaseAnswer(
       Optional<Volume> volume, Duration lifetime, int target, String reason, long logMillis) {
@@ -55,17 +55,17 @@ public final class TransferCalls {
   public record ShortfallRequest(
       StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {}
 
-  /// What is missing. A leader of release 0.2 answers only with the shortfall.
+  /// The missing copies and lost chunks. A leader of release 0.2 returns only the shortfall.
   ///
-  /// @param lost among the chunks of the request
-  /// @param lossesPossible whether any chunk of the cluster may be lost
+  /// @param lost the requested chunks that are lost
+  /// @param lossesPossible whether any chunk in the cluster may be lost
   public record ShortfallAnswer(
       Optional<Shortfall> shortfall, Set<ChunkId> lost, boolean lossesPossible) {}
 
-  /// A member did not take a chunk.
+  /// Reports that a volume member failed to store a chunk.
   public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}
 
-  /// A grant for each use. The leader compares the uses with the roles of the caller.
+  /// Requests a grant for each use. The leader checks the uses against the caller's roles.
   public static final Procedure<List<ChunkUse>, List<Grant>> GRANTS =
       new Procedure<>(
           Service.MEMBERS,
@@ -85,7 +85,7 @@ public final class TransferCalls {
                       .build(),
               message -> message.getGrantsList().stream().map(TransferCalls::read).toList()));
 
-  /// A key under which tokens for the caller's own chunks are made.
+  /// Fetches a key that authenticates the tokens for the calling node's own chunks.
   public static final Procedure<KeyName, Bytes> KEY =
       new Procedure<>(
           Service.MEMBERS,

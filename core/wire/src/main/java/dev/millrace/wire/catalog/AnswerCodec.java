@@ -9,7 +9,7 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.wire.proto.Answer;
 
-/// Converts answers to commands and queries to messages, and back.
+/// Converts the results of catalog commands and queries to and from protobuf `Answer` messages.
 public final class AnswerCodec {
   private AnswerCodec() {}
 
@@ -21,7 +21,7 @@ public final class AnswerCodec {
     return form(query).write(result);
   }
 
-  /// The answer for a failed command or query. It does not contain the cause, which is in this
+  /// Encodes the response for a failed command or query. It omits the cause, which is in this
   /// node's log.
   public static Answer write(MillraceException failure) {
     return Answer.newBuilder()
@@ -33,10 +33,10 @@ public final class AnswerCodec {
         .build();
   }
 
-  /// The result of the command.
+  /// Decodes a command's result.
   ///
-  /// @throws MillraceException CORRUPT_CATALOG when the answer can't be read or has another form,
-  ///   which includes a failure; HOME_VERSION when a newer version wrote it
+  /// @throws MillraceException CORRUPT_CATALOG if the response is unreadable, is a failure or has
+  ///   the wrong type, or HOME_VERSION if a newer release wrote it
   public static <R> R read(CatalogCommand<R> command, Answer answer) {
     return form(command).read(answer);
   }
@@ -46,7 +46,7 @@ public final class AnswerCodec {
     return form(query).read(answer);
   }
 
-  /// The failure in the answer.
+  /// Converts a failure response into an exception.
   public static MillraceException failure(Answer.Failure failure) {
     return new MillraceException(ErrorCode.ofNumber(failure.getCode()), failure.getMessage())
         .withDetails(failure.getDetailsMap());

@@ -28,13 +28,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Writes answers of one type as messages, and reads them. Sets are written in order, so that equal
-/// answers always have equal bytes.
+/// Encodes and decodes one type of catalog result as a protobuf `Answer`. Sets are written in
+/// sorted order, so equal results always have identical bytes.
 ///
-/// @param kind the case in the message
-/// @param writer sets this case
-/// @param reader reads this case
-/// @param <R> the type of the answer
+/// @param kind the message's `oneof` case for this type
+/// @param writer sets that case
+/// @param reader reads that case
+/// @param <R> the result type
 record AnswerForm<R>(
     Answer.KindCase kind, BiConsumer<Answer.Builder, R> writer, Function<Answer, R> reader) {
   static final AnswerForm<Done> DONE =
@@ -227,7 +227,7 @@ record AnswerForm<R>(
                       .toList(),
                   answer.getKin().getLast()));
 
-  /// The form for an answer that may be absent.
+  /// Returns the form for an optional result of this type.
   AnswerForm<Optional<R>> optional() {
     return new AnswerForm<>(
         kind,
@@ -264,7 +264,7 @@ record AnswerForm<R>(
     return answer.build();
   }
 
-  /// @throws MillraceException CORRUPT_CATALOG when the answer has another form; HOME_VERSION
+  /// @throws MillraceException CORRUPT_CATALOG if the response has another type, or HOME_VERSION
   R read(Answer answer) {
     Answer.KindCase is = answer.getKindCase();
     if (is == Answer.KindCase.KIND_NOT_SET) {
@@ -276,7 +276,7 @@ record AnswerForm<R>(
     return reader.apply(answer);
   }
 
-  /// Writes as many rows as fit into the answer beside the version.
+  /// Writes the version, and as many of its volume rows as fit in the response.
   private static void writeLocated(Answer.Builder answer, LocatedVersion located) {
     answer.setVersion(CallValueCodec.write(located.version()));
     int roomBytes =

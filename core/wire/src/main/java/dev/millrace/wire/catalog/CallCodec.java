@@ -23,7 +23,7 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Converts calls of the catalog and their answers to bytes, and back.
+/// Converts catalog calls and their responses to and from bytes.
 ///
 /// ```
 /// 0        4
@@ -32,18 +32,19 @@ import java.util.function.Supplier;
 /// └────────┴──────────────────────────────┘
 /// ```
 ///
-/// The CRC (little-endian) covers all bytes after it. Many fields of a message are optional, so a
-/// damaged or shortened call could otherwise be executed as a different one. The CRC does not
-/// protect against forged calls.
+/// The CRC (little-endian) covers all bytes after it. Many message fields are optional, so a
+/// damaged or truncated call could otherwise be executed as a different call. The CRC does not
+/// protect against forgery.
 ///
-/// Reading arbitrary bytes throws only a [MillraceException], and allocates memory in proportion to
-/// their length.
+/// Decoding arbitrary bytes throws only a [MillraceException], and allocates memory in proportion
+/// to their length.
 public final class CallCodec {
   /// The largest size of a call: the largest command and the fields around it.
   public static final int CALL_BYTES = (int) (16 * ByteUnits.MIB + 64 * ByteUnits.KIB);
 
-  /// The largest size of an answer. The largest answers have a single entry. This is a job with its
-  /// inputs, which came with one command, or a job's answer with its parts, which came with two.
+  /// The maximum size of a response. The largest responses have a single entry: either a job with
+  /// its inputs, which arrived in one command, or a job's result with its parts, which arrived in
+  /// two.
   public static final int ANSWER_BYTES = 2 * CALL_BYTES;
 
   static final int CRC_BYTES = Integer.BYTES;
@@ -55,7 +56,7 @@ public final class CallCodec {
     /// A command to execute once for its id.
     record Execution(CommandId id, CatalogCommand<?> command) implements Call {}
 
-    /// A query to answer.
+    /// A read-only query.
     record Question(CatalogQuery<?> query) implements Call {}
   }
 
@@ -115,36 +116,36 @@ public final class CallCodec {
         });
   }
 
-  /// The bytes of the answer to a command that returned `result`.
+  /// Encodes the response to a command that returned `result`.
   ///
   /// @throws MillraceException TOO_LARGE
   public static <R> byte[] answer(CatalogCommand<R> command, R result) {
     return bytes("an answer", AnswerCodec.write(command, result), ANSWER_BYTES);
   }
 
-  /// The bytes of the answer to a query.
+  /// Encodes the response to a query.
   ///
   /// @throws MillraceException TOO_LARGE
   public static <R> byte[] answer(CatalogQuery<R> query, R result) {
     return answer(query, result, new ReadBarrier());
   }
 
-  /// The bytes of the answer to a query, with the barrier that the query has passed.
+  /// Encodes the response to a query, including the read barrier that the query passed.
   public static <R> byte[] answer(CatalogQuery<R> query, R result, ReadBarrier barrier) {
     return bytes("an answer", with(AnswerCodec.write(query, result), barrier), ANSWER_BYTES);
   }
 
-  /// The bytes of the answer to a call that failed.
+  /// Encodes the response to a failed call.
   public static byte[] answer(MillraceException failure) {
     return answer(failure, new ReadBarrier());
   }
 
-  /// The bytes of the answer to a call that failed, with the barrier that it has passed.
+  /// Encodes the response to a failed call, including the read barrier that it passed.
   public static byte[] answer(MillraceException failure, ReadBarrier barrier) {
     return bytes("a failure", with(AnswerCodec.write(failure), barrier), ANSWER_BYTES);
   }
 
-  /// Leaves the barrier out if the answer has no room for it.
+  /// Adds the read barrier to a response, unless that would exceed the size limit.
   private static Answer with(Answer answer, ReadBarrier barrier) {
     return write(barrier)
         .map(point -> answer.toBuilder().setBarrier(point).build())
@@ -162,33 +163,32 @@ public final class CallCodec {
     return Optional.of(new ReadBarrier.Point(point.getReplica(), point.getIndex()));
   }
 
-  /// Reads the result of a command.
+  /// Decodes a command's result.
   ///
-  /// @throws MillraceException the command's own failure; TIMEOUT when this version can't read an
-  ///   answer from the bytes, since the command may have been executed
+  /// @throws MillraceException the command's own failure, or TIMEOUT if this release can't decode
+  ///   the response, because the command may still have been executed
   public static <R> R readAnswer(CatalogCommand<R> command, byte[] bytes) {
     Answer answer = readAnswer(ErrorCode.TIMEOUT, bytes, new ReadBarrier());
     return reading("an answer", ErrorCode.TIMEOUT, () -> AnswerCodec.read(command, answer));
   }
 
-  /// Reads the result of a query.
+  /// Decodes a query's result.
   ///
-  /// @throws MillraceException the query's own failure; IO_ERROR when the bytes are not an answer
-  ///   to it, HOME_VERSION when only a newer version knows the answer
+  /// @throws MillraceException the query's own failure; IO_ERROR if the bytes are not a response to
+  ///   it; or HOME_VERSION if only a newer release can read the response
   public static <R> R readAnswer(CatalogQuery<R> query, byte[] bytes) {
     return readAnswer(query, bytes, new ReadBarrier());
   }
 
-  /// Reads the result of a query. Sets `barrier` to the one in the answer, also if the query
-  /// failed.
+  /// Decodes a query's result, and sets `barrier` from the response, even if the query failed.
   public static <R> R readAnswer(CatalogQuery<R> query, byte[] bytes, ReadBarrier barrier) {
     Answer answer = readAnswer(ErrorCode.IO_ERROR, bytes, barrier);
     return reading("an answer", ErrorCode.IO_ERROR, () -> AnswerCodec.read(query, answer));
   }
 
-  /// Reads an answer, and throws if it is a failure.
+  /// Decodes a response, and throws if it is a failure.
   ///
-  /// @param unreadable the code when the bytes can't be read
+  /// @param unreadable the error code to use if the bytes can't be decoded
   private static Answer readAnswer(ErrorCode unreadable, byte[] bytes, ReadBarrier barrier) {
     Answer answer =
         reading("an answer", unreadable, () -> parse(bytes, ANSWER_BYTES, Answer.parser()));
@@ -235,8 +235,9 @@ public final class CallCodec {
     }
   }
 
-  /// Runs `reader`. Every failure gets this code, except HOME_VERSION, which only TIMEOUT replaces:
-  /// a command may have been executed although its answer is too new.
+  /// Runs `reader`, and reports any failure with `code`. HOME_VERSION is passed through unless
+  /// `code` is TIMEOUT, because a command may have been executed even if its response is too new to
+  /// read.
   private static <T> T reading(String what, ErrorCode code, Supplier<T> reader) {
     try {
       return reader.get();
@@ -245,8 +246,8 @@ public final class CallCodec {
           ? e
           : unreadable(what, code, e);
     } catch (RuntimeException e) {
-      // The types of the model treat wrong values as bugs of this process. Here another process
-      // sent them.
+      // The model types treat invalid values as bugs in this process, but here they came from
+      // another process.
       throw unreadable(what, code, e);
     }
   }

@@ -17,8 +17,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts the values that occur only in calls and answers to messages, and back. Reading throws
-/// the same failures as [ValueCodec].
+/// Converts the values that occur only in catalog calls and responses to and from protobuf
+/// messages. Decoding throws the same errors as [ValueCodec].
 final class CallValueCodec {
   private CallValueCodec() {}
 

@@ -21,8 +21,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of a job's history, the same in the log, in the tables and in answers. They are not
-/// protobuf, because every job writes them, and a command would have to load more descriptors.
+/// Encodes a job's history, in the same form for the Raft log, the tables and responses. It avoids
+/// protobuf because every job writes a history, and a command would have to load more descriptors.
 ///
 /// ```
 /// history  | count 4 | attempts ... | count 4 | nodes ... |      no bytes when both counts are 0
@@ -32,7 +32,8 @@ import java.util.List;
 /// usage    | CPU microseconds 8 | peak memory 8 |      optional, after the nodes; since format 12
 /// ```
 ///
-/// Numbers are big-endian. Cause, outcome and detail are texts as in [DataOutput#writeUTF].
+/// Numbers are big-endian. Cause, outcome and detail are strings, as written by
+/// [DataOutput#writeUTF].
 public final class HistoryCodec {
   private HistoryCodec() {}
 

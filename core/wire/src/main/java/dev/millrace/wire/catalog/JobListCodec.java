@@ -9,8 +9,8 @@ import dev.millrace.wire.proto.JobCountsRow;
 import dev.millrace.wire.proto.Query;
 import java.util.Optional;
 
-/// The queries that list or count jobs, and the counts. All these queries are one message, because
-/// a master of release 0.2 would refuse a new case.
+/// Encodes the queries that list or count jobs, and the job counts. All these queries share one
+/// message type, because a master of release 0.2 would reject a new `oneof` case.
 public final class JobListCodec {
   static final AnswerForm<Optional<JobCounts>> COUNTS =
       new AnswerForm<>(
@@ -60,7 +60,7 @@ public final class JobListCodec {
     };
   }
 
-  /// The value of a row of counts.
+  /// Encodes job counts as a catalog row.
   public static byte[] write(JobCounts counts) {
     return message(counts).toByteArray();
   }

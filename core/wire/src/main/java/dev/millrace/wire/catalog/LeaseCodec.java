@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The bytes of a lease, the same in the log, in the tables and in answers.
+/// Encodes a lease, in the same form for the Raft log, the tables and responses.
 public final class LeaseCodec {
   private LeaseCodec() {}
 

@@ -14,8 +14,8 @@ import dev.millrace.wire.proto.VersionRow;
 import java.io.IOException;
 import java.util.Optional;
 
-/// The part of a `VersionRow` that a listing needs. It is parsed without the generated code, to
-/// skip the metadata and the content. For an inline object these are most of the row.
+/// The fields of a `VersionRow` that a listing needs. They are parsed without the generated code in
+/// order to skip the metadata and content, which are most of an inline object's row.
 public record ListingRow(
     VersionId id,
     boolean deleteMarker,

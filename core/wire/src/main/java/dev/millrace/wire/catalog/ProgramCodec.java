@@ -318,7 +318,7 @@ public final class ProgramCodec {
     return ErrorInfoRow.newBuilder().setCode(info.code()).putAllDetails(info.details()).build();
   }
 
-  /// A field that isn't set has an empty code.
+  /// Decodes an optional error. If the field is not set, its code is empty.
   static Optional<ErrorInfo> errorInfo(ErrorInfoRow row) {
     return row.getCode().isEmpty()
         ? Optional.empty()

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Converts the provenance of answers, and recorded answers, to messages, and back. Reading throws
-/// CORRUPT_CATALOG.
+/// Converts job provenance and recorded results to and from protobuf messages. Decoding throws
+/// CORRUPT_CATALOG for invalid data.
 public final class ProvenanceCodec {
   private static final int ID_BYTES = 16;
 
@@ -77,7 +77,7 @@ public final class ProvenanceCodec {
         reuse.hasOwner() ? Optional.of(ProgramCodec.read(reuse.getOwner())) : Optional.empty());
   }
 
-  /// A value of the table `results`.
+  /// Encodes a row of the `results` table.
   public static byte[] write(RecordedResult result) {
     return message(result).toByteArray();
   }
@@ -182,7 +182,7 @@ public final class ProvenanceCodec {
         ValueCodec.nodeId(row.getNode()));
   }
 
-  /// A value of the table `parts`.
+  /// Encodes a row of the `parts` table.
   public static byte[] write(AnswerParts parts) {
     return message(parts).toByteArray();
   }
@@ -203,7 +203,6 @@ public final class ProvenanceCodec {
     return nodes.stream().map(node -> ValueCodec.write(node.value())).toList();
   }
 
-  /// The nodes that a message names.
   public static List<NodeId> nodesOf(List<Id> rows) {
     return rows.stream().map(ValueCodec::nodeId).toList();
   }

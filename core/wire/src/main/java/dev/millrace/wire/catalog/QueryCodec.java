@@ -33,7 +33,7 @@ public final class QueryCodec {
       }
       case CatalogQuery.GetVersion get ->
           message.setGetVersion(Query.GetVersion.newBuilder().setRef(ValueCodec.write(get.ref())));
-      // The message has no case for this query, because an older master would refuse that.
+      // This query reuses the `GetVersion` case, because an older master would reject a new one.
       case CatalogQuery.LocateVersion locate ->
           message.setGetVersion(
               Query.GetVersion.newBuilder()

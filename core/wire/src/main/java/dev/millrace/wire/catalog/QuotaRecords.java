@@ -17,8 +17,9 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The general records of quotas, from format 9 on. The catalog reads and writes them itself, so
-/// their values are messages of `catalog.proto` and not JSON. None of them grants access.
+/// Reads and writes the general records that store quotas and usage, from format 9 on. The catalog
+/// uses them itself, so their values are `catalog.proto` messages rather than JSON. None of them
+/// grants access.
 ///
 /// | kind | key | value | written by |
 /// |---|---|---|---|
@@ -52,12 +53,12 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
     return value(QUOTA, scope.key()).map(QuotaRecords::readQuota).orElse(Quota.NONE);
   }
 
-  /// The most tasks of an account that run at the same time.
+  /// The maximum number of an account's tasks that may run at once.
   public Optional<Integer> slots(String account) {
     return value(SLOTS, account).map(value -> parse(SlotsRow.parser(), value).getSlots());
   }
 
-  /// Changes a quota, on the condition that no other change comes between.
+  /// Returns a change to a quota that succeeds only if the quota hasn't been changed concurrently.
   public RecordChange change(QuotaScope scope, UnaryOperator<Quota> change) {
     Optional<StoredRecord> stored = reader.apply(new GetRecord(QUOTA, scope.key()));
     Quota next = change.apply(stored.map(it -> readQuota(it.value())).orElse(Quota.NONE));
@@ -78,7 +79,7 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
         0);
   }
 
-  /// The changes that go with the removal of an account.
+  /// Returns the changes that delete an account's limits when the account is removed.
   public static List<RecordChange> forget(String account) {
     return List.of(
         RecordChange.delete(QUOTA, QuotaScope.ofAccount(account).key()),

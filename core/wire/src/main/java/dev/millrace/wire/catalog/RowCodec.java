@@ -43,9 +43,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Converts values to the bytes of the catalog's rows, and back. Equal values always have equal
-/// bytes, because maps are written in the order of their keys. Reading throws CORRUPT_CATALOG, or
-/// HOME_VERSION for a case that a newer version wrote.
+/// Converts values to and from the bytes of catalog rows. Equal values always have identical bytes,
+/// because maps are written in key order. Decoding throws CORRUPT_CATALOG, or HOME_VERSION for a
+/// case that a newer release wrote.
 public final class RowCodec {
   private RowCodec() {}
 
@@ -80,7 +80,7 @@ public final class RowCodec {
         row.hasSettings() ? DetailsCodec.read(row.getSettings()) : BucketSettings.VERSIONED);
   }
 
-  /// The complete version: a value of the table `versions`.
+  /// Encodes a complete version, as stored in the `versions` table.
   public static byte[] write(ObjectVersion version) {
     return message(version).toByteArray();
   }
@@ -101,7 +101,7 @@ public final class RowCodec {
     return row.build();
   }
 
-  /// The fields of a version that a listing shows: a value of the tables `objects` and `deleted`.
+  /// Encodes only the fields that a listing shows, as stored in the `objects` and `deleted` tables.
   public static byte[] writeListing(ObjectVersion version) {
     return listing(version).build().toByteArray();
   }
@@ -169,7 +169,7 @@ public final class RowCodec {
         origin);
   }
 
-  /// The details of a version that is not committed yet.
+  /// Encodes the details of a version that is not committed yet.
   public static byte[] write(ObjectDetails details) {
     return DetailsCodec.write(details).map(DetailsRow::toByteArray).orElse(new byte[0]);
   }
@@ -370,7 +370,8 @@ public final class RowCodec {
         row.hasEvidence() ? Optional.of(VolunteerCodec.read(row.getEvidence())) : Optional.empty());
   }
 
-  /// The chunks that an input of a job keeps. A chunk occurs once for each extent.
+  /// Encodes the chunks that a job holds references to for one of its inputs. A chunk appears once
+  /// per extent.
   public static byte[] writeHeld(List<ChunkId> chunks) {
     HeldRow.Builder row = HeldRow.newBuilder();
     for (ChunkId chunk : chunks) {

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 /// Converts steps, their reports and their results to messages, and back. Reading throws the same
 /// failures as [ValueCodec].
 public final class StepCodec {
-  /// A worker's request for a listing of its step's binds.
+  /// Encodes a worker's request to list the files in its step's binds.
   public static final Codec<ListRequest> LIST_REQUEST =
       Codec.of(
           Query.ListObjects.parser(),
@@ -121,7 +121,7 @@ public final class StepCodec {
         message.getNotesList());
   }
 
-  /// The report without its [StepReport#manifest].
+  /// Encodes a report without its [StepReport#manifest].
   public static StepReportRow write(StepReport report) {
     StepReportRow.Builder row = StepReportRow.newBuilder().setExitStatus(report.exitStatus());
     report.stdout().map(StepCodec::write).ifPresent(row::setStdout);

@@ -39,8 +39,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the values that both rows and commands contain to messages, and back. Reading throws
-/// CORRUPT_CATALOG, or HOME_VERSION for a case that a newer version wrote.
+/// Converts the values that occur in both rows and commands to and from protobuf messages. Decoding
+/// throws CORRUPT_CATALOG, or HOME_VERSION for a case that a newer release wrote.
 public final class ValueCodec {
   private ValueCodec() {}
 
@@ -215,7 +215,7 @@ public final class ValueCodec {
         row.hasVersion() ? Optional.of(new VersionId(read(row.getVersion()))) : Optional.empty());
   }
 
-  /// The failure for a case that this version does not know.
+  /// Returns the exception for data that only a newer release can read.
   public static MillraceException newer(String what) {
     return new MillraceException(
         ErrorCode.HOME_VERSION,

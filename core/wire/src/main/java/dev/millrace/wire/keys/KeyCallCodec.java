@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Converts the requests and answers of [KeyCalls] to messages, and back.
+/// Converts the requests and responses of [KeyCalls] to and from protobuf messages.
 final class KeyCallCodec {
   private KeyCallCodec() {}
 

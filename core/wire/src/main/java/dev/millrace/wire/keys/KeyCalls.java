@@ -31,34 +31,35 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What balancers and workers ask the leading master because they have no master keys.
+/// The calls that balancers and workers make to the leader because they don't hold the master keys.
 public final class KeyCalls {
-  /// An input whose content an order carries.
+  /// An input whose content is included in a task order.
   ///
-  /// @param input its number in the job
+  /// @param input the input's index in the job
   public record CarriedInput(int input, WrappedKey key) {}
 
-  /// Asks for the keys of a task.
+  /// Requests the keys for a task, encrypted for the node that will run it.
   ///
-  /// @param epoch of the balancer
+  /// @param epoch the balancer's epoch
   /// @param host the node that runs the task
   public record SealRequest(long epoch, JobId job, NodeId host, List<CarriedInput> inputs) {}
 
-  /// What a worker says that a task has written.
+  /// The output that a worker claims a task has written, for the leader to verify.
   public record Claim(JobId job, TaskId task, Manifest output) {}
 
-  /// A request of a worker, with the permit that came with its keys.
+  /// A worker's request, with the permit that it received with its keys.
   public record Permitted<Q>(Permit permit, Q request) {}
 
   /// A version that a job reads, with its data key.
   public record Source(StoredVersion version, DataKey key) {}
 
-  /// A log whose bytes are stored.
+  /// A task log whose content has been written and is ready to commit.
   ///
-  /// @param permit from [#BEGIN_LOG]
+  /// @param permit the permit from [#BEGIN_LOG]
   public record WrittenLog(Permit permit, TaskId task, int tried, Stored stored) {}
 
-  /// How long callers wait. It covers an election, and a request about thousands of files.
+  /// The timeout for these calls. It allows for an election, and for a request that covers
+  /// thousands of files.
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final Codec<Long> NUMBER =
@@ -79,7 +80,7 @@ public final class KeyCalls {
           Codec.NOTHING,
           Codec.of(WrappedKeyRow.parser(), ValueCodec::write, ValueCodec::read));
 
-  /// The answer is [TaskKeys] under a [dev.millrace.wire.seal.SessionSeal].
+  /// Returns a task's [TaskKeys], encrypted with a [dev.millrace.wire.seal.SessionSeal].
   public static final Procedure<SealRequest, Bytes> SEAL =
       new Procedure<>(
           Service.BALANCERS,
@@ -102,12 +103,12 @@ public final class KeyCalls {
           NUMBER,
           Codec.of(KeyMessages.FoundVolume.parser(), KeyCallCodec::found, KeyCallCodec::read));
 
-  /// Answers 1 when a version of which a worker has a copy is still stored, and else 0. Since
+  /// Returns 1 if a version of which a worker has a copy still exists, and 0 otherwise. Since
   /// release 0.4.
   public static final Procedure<ObjectRef, Long> STORED =
       new Procedure<>(Service.TASK_DATA, "is-stored", REF, NUMBER);
 
-  /// The request is the number of the input in its job.
+  /// Returns one of a job's inputs with its data key, given the input's index in the job.
   public static final Procedure<Permitted<Long>, Source> INPUT = permitted("input", NUMBER, SOURCE);
 
   public static final Procedure<Permitted<ObjectRef>, Source> SHIPPED =
@@ -117,14 +118,14 @@ public final class KeyCalls {
   public static final Procedure<Permitted<ListRequest>, ListPage> LIST_BOUND =
       permitted("list-bound", StepCodec.LIST_REQUEST, StepCodec.LIST_PAGE);
 
-  /// The recorded results after a task, or from the first one on.
+  /// Returns a page of recorded task results, starting after the given task or from the beginning.
   public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =
       permitted(
           "results",
           Codec.of(KeyMessages.After.parser(), KeyCallCodec::after, KeyCallCodec::read),
           Codec.of(KeyMessages.Results.parser(), KeyCallCodec::write, KeyCallCodec::read));
 
-  /// A new version in the bucket of logs, with one new data key.
+  /// Returns the keys for a new version in the logs bucket, including one new data key.
   public static final Procedure<Permitted<Done>, TaskKeys> BEGIN_LOG =
       permitted("begin-log", Codec.NOTHING, TaskKeys.CODEC);
 
@@ -134,7 +135,8 @@ public final class KeyCalls {
           Codec.of(KeyMessages.WrittenLog.parser(), KeyCallCodec::write, KeyCallCodec::read),
           Codec.NOTHING);
 
-  /// Frees those of at most [Limits#PAGE_ENTRIES] chunks that the permit covers and nothing names.
+  /// Takes up to [Limits#PAGE_ENTRIES] chunks, and frees those that the permit covers and that
+  /// nothing references.
   public static final Procedure<Permitted<List<ChunkId>>, Done> DISCARD =
       permitted(
           "discard",

@@ -9,10 +9,11 @@ import dev.millrace.wire.seal.Permit;
 import dev.millrace.wire.seal.RecoveryKey;
 import java.util.Map;
 
-/// What a worker needs to read the inputs of a task and to write its output, **in the clear**.
+/// The keys that a worker needs to read a task's inputs and write its output. They are held here
+/// **unencrypted**.
 ///
-/// @param bucket of the output
-/// @param dataKeys by their wrapped forms, which are only names to a worker
+/// @param bucket the output bucket
+/// @param dataKeys indexed by their wrapped forms, which a worker can use only as identifiers
 public record TaskKeys(
     Permit permit, Bucket bucket, RecoveryKey recovery, Map<WrappedKey, DataKey> dataKeys) {
   public static final Codec<TaskKeys> CODEC =

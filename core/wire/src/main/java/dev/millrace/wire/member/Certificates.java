@@ -6,12 +6,12 @@ import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 import java.util.List;
 
-/// What a cluster gives to a node. Certificates are in DER.
+/// The certificates that a cluster issues to a node, in DER encoding.
 ///
-/// @param root the cluster's root authority
-/// @param masters the masters' authority
-/// @param chain the node's own certificate, and those between it and the root
-/// @param secrets [ClusterSecrets], sealed; empty unless the node is a master
+/// @param root the cluster's root certificate authority
+/// @param masters the masters' certificate authority
+/// @param chain the node's own certificate, and any intermediates up to the root
+/// @param secrets the encrypted [ClusterSecrets], or empty unless the node is a master
 public record Certificates(Bytes root, Bytes masters, List<Bytes> chain, Bytes secrets) {
   public static final Codec<Certificates> FILE =
       MemberCodec.checked(

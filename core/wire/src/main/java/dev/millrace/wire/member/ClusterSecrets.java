@@ -11,12 +11,13 @@ import dev.millrace.wire.seal.ChunkCipher;
 import dev.millrace.wire.seal.MasterKeys;
 import java.util.Arrays;
 
-/// What only masters know. It is sealed under the master key wherever it is kept or sent.
+/// The secrets that only masters know. They are encrypted with the master key whenever they are
+/// stored or sent.
 ///
-/// @param root the certificate of the root authority, in DER
+/// @param root the root authority's certificate, in DER
 /// @param rootKey its private key, in PKCS #8
 /// @param masters the certificate of the masters' authority
-/// @param tokenSecret from which the keys of chunk tokens are derived
+/// @param tokenSecret the secret from which the keys for chunk tokens are derived
 public record ClusterSecrets(
     Bytes root, Bytes rootKey, Bytes masters, Bytes mastersKey, Bytes tokenSecret) {
   private static final Codec<ClusterSecrets> PLAIN =
@@ -38,7 +39,7 @@ public record ClusterSecrets(
                   ValueCodec.read(message.getMastersKey()),
                   ValueCodec.read(message.getTokenSecret())));
 
-  /// The sealed form. Reading it fails as [MasterKeys#unwrap] does.
+  /// Returns a codec for the encrypted form. Decoding fails as [MasterKeys#unwrap] does.
   public static Codec<ClusterSecrets> sealedBy(MasterKeys keys) {
     return Codec.of(
         MemberProto.Sealed.parser(), secrets -> secrets.seal(keys), sealed -> open(sealed, keys));

@@ -7,15 +7,16 @@ import dev.millrace.wire.peer.Codec;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// A request on the control port and its answer, with the types and bodies of both messages.
+/// Defines a request and its response on the control port, with the message type and body codec of
+/// each.
 ///
 /// @param <Q> the request
-/// @param <A> the answer
+/// @param <A> the response
 public record ControlExchange<Q, A>(
     MessageType requestType, Codec<Q> requests, MessageType answerType, Codec<A> answers) {
-  /// The side that asks.
+  /// Sends a request and decodes its response.
   ///
-  /// @param carrier sends a message and waits for its answer
+  /// @param carrier sends a message and waits for the response
   public A ask(Q request, UnaryOperator<Message> carrier) {
     return answers.read(
         carrier
@@ -24,7 +25,7 @@ public record ControlExchange<Q, A>(
             .toArray());
   }
 
-  /// The side that answers.
+  /// Decodes a request, calls the handler and encodes its response.
   public Message answer(Message request, Function<Q, A> handler) {
     A answer = handler.apply(requests.read(request.body().toArray()));
     return Message.of(answerType, Bytes.copyOf(answers.write(answer)));

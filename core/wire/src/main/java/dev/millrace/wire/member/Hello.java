@@ -12,12 +12,12 @@ import dev.millrace.wire.proto.MemberProto;
 import java.util.Map;
 import java.util.Set;
 
-/// The first thing that a node says to a master.
+/// The first message of the handshake that a node sends to a master.
 ///
-/// @param lowestVersion of the protocol, that the node speaks
-/// @param format the highest feature format that it knows
-/// @param clockMillis the node's time since 1970
-/// @param tlsKey the public key to be certified, in the DER of X.509
+/// @param lowestVersion the lowest protocol version that the node supports
+/// @param format the highest feature format that it supports
+/// @param clockMillis the node's time, in milliseconds since 1970
+/// @param tlsKey the public key to certify, in X.509 DER encoding
 public record Hello(
     int lowestVersion,
     int highestVersion,
@@ -70,32 +70,32 @@ public record Hello(
           MessageType.WELCOME,
           WELCOME);
 
-  /// Why the master should let the node in.
+  /// The grounds on which the node asks to be admitted.
   public sealed interface Claim {}
 
-  /// The node has a token.
+  /// A new node that presents a join token.
   ///
-  /// @param roles empty for all that the token allows
+  /// @param roles empty to take all the roles that the token allows
   public record Join(String tokenId, Bytes secret, Set<Role> roles) implements Claim {}
 
-  /// The node is a member.
+  /// An existing member that is reconnecting.
   ///
-  /// @param lineage the highest that it has seen
+  /// @param lineage the highest lineage that the node has seen
   public record Rejoin(NodeStart start, long lineage) implements Claim {}
 
-  /// The HELLO of a node whose key a master has checked.
+  /// A joining node's HELLO, which a master forwards to the leader after checking the node's key.
   public record Introduction(NodeId node, Bytes curveKey, Hello hello) {}
 
-  /// The answer.
+  /// The master's response to a HELLO.
   ///
-  /// @param generation that the node has from now on; 0 for a [Join]
-  /// @param secret from which the key of the session is derived; empty for a [Join]
-  /// @param format the feature format in force; 0 from a master that does not lead
+  /// @param generation the node's generation from now on, or 0 for a [Join]
+  /// @param secret the secret from which the session key is derived, or empty for a [Join]
+  /// @param format the active feature format, or 0 if the master is not the leader
   public record Welcome(Certificates certificates, int generation, Bytes secret, int format) {}
 
   public Hello {
     labels = Map.copyOf(labels);
-    // Every node has both ports. Their endpoints check them.
+    // Every node has both ports. Constructing their endpoints also validates them.
     Check.that(!addresses.control().equals(addresses.data()), "one port for control and data");
   }
 

@@ -14,11 +14,12 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that a node needs to join. It has the keys of the masters, so the node knows whom it talks
-/// to before it says anything.
+/// Everything that a node needs to join a cluster. It includes the masters' public keys, so the
+/// node can authenticate a master before sending anything.
 ///
-/// @param id names the token; not secret
-/// @param expiresMillis since 1970; only for messages, because the cluster has its own record
+/// @param id identifies the token, and is not secret
+/// @param expiresMillis the expiry time since 1970. It is used only in messages, because the
+///   cluster keeps its own record
 public record JoinToken(
     ClusterId cluster, List<MasterAddress> masters, String id, Bytes secret, long expiresMillis) {
   private static final String PREFIX = "mrj1:";
@@ -35,12 +36,13 @@ public record JoinToken(
     Check.that(!masters.isEmpty(), "a token without a master");
   }
 
-  /// What the cluster keeps of a secret.
+  /// Returns the hash that the cluster stores instead of the secret.
   public static Bytes hash(Bytes secret) {
     return Bytes.copyOf(Digests.sha256().digest(secret.toArray()));
   }
 
-  /// `mrj1:`, the first master's address for people, `:`, and the token in base64url.
+  /// Returns the token's text form: `mrj1:`, the first master's address (for the user's benefit),
+  /// `:`, and the token in base64url.
   public String text() {
     return PREFIX
         + masters.getFirst().address()
@@ -48,9 +50,10 @@ public record JoinToken(
         + Base64.getUrlEncoder().withoutPadding().encodeToString(CODEC.write(this));
   }
 
-  /// Reads what [#text] wrote.
+  /// Parses the format of [#text].
   ///
-  /// @throws MillraceException INVALID_ARGUMENT for anything else; the message does not repeat it
+  /// @throws MillraceException INVALID_ARGUMENT for anything else. The message doesn't include the
+  ///   input
   public static JoinToken parse(String text) {
     String whole = text.strip();
     int last = whole.lastIndexOf(':');

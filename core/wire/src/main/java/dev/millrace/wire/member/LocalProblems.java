@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// What only a node itself can notice.
+/// Problems that only the affected node can detect, and that it reports to the leader.
 ///
-/// @param unreachable the open members to which it gets no connection
-/// @param slowDisks by their paths, how long a call takes or has waited
-/// @param slowLine the bytes per second that its line carries, when that holds the others back
+/// @param unreachable the live members that it can't connect to
+/// @param slowDisks for each slow disk's path, how long a call takes or has been waiting
+/// @param slowLine the bandwidth of its network link in bytes per second, if the link is slowing
+///   other nodes down
 /// @param fuseRefusal why its worker's last FUSE mount failed
 public record LocalProblems(
     Set<NodeId> unreachable,
@@ -23,7 +24,7 @@ public record LocalProblems(
   public static final LocalProblems NONE =
       new LocalProblems(Set.of(), Map.of(), OptionalLong.empty(), false, Optional.empty());
 
-  /// A line crawls below 2 Mbit/s.
+  /// A network link counts as crawling below 2 Mbit/s.
   public static final long CRAWL_BYTES_PER_SECOND = 250_000;
 
   public LocalProblems {

@@ -4,7 +4,7 @@ import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// The place of a [ClusterMap] in the order of all maps of its cluster.
+/// The version of a [ClusterMap], which orders all the maps of a cluster.
 public record MapVersion(long lineage, long epoch) {
   /// The form in which the leader publishes the version.
   public static final Codec<MapVersion> CODEC =

@@ -35,7 +35,7 @@ final class MemberCodec {
 
   private MemberCodec() {}
 
-  /// Equal members have equal bytes.
+  /// Encodes a member deterministically, so that equal members have identical bytes.
   static MemberProto.Member write(Member member) {
     return MemberProto.Member.newBuilder()
         .setId(ValueCodec.write(member.id().value()))
@@ -183,8 +183,8 @@ final class MemberCodec {
     return values.stream().map(ValueCodec::read).toList();
   }
 
-  /// Wraps a codec so that its bytes follow their CRC32C, little-endian, for what is kept in a file
-  /// or typed.
+  /// Wraps a codec so that its bytes are preceded by their little-endian CRC32C. This is for data
+  /// that is stored in a file or typed by a user.
   static <T> Codec<T> checked(Codec<T> plain) {
     return new Codec<>(
         value -> {

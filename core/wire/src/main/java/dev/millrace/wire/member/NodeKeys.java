@@ -5,9 +5,9 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// The two key pairs that a node has for life.
+/// A node's two permanent key pairs, for CURVE and TLS.
 ///
-/// @param tlsPublic in the DER of X.509
+/// @param tlsPublic in X.509 DER encoding
 /// @param tlsPrivate in PKCS #8
 public record NodeKeys(Bytes curvePublic, Bytes curveSecret, Bytes tlsPublic, Bytes tlsPrivate) {
   public static final Codec<NodeKeys> FILE =

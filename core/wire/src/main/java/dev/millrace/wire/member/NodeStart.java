@@ -6,14 +6,15 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// One start of a node. The node writes it down before it presents it, and presents the same one
-/// until it is granted. Two homes that present one generation differ by their nonces.
+/// Identifies one start of a node. The node saves it to disk before presenting it, and keeps
+/// presenting the same one until it is granted. If two homes present the same generation, their
+/// nonces tell them apart.
 ///
-/// @param granted whether the node knows that the cluster has granted it
+/// @param granted whether the node knows that the cluster has granted this start
 public record NodeStart(int generation, Bytes nonce, boolean granted) {
   public static final int NONCE_BYTES = 32;
 
-  /// The encoding always has one length, so that the file can be overwritten on a full disk.
+  /// The encoding has a fixed length, so that the file can be overwritten on a full disk.
   public static final Codec<NodeStart> FILE =
       MemberCodec.checked(
           Codec.of(MemberProto.Start.parser(), NodeStart::message, NodeStart::read));

@@ -10,11 +10,12 @@ import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 import java.util.stream.Collectors;
 
-/// The leader's question how a node is. It also announces the newest map.
+/// The leader's request for a node's status, which also announces the newest cluster map.
 ///
-/// @param clockMillis the leader's time since 1970
-/// @param inSession false when the leader has no session with the node, which then opens one
-/// @param publisherPort where the leader publishes the version of its map; 0 while it does not
+/// @param clockMillis the leader's time, in milliseconds since 1970
+/// @param inSession false if the leader has no session with the node, which then opens one
+/// @param publisherPort the port on which the leader publishes its map version, or 0 while it
+///   doesn't
 /// @param keyId identifies the leader's session key; empty without a session, and before release
 ///   0.6
 public record Probe(
@@ -24,7 +25,8 @@ public record Probe(
     int publisherPort,
     Partitions partitions,
     Bytes keyId) {
-  /// This many cuts fit a message. A node finds further ones by trying.
+  /// The maximum number of broken connections that fit in a message. A node discovers any others by
+  /// trying them.
   private static final int MAX_CUTS = 512;
 
   public static final ControlExchange<Probe, Report> EXCHANGE =
@@ -94,10 +96,10 @@ public record Probe(
         message.getHungList().stream().map(ValueCodec::nodeId).collect(Collectors.toSet()));
   }
 
-  /// The answer.
+  /// A node's response to a probe.
   ///
-  /// @param generation of the process that answers; 0 while its start is not granted
-  /// @param busy requests under way
+  /// @param generation the generation of the responding process, or 0 until its start is granted
+  /// @param busy the number of requests in progress
   public record Report(
       int generation, long clockMillis, int busy, NodeUsage usage, LocalProblems localProblems) {}
 }

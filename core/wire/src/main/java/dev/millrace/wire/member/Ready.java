@@ -9,12 +9,12 @@ import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// What a node says after the WELCOME, to open its session.
+/// The message that a node sends after the WELCOME to open its session.
 ///
-/// @param salt of the session's key
-/// @param udpPort where it gets its echoes
-/// @param version of Millrace
-/// @param format the highest feature format that it knows
+/// @param salt the salt for the session key
+/// @param udpPort the port on which the node receives heartbeat echoes
+/// @param version the Millrace version
+/// @param format the highest feature format that the node supports
 /// @param keyId identifies the session key that the node derived; empty before release 0.6
 public record Ready(
     Bytes salt,
@@ -68,10 +68,10 @@ public record Ready(
                       .build(),
               message -> new Open(message.getUdpPort(), message.getGeneration())));
 
-  /// The answer.
+  /// The master's response, which opens the session.
   ///
-  /// @param udpPort where the master gets pulses
-  /// @param generation of the master. The session ends with it
+  /// @param udpPort the port on which the master receives heartbeats
+  /// @param generation the master's generation. The session ends when that generation does
   public record Open(int udpPort, int generation) {}
 
   public Ready {

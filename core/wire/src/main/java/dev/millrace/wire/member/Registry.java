@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What the catalog keeps about the cluster itself.
+/// The cluster's nodes, join tokens, client keys and secrets, as stored in the catalog.
 ///
-/// @param lineage of the leader that wrote it
-/// @param secrets [ClusterSecrets], sealed
-/// @param removedKeys the CURVE keys of the nodes that were removed last, the oldest first
-/// @param masterKey the one that is in use
+/// @param lineage the lineage of the leader that wrote it
+/// @param secrets the encrypted [ClusterSecrets]
+/// @param removedKeys the CURVE keys of the most recently removed nodes, oldest first
+/// @param masterKey the fingerprint of the current master key
 public record Registry(
     long lineage,
     Bytes secrets,
@@ -28,21 +28,21 @@ public record Registry(
     List<Bytes> removedKeys,
     KeyFingerprint masterKey,
     List<ClientKey> clients) {
-  /// Reads no bytes as an empty registry.
+  /// Empty input decodes to an empty registry.
   public static final Codec<Registry> CODEC =
       Codec.of(MemberProto.Registry.parser(), Registry::message, Registry::read);
 
   public static final Codec<KeyFingerprint> KEY =
       Codec.of(MemberProto.KeyFingerprint.parser(), Registry::writeKey, Registry::readKey);
 
-  /// A node, and its last start that was granted.
+  /// A node and its last granted start.
   ///
-  /// @param member its liveness means nothing here
-  /// @param nonce empty before the first start, and when it was lost with the catalog
-  /// @param startedMillis since 1970
+  /// @param member the node, whose liveness field is meaningless here
+  /// @param nonce empty before the first start, or if it was lost along with the catalog
+  /// @param startedMillis in milliseconds since 1970
   public record Row(Member member, Bytes nonce, long startedMillis) {}
 
-  /// What is kept of a join token.
+  /// A stored join token, with a hash in place of its secret.
   public record StoredToken(TokenInfo info, Bytes secretHash, boolean revoked) {}
 
   public Registry {

@@ -22,14 +22,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A cluster map, or a part of one, that any member can pass on and none can change. See decision
-/// 27.
+/// A signed cluster map, or part of one, which any member can forward but none can alter. See
+/// decision 27.
 ///
-/// The leader signs the head, which names the entry of each member by its digest. A node that wants
-/// the map sends the digests that it has, and gets the head and the other entries. So no one keeps
-/// a history of differences.
+/// The leader signs the head, which lists the digest of each member's entry. To update its map, a
+/// node sends the digests that it already has, and receives the head and the missing entries. No
+/// node therefore needs to keep a history of changes.
 ///
-/// @param entries each is one member
+/// @param entries the encoded members
 public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   public static final int MEMBERS = 1024;
 
@@ -41,7 +41,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   /// The largest size of the entries in one message. The head of the largest map takes 19 KiB more.
   private static final int PART_BYTES = 40 * 1024;
 
-  /// The parts that make the largest map.
+  /// The maximum number of messages needed to transfer a map.
   public static final int PARTS = Math.ceilDiv(MAP_BYTES, PART_BYTES - ENTRY_BYTES);
 
   private static final int DIGEST_BYTES = 16;
@@ -72,7 +72,8 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
 
   public static final Codec<SignedMap> FILE = MemberCodec.checked(CODEC);
 
-  /// The request has the caller's [#digests], and the answer is the map [#without] these entries.
+  /// Fetches the map. The request contains the caller's [#digests], and the response is the map
+  /// [#without] those entries.
   public static final ControlExchange<Set<Bytes>, SignedMap> FETCH =
       new ControlExchange<>(
           MessageType.MAP,
@@ -86,19 +87,20 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
           MessageType.DONE,
           CODEC);
 
-  /// What the leader says.
+  /// The content that the leader signs.
   ///
-  /// @param revision of the registry that the map was made from
-  /// @param joinUntilMillis until then masters let strangers connect, because there is a join token
+  /// @param revision the revision of the registry from which the map was built
+  /// @param joinUntilMillis until when masters accept connections from unknown nodes, because a
+  ///   join token exists
   public record Notice(ClusterMap map, long revision, long joinUntilMillis) {}
 
   public SignedMap {
     entries = List.copyOf(entries);
   }
 
-  /// Writes a notice.
+  /// Encodes and signs a notice.
   ///
-  /// @param signer makes the signature of a head
+  /// @param signer signs the encoded head
   public static SignedMap of(Notice notice, UnaryOperator<Bytes> signer) {
     ClusterMap map = notice.map();
     List<Bytes> entries = map.members().stream().map(SignedMap::entry).toList();
@@ -123,12 +125,13 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
     return Bytes.copyOf(Digests.sha256().digest(entry.toArray()), 0, DIGEST_BYTES);
   }
 
-  /// The digests of the entries that are here.
+  /// The digests of the entries that this instance contains.
   public Set<Bytes> digests() {
     return entries.stream().map(SignedMap::digest).collect(Collectors.toUnmodifiableSet());
   }
 
-  /// The head, and as many entries with other digests as fit into a message.
+  /// Returns the head, plus as many entries as fit in a message, skipping those with the given
+  /// digests.
   public SignedMap without(Set<Bytes> digests) {
     List<Bytes> part = new ArrayList<>();
     int room = PART_BYTES;
@@ -141,7 +144,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
     return new SignedMap(head, signature, part);
   }
 
-  /// The head, and the entries that it names, as far as they are here or among the others.
+  /// Returns the head, plus each entry that it lists and that is available here or in `others`.
   public SignedMap filledFrom(List<Bytes> others) {
     Map<Bytes, Bytes> known = new HashMap<>();
     Stream.concat(entries.stream(), others.stream())
@@ -151,9 +154,9 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
         head, signature, named.stream().map(known::get).filter(Objects::nonNull).toList());
   }
 
-  /// Reads the map. The caller checks the signature.
+  /// Decodes the map. The caller must verify the signature.
   ///
-  /// @return empty unless the entries are exactly those that the head names
+  /// @return empty unless the entries are exactly those that the head lists
   public Optional<Notice> notice() {
     MemberProto.MapHead message = HEAD.read(head.toArray());
     if (!entries.stream()

@@ -1,6 +1,6 @@
 package dev.millrace.wire.message;
 
-/// The second frame of a message: where it belongs.
+/// The second frame of a message, which identifies its session and matches responses to requests.
 ///
 /// ```
 ///  0            8                16             20        22      24        32         40
@@ -9,14 +9,15 @@ package dev.millrace.wire.message;
 /// └────────────┴────────────────┴──────────────┴─────────┴───────┴─────────┴──────────┘
 /// ```
 ///
-/// `version` is that of the protocol, 1. `flags` are written as zeros and not read.
+/// `version` is the protocol version, 1. `flags` is written as zero and ignored when read.
 ///
-/// @param requestId names a request among those of its sender in this session; 0 for an answer
-/// @param correlationId of an answer: the request that it answers; 0 for a request
-/// @param remainingMillis how long the sender goes on waiting for the answer, at most 2³¹ − 1
-/// @param session names a connection; chosen by the end that connected, and greater than that of
-///   each earlier connection of this node
-/// @param sequence counts what this end has sent in the session, from 1
+/// @param requestId identifies a request among its sender's requests in this session; 0 in a
+///   response
+/// @param correlationId in a response, the id of its request; 0 in a request
+/// @param remainingMillis how much longer the sender will wait for the response, at most 2³¹ − 1
+/// @param session identifies a connection. The connecting node chooses it, higher than for any of
+///   its earlier connections
+/// @param sequence counts the messages that this end has sent in the session, starting at 1
 public record Call(
     long requestId, long correlationId, int remainingMillis, long session, long sequence) {
   /// Length of the frame.

@@ -1,9 +1,9 @@
 package dev.millrace.wire.message;
 
-/// How a node is at a moment.
+/// A node's current load and capacity, as sent in its heartbeats.
 ///
-/// @param freeBytes on all its disks, above their head-room
-/// @param mapEpoch of the cluster map that it has
-/// @param requests under way
-/// @param loadMilli thousandths of its processors that are busy
+/// @param freeBytes the free space on all its disks, excluding their headroom
+/// @param mapEpoch the epoch of its copy of the cluster map
+/// @param requests the number of requests in progress
+/// @param loadMilli its CPU utilisation, in thousandths
 public record Condition(long freeBytes, long mapEpoch, int requests, int loadMilli) {}

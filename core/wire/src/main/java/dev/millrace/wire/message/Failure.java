@@ -24,12 +24,12 @@ public final class Failure {
     return Message.of(MessageType.ERROR, Bytes.copyOf(body.array()));
   }
 
-  /// What an [MessageType#ERROR] says; a body that is damaged makes it a [ErrorCode#BUG].
+  /// Decodes an [MessageType#ERROR] message. A damaged body is reported as [ErrorCode#BUG].
   public static MillraceException read(Message error) {
     return read(error.body().toArray());
   }
 
-  /// Reads a failure from its body alone, as it also comes on the data port.
+  /// Decodes an error from its body alone, which is the form that the data port also uses.
   public static MillraceException read(byte[] bytes) {
     ByteBuffer body = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     if (body.remaining() < Integer.BYTES) {

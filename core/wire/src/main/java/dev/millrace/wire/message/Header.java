@@ -4,7 +4,8 @@ import dev.millrace.base.Check;
 import dev.millrace.model.JobId;
 import dev.millrace.model.VersionId;
 
-/// The struct that a message begins with, less its sender. All begin with `generic_message`:
+/// The struct in a message's first frame, excluding the sender. Every header starts with
+/// `generic_message`:
 ///
 /// ```
 ///  0        1                8                 16                24               32
@@ -13,8 +14,8 @@ import dev.millrace.model.VersionId;
 /// └────────┴────────────────┴─────────────────┴─────────────────┴────────────────┘
 /// ```
 ///
-/// `header_length` is that of the whole struct. Numbers are unsigned and little-endian; what is
-/// unused is written as zeros and not read.
+/// `header_length` is the length of the whole struct. Numbers are unsigned and little-endian.
+/// Unused bytes are written as zeros and ignored when read.
 public sealed interface Header {
   int GENERIC_BYTES = 32;
   int WORKER_REQUEST_BYTES = 64;

@@ -1,6 +1,6 @@
 package dev.millrace.wire.message;
 
-/// What two nodes tell each other by UDP, again and again. Any of them may get lost.
+/// A periodic UDP datagram between a node and a master. Any heartbeat may be lost.
 ///
 /// ```
 ///  0      1                8                 16                24         32
@@ -9,31 +9,32 @@ package dev.millrace.wire.message;
 /// └──────┴────────────────┴─────────────────┴─────────────────┴──────────┴────────┴──────┘
 /// ```
 ///
-/// The last 32 bytes are the HMAC-SHA256 of those before, under the key of the session.
+/// The last 32 bytes are the HMAC-SHA256 of the preceding bytes, using the session key.
 public sealed interface Heartbeat {
-  /// A node tells a master how it is. Kind 1.
+  /// A node's heartbeat to a master, which reports its condition. Kind 1.
   ///
   /// ```
-  ///  32           40          48          52           56              60       64
+  /// 32           40          48          52           56              60       64
   /// ┌────────────┬───────────┬───────────┬────────────┬───────────────┬────────┐
   /// │ free_bytes │ map_epoch │ requests  │ load_milli │ round_trip_us │ unused │
   /// └────────────┴───────────┴───────────┴────────────┴───────────────┴────────┘
   /// ```
   ///
-  /// @param roundTripMicros to this master and back, as last measured; 0: not known yet
+  /// @param roundTripMicros the last measured round-trip time to this master, or 0 if it isn't
+  ///   known yet
   record Pulse(Condition condition, int roundTripMicros) implements Heartbeat {}
 
-  /// A master's immediate answer to some of a node's pulses. Kind 2.
+  /// A master's immediate reply to some of a node's heartbeats. Kind 2.
   ///
   /// ```
-  ///  32         40          48            56
+  /// 32         40          48            56
   /// ┌──────────┬───────────┬─────────────┐
   /// │ answered │ map_epoch │ time_millis │
   /// └──────────┴───────────┴─────────────┘
   /// ```
   ///
-  /// @param answered sequence number of the pulse
-  /// @param mapEpoch of the newest cluster map that the master has
-  /// @param timeMillis the master's clock, since 1970
+  /// @param answered the sequence number of the heartbeat being acknowledged
+  /// @param mapEpoch the epoch of the master's newest cluster map
+  /// @param timeMillis the master's time, in milliseconds since 1970
   record Echo(long answered, long mapEpoch, long timeMillis) implements Heartbeat {}
 }

@@ -11,7 +11,7 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// [Heartbeat]s as datagrams.
+/// Encodes [Heartbeat]s as authenticated datagrams, and decodes them.
 public final class HeartbeatCodec {
   private static final int MAC_BYTES = 32;
   private static final int PULSE_BYTES = 64;
@@ -24,9 +24,9 @@ public final class HeartbeatCodec {
 
   private HeartbeatCodec() {}
 
-  /// A heartbeat that is proven to be its sender's.
+  /// A heartbeat whose sender has been authenticated.
   ///
-  /// @param sequence counts the heartbeats of one sender under one key, from 1
+  /// @param sequence counts one sender's heartbeats under one key, starting at 1
   public record Signed(NodeId sender, long sequence, Heartbeat beat) {}
 
   /// Prepares a key for repeated use by one thread.
@@ -63,21 +63,21 @@ public final class HeartbeatCodec {
     return datagram;
   }
 
-  /// Whose key a datagram has to be proven with.
+  /// A datagram's claimed sender and kind, which determine the key that must verify it.
   public record Origin(NodeId sender, boolean isPulse) {}
 
-  /// Reads what may be anything.
+  /// Reads the claimed origin from an untrusted datagram.
   ///
-  /// @return null for what is not a heartbeat
+  /// @return null if the datagram is not a heartbeat
   public static @Nullable Origin origin(byte[] bytes) {
     boolean pulse = bytes.length == PULSE_BYTES + MAC_BYTES && bytes[0] == PULSE;
     boolean echo = bytes.length == ECHO_BYTES + MAC_BYTES && bytes[0] == ECHO;
     return pulse || echo ? new Origin(sender(littleEndian(bytes)), pulse) : null;
   }
 
-  /// Reads a datagram that has an [#origin].
+  /// Verifies and decodes a datagram for which [#origin] returned a result.
   ///
-  /// @return null unless it was written with this key
+  /// @return null unless the datagram was signed with this key
   public static @Nullable Signed read(byte[] bytes, SecretKey key) {
     return read(bytes, signer(key));
   }

@@ -4,19 +4,20 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 
-/// What one node says to another.
+/// A control message from one node to another.
 ///
 /// @param body at most [#bodyBytes]
 public record Message(Header header, Bytes body) {
-  /// All frames of a message together: what is larger goes over HTTP.
+  /// The maximum total size of a message's frames. Anything larger is sent over HTTP.
   public static final int MESSAGE_BYTES = (int) (64 * ByteUnits.KIB);
 
   public static final int BODY_BYTES = MESSAGE_BYTES - Call.BYTES - Header.WORKER_REQUEST_BYTES;
 
-  /// A piece of a file between a gateway and its client. No other body may be so long.
+  /// The maximum size of a piece of a file sent between a gateway and its client. No other body may
+  /// be this large.
   public static final int PIECE_BYTES = (int) (256 * ByteUnits.KIB);
 
-  /// The answer without content.
+  /// An empty success response.
   public static final Message DONE = of(MessageType.DONE, Bytes.EMPTY);
 
   public Message {

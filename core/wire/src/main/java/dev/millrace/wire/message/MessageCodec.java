@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Messages as their three frames: [Header], [Call], body.
+/// Converts messages to and from their three frames: [Header], [Call] and body.
 public final class MessageCodec {
   /// Frames of a message.
   public static final int FRAMES = 3;
@@ -57,7 +57,7 @@ public final class MessageCodec {
     return bytes;
   }
 
-  /// Reads what may be anything.
+  /// Decodes untrusted frames. Invalid input is reported in the returned envelope.
   public static Envelope read(List<byte[]> frames) {
     if (frames.size() < 2 || frames.get(0).length < Header.GENERIC_BYTES) {
       return new Envelope.Unreadable("no header");

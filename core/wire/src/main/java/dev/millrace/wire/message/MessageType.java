@@ -2,14 +2,14 @@ package dev.millrace.wire.message;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a message is about. Its number is in the first byte of every message; a number is never
-/// used again for something else.
+/// The type of a message, whose number is the message's first byte. A number is never reused for
+/// another type.
 public enum MessageType {
-  /// Answers a request that failed: [Failure].
+  /// The response to a failed request. Its body is a [Failure].
   ERROR(1, Header.GENERIC_BYTES),
-  /// Answers a request whose answer has no content.
+  /// The response to a successful request that has no dedicated response type.
   DONE(2, Header.GENERIC_BYTES),
-  /// Asks whether the other end of a connection is there. Answered by itself.
+  /// Checks whether the other end of a connection is alive. The response is also `ALIVE`.
   ALIVE(3, Header.GENERIC_BYTES),
 
   /// A process asks to join, or a member asks for a session.
@@ -19,12 +19,12 @@ public enum MessageType {
   OPEN(11, Header.GENERIC_BYTES),
   /// A master passes the [#HELLO] of a joining node on to the leader.
   INTRODUCE(12, Header.GENERIC_BYTES),
-  /// The leader announces its map, and asks how a node is.
+  /// The leader announces its map, and requests a node's status.
   PROBE(13, Header.GENERIC_BYTES),
   /// Asks for the parts of the cluster map that the sender lacks.
   MAP(14, Header.GENERIC_BYTES),
 
-  /// Calls a procedure. Answered by [#DONE], with the answer as its body.
+  /// Calls a procedure. The response is a [#DONE] whose body is the result.
   CALL(16, Header.GENERIC_BYTES),
 
   WORKER_REQUEST(32, Header.WORKER_REQUEST_BYTES),

@@ -14,11 +14,11 @@ import dev.millrace.wire.proto.MonitorReport;
 import dev.millrace.wire.proto.ProcessTableRow;
 import java.util.List;
 
-/// What a monitor asks the leading master. It calls with the certificate of one of its nodes, and
-/// that node's machine is its name.
+/// The calls that a monitor makes to the leader. A monitor authenticates with the certificate of
+/// one of its nodes, and is identified by that node's machine name.
 public final class MonitorCalls {
-  /// Renews the caller's lease, and answers with the other monitors. Fails with STALE_EPOCH when
-  /// the caller was started under a lease that has been replaced.
+  /// Renews the caller's lease, and returns the status of the other monitors. Fails with
+  /// STALE_EPOCH if the caller was started under a lease that has since been replaced.
   public static final Procedure<Report, List<MonitorStatus>> REPORT =
       new Procedure<>(
           Service.MEMBERS,
@@ -33,8 +33,8 @@ public final class MonitorCalls {
               message -> new Report(table(message.getTable()), message.getStartedUnder())),
           Codec.of(MonitorList.parser(), MonitorCalls::list, MonitorCalls::statuses));
 
-  /// Asks for the right to restart the monitor of a machine. Fails with PRECONDITION_FAILED when it
-  /// is not silent, or another sibling has the right.
+  /// Requests the exclusive right to restart a machine's monitor. Fails with PRECONDITION_FAILED if
+  /// that monitor is still reporting, or another sibling already has the right.
   public static final Procedure<String, Lease> RESTART =
       new Procedure<>(
           Service.MEMBERS,
@@ -45,14 +45,14 @@ public final class MonitorCalls {
               MonitorName::getMachine),
           new Codec<>(LeaseCodec::write, LeaseCodec::read));
 
-  /// Says that the caller stops on purpose.
+  /// Announces that the caller is stopping deliberately.
   public static final Procedure<Done, Done> LEAVE =
       new Procedure<>(Service.MEMBERS, "monitor-leave", Codec.NOTHING, Codec.NOTHING);
 
-  /// What a monitor says of itself.
+  /// A monitor's status report.
   ///
-  /// @param startedUnder the epoch of the lease of the sibling that started it; 0 when none did,
-  ///   and after the first answer
+  /// @param startedUnder the lease epoch of the sibling that started this monitor. It is 0 if no
+  ///   sibling did, and after the first response
   public record Report(ProcessTable table, long startedUnder) {}
 
   private MonitorCalls() {}

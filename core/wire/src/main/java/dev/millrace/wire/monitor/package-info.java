@@ -1,4 +1,6 @@
-/// The calls of monitors to the leading master.
+/// The calls that monitors make to the leader, all defined in `MonitorCalls`. Each monitor reports
+/// regularly to renew its lease, and learns the state of the other monitors (its siblings). If one
+/// stops reporting, a sibling can ask for the right to restart it.
 @NullMarked
 package dev.millrace.wire.monitor;
 

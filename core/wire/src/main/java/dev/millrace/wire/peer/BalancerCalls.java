@@ -12,16 +12,17 @@ import dev.millrace.wire.proto.BalancerMessages;
 import java.util.List;
 import java.util.Optional;
 
-/// The election of the primary balancer, and what gateways ask it besides the API.
+/// The calls that elect the primary balancer, and the calls that gateways make to it outside the
+/// public API.
 public final class BalancerCalls {
-  /// Asks for the lease, or renews it.
+  /// Requests or renews the primary balancer's lease.
   ///
-  /// @param nonce random. A node takes a new one at its start and after it has lost the lease, so
-  ///   that it never runs two balancers under one epoch
-  /// @param holds whether the caller believes that it has the lease
-  /// @param idle whether it is the primary and has no job
-  /// @param refusedReports of workers, in its epoch
-  /// @param workerProblems what the primary wants `health` to report
+  /// @param nonce a random value. A node chooses a new one when it starts and after it loses the
+  ///   lease, so that it never runs two balancers in one epoch
+  /// @param holds whether the caller believes that it holds the lease
+  /// @param idle whether the caller is the primary and has no jobs
+  /// @param refusedReports the number of worker reports that it has rejected in its epoch
+  /// @param workerProblems problems that the primary wants `health` to report
   public record LeaseRequest(
       long nonce,
       long pid,
@@ -30,13 +31,13 @@ public final class BalancerCalls {
       long refusedReports,
       List<Problem> workerProblems) {}
 
-  /// The answer to a request.
+  /// The response to a lease request.
   ///
-  /// @param epoch of the caller's lease; 0 when it has none
-  /// @param auxiliary whether the caller gets the lease next
+  /// @param epoch the epoch of the caller's lease, or 0 if it doesn't hold one
+  /// @param auxiliary whether the caller is next in line for the lease
   public record LeaseResponse(long epoch, boolean auxiliary) {}
 
-  /// The first piece that a reader of an answer has not read.
+  /// The first piece of a job's result that a reader has not read yet.
   public record AnswerPosition(JobId job, int task) {
     public AnswerPosition {
       Check.that(task >= 0, "task %d", task);
@@ -92,7 +93,7 @@ public final class BalancerCalls {
               BalancerCalls::writePrimary,
               BalancerCalls::readPrimary));
 
-  /// Asks the primary where the next bytes of an answer are.
+  /// Asks the primary where the next bytes of a job's result are stored.
   public static final Procedure<AnswerPosition, AnswerUpdate> ANSWER =
       new Procedure<>(
           Service.API,

@@ -19,7 +19,7 @@ public final class BatchCalls {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Answered(byte[] answer) implements Reply {}
 
-    /// A call that has failed as it would have alone.
+    /// A call that failed, with the error that it would have had on its own.
     record Failed(MillraceException failure) implements Reply {}
 
     default byte[] orThrow() {
@@ -32,7 +32,7 @@ public final class BatchCalls {
 
   private BatchCalls() {}
 
-  /// The procedure that carries batches of another one. It has the same callers.
+  /// Returns the batched version of a procedure, which allows the same callers.
   public static Procedure<List<byte[]>, List<Reply>> of(Procedure<byte[], byte[]> single) {
     return new Procedure<>(
         single.service(),

@@ -9,11 +9,11 @@ import dev.millrace.model.catalog.CatalogCommand.Done;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/// The bytes of a request or of an answer.
+/// Converts a request or response to and from bytes.
 ///
 /// @param <T> the value
 public final class Codec<T> {
-  /// The codec for a request or an answer without content.
+  /// The codec for an empty request or response.
   public static final Codec<Done> NOTHING = new Codec<>(_ -> new byte[0], _ -> Done.DONE);
 
   /// The codec for content that is bytes already.
@@ -33,7 +33,7 @@ public final class Codec<T> {
     this.reader = reader;
   }
 
-  /// A value as a message of Protocol Buffers.
+  /// Returns a codec that encodes a value as a Protocol Buffers message.
   public static <T, M extends MessageLite> Codec<T> of(
       Parser<M> parser, Function<T, M> toMessage, Function<M, T> toValue) {
     return new Codec<>(
@@ -60,7 +60,8 @@ public final class Codec<T> {
     } catch (MillraceException e) {
       throw e;
     } catch (RuntimeException e) {
-      // The constructors of values check them, and take a wrong one for a bug of their caller.
+      // Constructors treat an invalid value as their caller's bug, but here it came from the
+      // message.
       throw damaged(e);
     }
   }

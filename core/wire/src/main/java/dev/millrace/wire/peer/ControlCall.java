@@ -8,10 +8,10 @@ import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
 import java.nio.ByteBuffer;
 
-/// A call of a procedure as the body of a [MessageType#CALL]: the length of the path in one byte,
-/// the path in ASCII, then the request. The answer is the body of a [MessageType#DONE].
+/// A procedure call, encoded as the body of a [MessageType#CALL]: one byte for the length of the
+/// path, the path in ASCII, and then the request. The response is the body of a [MessageType#DONE].
 ///
-/// @param path as [Procedure#path]
+/// @param path as in [Procedure#path]
 public record ControlCall(String path, Bytes request) {
   public Message message() {
     ByteBuffer body = ByteBuffer.allocate(1 + path.length() + request.length());

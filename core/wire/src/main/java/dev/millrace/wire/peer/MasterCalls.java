@@ -10,19 +10,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What masters ask each other outside Raft.
+/// The calls that masters make to each other outside the Raft protocol.
 public final class MasterCalls {
-  /// A name in one Raft group.
+  /// A master's identity as a voter in one Raft group.
   public record Seat(long lineage, Id128 group, MasterId master) {}
 
-  /// How a master is at this moment.
+  /// A master's current status.
   ///
-  /// @param seat absent while it does not vote
-  /// @param term the highest Raft term that it knows
-  /// @param hasRoom whether its disk has room for ordinary commands
-  /// @param trouble what a person should know about it; empty when there is nothing
-  /// @param losses committed changes that it has kept aside, because the cluster lost them
-  /// @param delay by which its disk or its line holds a small write back
+  /// @param seat absent while the master is not a voter
+  /// @param term the highest Raft term that it has seen
+  /// @param hasRoom whether its disk has enough free space for ordinary commands
+  /// @param trouble a problem to show the operator, or empty
+  /// @param losses committed changes that the cluster lost, and that this master has set aside
+  /// @param delay the latency that its disk or network link adds to a small write
   public record State(
       Optional<Seat> seat,
       long term,
@@ -35,18 +35,18 @@ public final class MasterCalls {
     }
   }
 
-  /// Consecutive entries of one term in a log.
+  /// A range of consecutive log entries from one term.
   ///
-  /// @param first the index of the first one
-  /// @param author tells apart two leaders that had the same term
+  /// @param first the index of the first entry
+  /// @param author distinguishes two leaders that had the same term
   public record Run(long first, long last, long term, long author) {
     /// The author of entries without commands.
     public static final long NO_AUTHOR = 0;
   }
 
-  /// A master's request to be among the voters.
+  /// A master's request to become a voter.
   ///
-  /// @param wasVoter whether its own log says that it is one
+  /// @param wasVoter whether its own log says that it already is one
   public record Claim(Seat seat, Endpoint raft, boolean wasVoter) {}
 
   private static final Codec<Seat> SEAT =
@@ -61,11 +61,11 @@ public final class MasterCalls {
           index -> MasterMessages.ReadIndex.newBuilder().setIndex(index).build(),
           MasterMessages.ReadIndex::getIndex);
 
-  /// Asks any master how it is.
+  /// Returns the status of any master.
   public static final Procedure<Done, State> STATE =
       new Procedure<>(Service.MASTERS, "master-state", Codec.NOTHING, MASTER_STATE);
 
-  /// Asks the master with this seat which entries it knows to be committed, oldest first.
+  /// Returns the entries that the given voter knows to be committed, oldest first.
   public static final Procedure<Seat, List<Run>> COMMITTED =
       new Procedure<>(
           Service.MASTERS,
@@ -74,17 +74,18 @@ public final class MasterCalls {
           Codec.of(
               MasterMessages.Committed.parser(), MasterCalls::writeRuns, MasterCalls::readRuns));
 
-  /// Asks the leader for the index of an entry that includes all that was acknowledged so far.
+  /// Asks the leader for a read index: a log position that includes every write acknowledged so
+  /// far.
   public static final Procedure<Seat, Long> READ_INDEX =
       new Procedure<>(Service.MASTERS, "read-index", SEAT, INDEX);
 
-  /// Asks for a read index as [#READ_INDEX] does, and sends the caller's state. A caller in the
-  /// leader's term confirms that term.
+  /// Like [#READ_INDEX], but also sends the caller's state. A caller that is in the leader's term
+  /// thereby confirms that term.
   public static final Procedure<State, Long> READ_INDEX_IN_TERM =
       new Procedure<>(Service.MASTERS, "read-index-in-term", MASTER_STATE, INDEX);
 
-  /// Asks the leader for a name that was never used, for the caller at this Raft address. It is
-  /// given only while a majority stands without the caller.
+  /// Asks the leader for a voter identity that has never been used, for the caller at this Raft
+  /// address. It is granted only while there is a quorum without the caller.
   public static final Procedure<Endpoint, Seat> NEW_INCARNATION =
       new Procedure<>(
           Service.MASTERS,
@@ -95,7 +96,8 @@ public final class MasterCalls {
               applicant -> Endpoint.parse(applicant.getRaft())),
           SEAT);
 
-  /// Asks the leader to make the caller a voter. False means that it needs a new incarnation.
+  /// Asks the leader to make the caller a voter. A result of false means that the caller needs a
+  /// new incarnation.
   public static final Procedure<Claim, Boolean> CLAIM_SEAT =
       new Procedure<>(
           Service.MASTERS,

@@ -3,12 +3,12 @@ package dev.millrace.wire.peer;
 import dev.millrace.base.Check;
 import java.util.Locale;
 
-/// One kind of call between nodes. Every procedure is idempotent: a call whose answer was lost may
-/// be sent again.
+/// Defines one remote procedure call between nodes. Every procedure is idempotent, so a call whose
+/// response was lost may be sent again.
 ///
 /// @param <Q> the request
-/// @param <A> the answer
-/// @param name unique among all procedures, of lower-case letters and hyphens
+/// @param <A> the response
+/// @param name unique among all procedures, and made of lower-case letters and hyphens
 public record Procedure<Q, A>(Service service, String name, Codec<Q> request, Codec<A> answer) {
   public Procedure {
     Check.that(name.matches("[a-z-]{1,40}"), "procedure %s", name);

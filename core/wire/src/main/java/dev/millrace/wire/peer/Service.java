@@ -3,39 +3,40 @@ package dev.millrace.wire.peer;
 import dev.millrace.model.cluster.Role;
 import java.util.Set;
 
-/// The table of what nodes offer each other: on which port, at which node, and to which roles.
-/// Everything that is not in this table is refused.
+/// The services that nodes offer each other. Each defines its port, whether only the leader offers
+/// it, and which roles may call it. Any other call is rejected.
 public enum Service {
   /// Commands and queries of the catalog.
   CATALOG(Port.DATA, false),
   /// The lease of the primary balancer, and the part of the catalog that jobs need.
   BALANCERS(Port.DATA, true),
-  /// What masters ask each other: terms, read indexes, a seat among the voters, the authorities.
+  /// Calls between masters, for terms, read indexes, voter membership and the certificate
+  /// authorities.
   MASTERS(Port.DATA, false),
   /// The master keys.
   KEYS(Port.DATA, true),
-  /// What every member tells and asks the leading master: reports, the map, its own keys.
+  /// Calls from any member to the leader, for reports, the cluster map and the member's own keys.
   MEMBERS(Port.DATA, true),
-  /// What one member asks another to measure their line, and to compare their clocks.
+  /// Calls between members to measure their network link and compare their clocks.
   LINES(Port.DATA, false),
   /// Leases of volumes and tokens for chunks, for nodes that read and write files.
   LEASES(Port.DATA, true),
 
-  /// What a task needs of the catalog. Most calls also need the permit of a job.
+  /// The catalog data that a task needs. Most calls also require the job's permit.
   TASK_DATA(Port.DATA, true),
 
   /// Orders of the leading master to a node, of at most 64 KiB each way.
   ORDERS(Port.CONTROL, false),
-  /// Calls of the leading master to a node that are too large or too long for [#ORDERS].
+  /// Calls from the leader to a node that are too large or too slow for [#ORDERS].
   BULK_ORDERS(Port.DATA, false),
-  /// What the primary balancer wants of workers. Its callers may also send `worker_request` to the
-  /// control port.
+  /// Calls from the primary balancer to workers. Callers of this service may also send
+  /// `worker_request` to the control port.
   TASKS(Port.DATA, false),
-  /// Requests to the API that a gateway passes on to the node that can answer them. A node also
-  /// takes them under its own certificate, from the commands on its home.
+  /// API requests that a gateway forwards to the node that can handle them. A node also accepts
+  /// them under its own certificate, from commands that run in its home.
   API(Port.DATA, false);
 
-  /// What carries the calls of a service.
+  /// The transport that carries a service's calls.
   public enum Port {
     /// ZeroMQ with CURVE.
     CONTROL,

@@ -17,7 +17,8 @@ import dev.millrace.wire.proto.RestoreClusterInfo;
 import dev.millrace.wire.proto.RestorePage;
 import java.util.List;
 
-/// What a master without a catalog asks the other nodes. These calls only read, and need no leader.
+/// The calls that a master without a catalog makes to the other nodes in order to restore it. They
+/// are read-only, and don't need a leader.
 public final class RestoreCalls {
   /// An id that sorts before all chunks in volumes.
   public static final ChunkId BEGINNING = new ChunkId(0, 0);
@@ -50,7 +51,7 @@ public final class RestoreCalls {
                       message.getFindsTagged(),
                       message.getAbsentDisksList())));
 
-  /// The readable headers of the node's chunks after this one.
+  /// Returns a page of the node's readable chunk headers, starting after the given chunk.
   public static final Procedure<ChunkId, Page<ChunkInfo>> HEADERS =
       new Procedure<>(
           Service.BULK_ORDERS,
@@ -69,12 +70,12 @@ public final class RestoreCalls {
                       message.getChunksList().stream().map(RestoreCalls::info).toList(),
                       message.getLast())));
 
-  /// Asks for headers as [#HEADERS] does, but only of chunks with the
-  /// [dev.millrace.model.CatalogTag], and of one chunk of each other volume.
+  /// Like [#HEADERS], but returns only the headers of chunks with the
+  /// [dev.millrace.model.CatalogTag], and of one chunk from each other volume.
   public static final Procedure<ChunkId, Page<ChunkInfo>> TAGGED_HEADERS =
       new Procedure<>(Service.BULK_ORDERS, "restore-tagged-headers", CHUNK_ID, HEADERS.answer());
 
-  /// One chunk, or a shard of it where the node has only that. Fails with NO_SUCH_KEY or
+  /// Returns a chunk, or one shard of it if that is all the node has. Fails with NO_SUCH_KEY or
   /// CORRUPT_DATA.
   public static final Procedure<ChunkId, SealedChunk> CHUNK =
       new Procedure<>(
@@ -83,13 +84,13 @@ public final class RestoreCalls {
           CHUNK_ID,
           Codec.of(RestoreChunk.parser(), RestoreCalls::whole, RestoreCalls::sealed));
 
-  /// What a node knows of its cluster.
+  /// What a node knows about its cluster.
   ///
   /// @param hasCatalog whether it is a master with a catalog, which may be damaged
-  /// @param lineage of its map
-  /// @param storageNodes of its map
-  /// @param findsTagged whether it answers [#TAGGED_HEADERS]
-  /// @param absentDisks the paths of the disks that it knows and does not find
+  /// @param lineage the lineage of its cluster map
+  /// @param storageNodes the storage nodes in that map
+  /// @param findsTagged whether it supports [#TAGGED_HEADERS]
+  /// @param absentDisks the paths of its disks that are missing
   public record ClusterInfo(
       boolean hasCatalog,
       long lineage,

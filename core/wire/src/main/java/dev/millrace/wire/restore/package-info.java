@@ -1,4 +1,6 @@
-/// The calls by which the catalog of a cluster is restored.
+/// The calls that restore a cluster's catalog, all defined in `RestoreCalls`. A master without a
+/// catalog asks the other nodes what they know about the cluster, lists their chunk headers, and
+/// fetches the chunks that it needs. The calls are read-only, and work without a leader.
 @NullMarked
 package dev.millrace.wire.restore;
 

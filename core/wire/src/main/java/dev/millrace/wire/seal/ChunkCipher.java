@@ -15,8 +15,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Seals and opens the frames of one chunk. Any frame can be opened alone. Not thread-safe.
-/// Creating a cipher takes some microseconds, and a frame of 128 KiB takes about 16.
+/// Encrypts and decrypts the frames of one chunk. Any frame can be decrypted on its own. Not
+/// thread-safe. Creating a cipher takes a few microseconds, and a 128 KiB frame takes about 16.
 ///
 /// The construction is STREAM (Hoang, Reyhanitabar, Rogaway, Vizár: *Online
 /// Authenticated-Encryption and its Nonce-Reuse Misuse-Resistance*, 2015) over AES-256-GCM:
@@ -28,14 +28,16 @@ import javax.crypto.spec.SecretKeySpec;
 /// frame  ciphertext, as long as the plaintext ‖ tag (16 bytes)
 /// ```
 ///
-/// The chunk id is its volume's number and its local number, 8 bytes each; all numbers are
-/// big-endian. Each chunk has its own key. So a nonce never repeats under a key, as long as no
-/// chunk id is used for two plaintexts with one data key. For this reason a chunk that is written
-/// to another volume after a failure gets a new id. These changes are detected: a frame of another
-/// chunk (key, aad), a frame at the wrong position (nonce, aad), a chunk that was cut off after a
-/// frame or made longer (the last-frame flag), and any changed bit (the tag).
+/// The chunk id is the volume number and the local number, 8 bytes each. All numbers are
+/// big-endian. Each chunk has its own key, so a nonce is never repeated under a key, provided that
+/// no chunk id is used for two plaintexts with the same data key. This is why a chunk that is
+/// rewritten to another volume after a failure gets a new id.
+///
+/// Decryption detects a frame from another chunk (through the key and aad), a frame in the wrong
+/// position (nonce and aad), a chunk that was truncated at a frame boundary or extended (the
+/// last-frame flag), and any changed bit (the tag).
 public final class ChunkCipher {
-  /// The chunk id under which inline content with the local number `local` is sealed.
+  /// Returns the chunk id under which inline content with the local number `local` is encrypted.
   public static ChunkId inlineId(long local) {
     return new ChunkId(0, local);
   }
@@ -53,14 +55,14 @@ public final class ChunkCipher {
   private final ByteBuffer aad = ByteBuffer.allocate(20);
   private long framesOpened;
 
-  /// Creates the cipher of one chunk.
+  /// Creates the cipher for one chunk.
   ///
-  /// @param plainBytes of the whole chunk, from its extent
+  /// @param plainBytes the plaintext size of the whole chunk, from its extent
   public ChunkCipher(DataKey dataKey, ChunkId chunk, int plainBytes) {
     this(derive(dataKey, chunk), chunk, plainBytes);
   }
 
-  /// The key of one chunk. It opens no other chunk of its data key.
+  /// Derives the key for one chunk. It can't decrypt any other chunk that uses the same data key.
   public static Bytes keyOf(DataKey dataKey, ChunkId chunk) {
     return Bytes.copyOf(derive(dataKey, chunk).getEncoded());
   }
@@ -97,14 +99,14 @@ public final class ChunkCipher {
     return Math.min(Limits.FRAME_BYTES, plainBytes - frame * Limits.FRAME_BYTES);
   }
 
-  /// The number of frames that were opened, including damaged ones.
+  /// The number of frames that this cipher has tried to decrypt, including damaged ones.
   public long framesOpened() {
     return framesOpened;
   }
 
-  /// Seals one frame. `plain` and `sealed` may be the same array at the same offset.
+  /// Encrypts one frame. `plain` and `sealed` may be the same array at the same offset.
   ///
-  /// @return how many bytes of `sealed` were written: the frame and its tag
+  /// @return the number of bytes written to `sealed`, including the tag
   public int sealFrame(int frame, byte[] plain, int plainOffset, byte[] sealed, int sealedOffset) {
     int length = frameBytes(frame);
     try {
@@ -115,12 +117,12 @@ public final class ChunkCipher {
     }
   }
 
-  /// Opens one frame. `sealed` and `plain` may be the same array only with the same offset. Two
-  /// different arrays are faster.
+  /// Decrypts and verifies one frame. `sealed` and `plain` may be the same array only at the same
+  /// offset. Using two different arrays is faster.
   ///
-  /// @return how many bytes of `plain` were written
-  /// @throws MillraceException CORRUPT_DATA when the bytes are not those that were sealed as this
-  ///   frame. The contents of `plain` are then undefined
+  /// @return the number of bytes written to `plain`
+  /// @throws MillraceException CORRUPT_DATA if the bytes fail authentication as this frame. The
+  ///   contents of `plain` are then undefined
   public int openFrame(int frame, byte[] sealed, int sealedOffset, byte[] plain, int plainOffset) {
     int length = frameBytes(frame);
     framesOpened++;
@@ -139,10 +141,10 @@ public final class ChunkCipher {
     }
   }
 
-  /// Seals a chunk in place. The plaintext of frame `i` begins at `i` times
+  /// Encrypts a chunk in place. The plaintext of frame `i` must start at `i` times
   /// [SealedChunk#SEALED_FRAME_BYTES], with space for its tag after it.
   ///
-  /// @return the total number of sealed bytes
+  /// @return the total encrypted size
   public int sealInPlace(byte[] buffer) {
     int sealed = 0;
     for (int frame = 0; frame < frameCount; frame++) {
@@ -151,7 +153,7 @@ public final class ChunkCipher {
     return sealed;
   }
 
-  /// Opens a chunk that [#sealInPlace] sealed.
+  /// Decrypts, in place, a chunk that [#sealInPlace] encrypted.
   public void openInPlace(byte[] buffer) {
     for (int frame = 0; frame < frameCount; frame++) {
       int offset = frame * SealedChunk.SEALED_FRAME_BYTES;

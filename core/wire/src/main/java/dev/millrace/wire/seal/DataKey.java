@@ -5,8 +5,8 @@ import dev.millrace.base.Check;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
-/// An unencrypted 256-bit data key. It exists only in memory. On disks there is only the
-/// [dev.millrace.model.WrappedKey]. Its text form does not contain the key.
+/// An unencrypted 256-bit data key. It exists only in memory, and is stored on disk only as a
+/// [dev.millrace.model.WrappedKey]. `toString` doesn't include the key.
 public final class DataKey {
   /// The length of a key.
   public static final int BYTES = 32;
@@ -30,13 +30,13 @@ public final class DataKey {
     return new DataKey(value);
   }
 
-  /// The key, for a caller who may read the version anyway.
+  /// Returns the raw key, for a caller that is allowed to read the version anyway.
   public Bytes reveal() {
     return Bytes.copyOf(value);
   }
 
-  /// The key that seals bytes which must not open without a customer's key: HKDF-SHA256 of both
-  /// keys, with the info `millrace customer key v1`.
+  /// Derives the key for SSE-C content, which must not be decryptable without the customer's key.
+  /// It is HKDF-SHA256 of both keys, with the info `millrace customer key v1`.
   public DataKey with(Bytes customerKey) {
     byte[] both =
         ByteBuffer.allocate(BYTES + customerKey.length())

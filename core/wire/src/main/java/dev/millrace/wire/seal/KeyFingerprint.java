@@ -2,7 +2,7 @@ package dev.millrace.wire.seal;
 
 import dev.millrace.base.Bytes;
 
-/// Names one master key. Not secret.
+/// Identifies one master key. The fingerprint is not secret.
 ///
-/// @param check distinguishes it from another key that was prepared under the same number
+/// @param check distinguishes the key from another that was prepared under the same number
 public record KeyFingerprint(int number, Bytes check) {}

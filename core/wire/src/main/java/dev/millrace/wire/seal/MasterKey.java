@@ -7,7 +7,8 @@ import dev.millrace.model.VersionId;
 import java.util.Arrays;
 import javax.crypto.SecretKey;
 
-/// One numbered master key. The key itself seals nothing. Each purpose has its own derived key:
+/// One numbered master key. The key is never used directly for encryption. Instead, each purpose
+/// has its own derived key:
 ///
 /// ```
 /// check     HKDF-SHA256(key, info: "millrace check v1"), first 8 bytes: identifies the key, not secret
@@ -15,7 +16,7 @@ import javax.crypto.SecretKey;
 /// recovery  HKDF-SHA256(key, info: "millrace recovery v1" ‖ chunk id), one for each chunk
 /// ```
 ///
-/// Workers get a [RecoveryKey] in place of the last.
+/// Workers use a [RecoveryKey] instead of the per-chunk recovery key.
 final class MasterKey {
   static final int CHECK_BYTES = 8;
 

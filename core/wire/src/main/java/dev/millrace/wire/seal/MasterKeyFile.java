@@ -20,8 +20,8 @@ import java.util.EnumSet;
 import java.util.NavigableMap;
 import java.util.Set;
 
-/// The file of a key ring. Only its owner can read it. It is replaced as a whole, and is durable
-/// when a write returns.
+/// Reads and writes the key ring's file, which only its owner can read. The file is replaced
+/// atomically, and is durable when a write returns.
 final class MasterKeyFile {
   /// A key takes a line of 100 bytes, so a larger file is not a key ring.
   private static final int MAX_BYTES = 1 << 20;
@@ -86,7 +86,7 @@ final class MasterKeyFile {
     }
     try {
       Path fresh =
-          // house: it becomes the key file by a rename
+          // house: this temporary file is renamed to become the key file
           Files.createTempFile(
               folder, ".keys", ".new", PosixFilePermissions.asFileAttribute(OWNER_ONLY));
       try {

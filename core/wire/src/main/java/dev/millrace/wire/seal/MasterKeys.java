@@ -22,11 +22,11 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The ring of master keys. It wraps data keys with the newest master key, and unwraps them with
-/// any. It is stored outside the catalog, in a file with mode 0600 or in an environment variable.
-/// Thread-safe.
+/// The key ring of master keys. It wraps data keys with the newest master key, and can unwrap them
+/// with any key in the ring. The ring is stored outside the catalog, in a file with mode 0600 or in
+/// an environment variable. Thread-safe.
 ///
-/// A wrapped key has 49 bytes. AES-KW (RFC 3394) needs no nonce, so a master key can wrap any
+/// A wrapped key is 49 bytes long. AES-KW (RFC 3394) needs no nonce, so a master key can wrap any
 /// number of keys:
 ///
 /// ```
@@ -47,8 +47,9 @@ public final class MasterKeys {
   /// The map is replaced as a whole and never changed.
   private volatile NavigableMap<Integer, MasterKey> keys;
 
-  /// The key that a rotation is distributing. It opens what other nodes have sealed with it, and
-  /// seals nothing here yet. It has a file of its own, beside that of the ring.
+  /// The prepared key that a rotation is distributing. It can decrypt data that other nodes have
+  /// encrypted with it, but this node doesn't encrypt with it yet. It is stored in a separate file
+  /// next to the ring's.
   private volatile @Nullable MasterKey next;
 
   private MasterKeys(
@@ -94,9 +95,10 @@ public final class MasterKeys {
     return file.resolveSibling(file.getFileName() + ".next");
   }
 
-  /// Creates the file of a node that gets its keys from another node. It is durable on return.
+  /// Creates the key file for a node that receives its keys from another node. The file is durable
+  /// on return.
   ///
-  /// @param exported what [#export] gave there
+  /// @param exported the result of [#export] on the other node
   public static MasterKeys receive(Path file, Bytes exported, SecureRandom random) {
     MasterKeys ring = new MasterKeys(Optional.of(file), random, new TreeMap<>());
     ring.adopt(exported);
@@ -130,7 +132,7 @@ public final class MasterKeys {
     return add(fresh(current() + 1, random));
   }
 
-  /// Makes the prepared key the current one, durably, if it has this mark.
+  /// Durably makes the prepared key the current one, if it has this fingerprint.
   ///
   /// @return whether the ring has changed
   public synchronized boolean usePrepared(KeyFingerprint mark) {
@@ -149,11 +151,11 @@ public final class MasterKeys {
     return key.number();
   }
 
-  /// Makes the next key, and does not use it yet. So all nodes can get it before anything is sealed
-  /// with it. It replaces a key that was prepared earlier, which a removed node may know. The key
-  /// is durable on return.
+  /// Generates the next key without using it yet, so that all nodes can receive it before anything
+  /// is encrypted with it. It replaces any previously prepared key, which a removed node may know.
+  /// The key is durable on return.
   ///
-  /// @throws MillraceException CONFIGURATION when the ring came from the environment
+  /// @throws MillraceException CONFIGURATION if the ring came from the environment
   public synchronized KeyFingerprint prepareKey() {
     MasterKey key = fresh(current() + 1, random);
     prepare(key);
@@ -174,8 +176,8 @@ public final class MasterKeys {
     return Bytes.copyOf(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Adds keys as [#adopt] does, from a node that is trusted less: its newer keys must follow this
-  /// ring's without a gap. A very high number would make further rotations impossible.
+  /// Like [#adopt], but for keys from a less trusted node. Its newer keys must follow this ring's
+  /// without a gap, because a very high key number would make further rotations impossible.
   ///
   /// @throws MillraceException KEY_WRONG
   public synchronized void adoptSuccessors(Bytes exportedInUse) {
@@ -190,10 +192,10 @@ public final class MasterKeys {
     adopt(exportedInUse);
   }
 
-  /// Adds the keys of another node, and takes its prepared key in place of this ring's. No key that
+  /// Adds another node's keys, and replaces this ring's prepared key with that node's. No key that
   /// is in use is dropped. The keys are durable on return.
   ///
-  /// @throws MillraceException KEY_WRONG when the rings have different keys with one number
+  /// @throws MillraceException KEY_WRONG if the rings have different keys under the same number
   public synchronized void adopt(Bytes exported) {
     String where = "master keys of the cluster";
     String[] parts = new String(exported.toArray(), StandardCharsets.UTF_8).split(NEXT_FOLLOWS, 2);
@@ -235,15 +237,16 @@ public final class MasterKeys {
             "master keys: they come from an environment variable, which Millrace can't change: add a key to the variable and start again"));
   }
 
-  /// The token of a cluster's API: 32 bytes of HKDF-SHA256 of the current key, with the info
-  /// `millrace api token v1`. So all gateways have the same one, and a rotation replaces it.
+  /// Derives the cluster's API token, which is 32 bytes of HKDF-SHA256 of the current key with the
+  /// info `millrace api token v1`. All gateways therefore have the same token, and a key rotation
+  /// replaces it.
   public Bytes apiToken() {
     return Bytes.copyOf(
         Primitives.derive(currentKey().raw(), "millrace api token v1").getEncoded());
   }
 
-  /// What one key, which may be the prepared one, adds to the secret of the tokens for chunks:
-  /// HKDF-SHA256 with the info `millrace chunk tokens v1`.
+  /// Derives one master key's contribution to the secret for chunk tokens, using HKDF-SHA256 with
+  /// the info `millrace chunk tokens v1`. The key may be the prepared one.
   ///
   /// @throws MillraceException KEY_MISSING
   public Bytes chunkTokenSalt(int number) {
@@ -251,7 +254,7 @@ public final class MasterKeys {
         Primitives.derive(find(number).raw(), "millrace chunk tokens v1").getEncoded());
   }
 
-  /// Names the current key.
+  /// Returns the fingerprint of the current key.
   public KeyFingerprint mark() {
     return markOf(currentKey());
   }
@@ -307,7 +310,8 @@ public final class MasterKeys {
     }
   }
 
-  /// Names the master key that has wrapped a data key; absent when the wrapped key is damaged.
+  /// Returns the fingerprint of the master key that wrapped a data key, or empty if the wrapped key
+  /// is damaged.
   public static Optional<KeyFingerprint> wrapperOf(WrappedKey wrappedKey) {
     byte[] bytes = wrappedKey.wrapped().toArray();
     return bytes.length == WRAPPED_BYTES && bytes[0] == FORMAT
@@ -320,7 +324,7 @@ public final class MasterKeys {
 
   /// Whether the ring has this key, which may be the prepared one.
   public boolean has(KeyFingerprint mark) {
-    MasterKey prepared = next; // read first: it is cleared after it has entered the ring
+    MasterKey prepared = next; // read first: it is cleared once it is in the ring
     return Stream.concat(Stream.ofNullable(prepared), keys.values().stream())
         .anyMatch(key -> markOf(key).equals(mark));
   }
@@ -335,12 +339,12 @@ public final class MasterKeys {
     return wrap(unwrap(wrappedKey));
   }
 
-  /// The current master key, which seals recovery headers.
+  /// The current master key, which encrypts recovery headers.
   MasterKey currentKey() {
     return keys.lastEntry().getValue();
   }
 
-  /// The key with which a worker seals the recovery headers of a version.
+  /// Returns the key with which a worker encrypts a version's recovery headers.
   public RecoveryKey recoveryKey(VersionId version) {
     return currentKey().recovery(version);
   }
@@ -350,7 +354,7 @@ public final class MasterKeys {
   }
 
   MasterKey find(int number) {
-    MasterKey prepared = next; // read first: it is cleared after it has entered the ring
+    MasterKey prepared = next; // read first: it is cleared once it is in the ring
     MasterKey master = keys.get(number);
     if (master == null && prepared != null && prepared.number() == number) {
       master = prepared;

@@ -10,11 +10,11 @@ import dev.millrace.model.WrappedKey;
 import java.security.MessageDigest;
 import javax.crypto.SecretKey;
 
-/// Shows the leading master that a node was given work on one version: the answer of a job, or the
-/// log of an attempt. Every master can check it, so it outlasts an election. It is of no use to
-/// another node.
+/// Proves to the leader that a node was assigned work on one version: a job's result or an
+/// attempt's log. Any master can verify it, so it stays valid after an election. No other node can
+/// use it.
 ///
-/// @param masterKey the number of the key that proves it
+/// @param masterKey the number of the master key from which the proof is derived
 /// @param proof HKDF-SHA256 of that key. The info is `millrace permit v1 `, the bucket, the version
 ///   id and the node id
 public record Permit(BucketName bucket, VersionId version, int masterKey, Bytes proof) {
@@ -42,18 +42,19 @@ public record Permit(BucketName bucket, VersionId version, int masterKey, Bytes 
     return MessageDigest.isEqual(real.proof.toArray(), proof.toArray());
   }
 
-  /// Whether the permit can be for work under this data key. A thief who has an old master key
-  /// can't make permits for jobs that began after the rotation.
+  /// Whether the permit's master key is at least as new as the one that wraps this data key. This
+  /// stops someone who has stolen an old master key from forging permits for jobs that started
+  /// after a rotation.
   public boolean isAsNewAs(WrappedKey dataKey) {
     return masterKey >= dataKey.masterKeyNumber();
   }
 
-  /// The job whose answer has this version.
+  /// The job whose result has this version id.
   public JobId job() {
     return new JobId(version.value());
   }
 
-  /// Whether a chunk with this header is part of the work.
+  /// Whether a chunk with this header belongs to the work that this permit covers.
   public boolean covers(RecoveryHeader header) {
     return header.bucket().equals(bucket)
         && JobVersions.isDerived(version, header.version())

@@ -14,8 +14,9 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The three primitives of sealing, from the JDK: HKDF-SHA256 (RFC 5869), AES-256-GCM (NIST SP
-/// 800-38D) with 96-bit nonces and 128-bit tags, AES-256 key wrap (RFC 3394).
+/// The three cryptographic primitives that Millrace uses from the JDK: HKDF-SHA256 (RFC 5869),
+/// AES-256-GCM (NIST SP 800-38D) with 96-bit nonces and 128-bit tags, and AES-256 key wrap (RFC
+/// 3394).
 final class Primitives {
   static final int KEY_BYTES = 32;
   static final int NONCE_BYTES = 12;
@@ -23,10 +24,12 @@ final class Primitives {
 
   private Primitives() {}
 
-  /// HKDF-SHA256, extract then expand. The salt is empty, because the keys are already uniform.
+  /// Derives a key with HKDF-SHA256 (extract, then expand). The salt is empty, because the input
+  /// keys are already uniformly random.
   ///
-  /// @param purpose makes the keys of different purposes different; ends with its format version
-  /// @param context selects one of the keys of this purpose; written as big-endian numbers
+  /// @param purpose a label that separates keys for different purposes, ending with its format
+  ///   version
+  /// @param context selects one key for this purpose, and is encoded as big-endian numbers
   static SecretKey derive(byte[] key, String purpose, long... context) {
     byte[] label = purpose.getBytes(US_ASCII);
     ByteBuffer info = ByteBuffer.allocate(label.length + Long.BYTES * context.length).put(label);
@@ -58,8 +61,8 @@ final class Primitives {
 
   private static final Queue<Cipher> KEY_WRAPS = new ArrayBlockingQueue<>(IDLE_KEY_WRAPS);
 
-  /// The provider that the JDK chose for each algorithm. Searching all providers for every cipher
-  /// took a tenth of the time of a small object's get.
+  /// Caches the provider that the JDK chose for each algorithm. Searching all providers for every
+  /// cipher took 10% of the time of a small get.
   private static final class Chosen {
     private static final Provider GCM_PROVIDER = preferred(GCM);
     private static final Provider KEY_WRAP_PROVIDER = preferred(KEY_WRAP);
@@ -88,13 +91,13 @@ final class Primitives {
     return cipher(GCM, Chosen.GCM_PROVIDER);
   }
 
-  /// Uses a cipher.
   interface CipherUse<T> {
     T with(Cipher cipher) throws GeneralSecurityException;
   }
 
-  /// Lends a key wrap cipher, which the caller initialises. A cipher that failed is not used again.
-  /// Each small get unwraps a key, and creating the cipher took as long as unwrapping.
+  /// Runs an action with a pooled key wrap cipher, which the action must initialise. A cipher that
+  /// fails is not reused. Ciphers are pooled because every small get unwraps a key, and creating a
+  /// cipher took as long as the unwrapping.
   static <T> T keyWrap(CipherUse<T> use) throws GeneralSecurityException {
     Cipher waiting = KEY_WRAPS.poll();
     Cipher cipher = waiting != null ? waiting : cipher(KEY_WRAP, Chosen.KEY_WRAP_PROVIDER);

@@ -7,7 +7,8 @@ import java.nio.charset.StandardCharsets;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The key of a session between a node and a master. It authenticates their pulses and echoes.
+/// Derives the session key that a node and a master use to authenticate their heartbeats and
+/// echoes.
 public final class PulseKey {
   private static final byte[] PURPOSE = "millrace session v1".getBytes(StandardCharsets.US_ASCII);
 

@@ -22,7 +22,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
-/// Seals and opens recovery headers. Thread-safe.
+/// Encrypts and decrypts recovery headers. Thread-safe.
 ///
 /// ```
 /// 0    format version, 1
@@ -37,15 +37,15 @@ import org.jspecify.annotations.Nullable;
 /// end  tag (16)
 /// ```
 ///
-/// Workers write format 2, with a [RecoveryKey]. It has the version id of that key (16) before the
-/// nonce, and this id is authenticated, too. Such a header is trusted only about the versions of
-/// that job, and never about a copy of the catalog.
+/// Workers write format 2, using a [RecoveryKey]. It adds that key's version id (16 bytes) before
+/// the nonce, and authenticates it too. Such a header is trusted only for versions of that job, and
+/// never for a copy of the catalog.
 ///
-/// Numbers are big-endian. Each chunk has its own key, and the nonce is random. So neither two
-/// chunks nor two attempts to write one chunk share both.
+/// Numbers are big-endian. Each chunk has its own key and the nonce is random, so no two chunks,
+/// and no two attempts to write the same chunk, share both a key and a nonce.
 public final class RecoveryCodec {
-  /// The longest sealed header, with the longest bucket name and key, a wrapped key, and the fixed
-  /// fields.
+  /// The maximum size of an encrypted header: the longest bucket name and key, a wrapped key, and
+  /// the fixed fields.
   public static final int MAX_BYTES = 1536;
 
   private static final byte FORMAT = 1;
@@ -68,7 +68,7 @@ public final class RecoveryCodec {
         head, master.recovery(chunk.volumeNumber(), chunk.local()), chunk, recovery, keys.random());
   }
 
-  /// Seals in format 2, which needs [dev.millrace.wire.FeatureFormat#JOBS].
+  /// Encrypts a header in format 2, which requires [dev.millrace.wire.FeatureFormat#JOBS].
   public static Bytes seal(
       RecoveryKey key, ChunkId chunk, RecoveryHeader recovery, SecureRandom random) {
     Id128 version = key.version().value();
@@ -77,7 +77,7 @@ public final class RecoveryCodec {
     return seal(head, key.of(chunk), chunk, recovery, random);
   }
 
-  /// @param head has the bytes before the nonce
+  /// @param head contains the bytes that precede the nonce
   private static Bytes seal(
       ByteBuffer head, SecretKey key, ChunkId chunk, RecoveryHeader recovery, SecureRandom random) {
     int headBytes = head.position();
@@ -102,10 +102,10 @@ public final class RecoveryCodec {
         .put(master.check().toArray());
   }
 
-  /// Opens the recovery header of a chunk.
+  /// Decrypts a chunk's recovery header.
   ///
-  /// @throws MillraceException KEY_MISSING, KEY_WRONG, or CORRUPT_DATA when the bytes are not those
-  ///   that were sealed for this chunk
+  /// @throws MillraceException KEY_MISSING, KEY_WRONG, or CORRUPT_DATA if the bytes are not an
+  ///   authentic header for this chunk
   public RecoveryHeader open(ChunkId chunk, Bytes sealed) {
     byte[] in = sealed.toArray();
     if (in.length <= WORKER_HEAD_BYTES + Primitives.NONCE_BYTES
@@ -134,7 +134,7 @@ public final class RecoveryCodec {
       Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, chunk, in, headBytes);
       return decode(ByteBuffer.wrap(cipher.doFinal(in, sealedAt, in.length - sealedAt)));
     } catch (GeneralSecurityException | RuntimeException e) {
-      // A worker can seal anything, also values that their constructors refuse.
+      // A worker can encrypt anything, including values that the constructors reject.
       throw damaged(chunk, e);
     }
   }

@@ -6,14 +6,15 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 
-/// The description in a chunk's header, from which the catalog can be rebuilt without other data.
+/// The description in a chunk's header, which lets the catalog be rebuilt from the chunks alone.
 ///
-/// @param piece the number of the piece in the version, from 0. An ordinary file has one piece
-/// @param extent the number of the extent in the piece, from 0
-/// @param offset of the extent's first byte in the piece
-/// @param lastExtent whether the piece ends with this extent
-/// @param lastPiece whether the version ends with this piece; only set in its last extent
-/// @param dataKey the key that seals the chunk
+/// @param piece the piece's index in the version, starting at 0. An ordinary file has one piece
+/// @param extent the extent's index in the piece, starting at 0
+/// @param offset the offset of the extent's first byte in the piece
+/// @param lastExtent whether this is the piece's last extent
+/// @param lastPiece whether this is the version's last piece. It is set only in that piece's last
+///   extent
+/// @param dataKey the wrapped key that encrypts the chunk
 public record RecoveryHeader(
     BucketName bucket,
     ObjectKey key,

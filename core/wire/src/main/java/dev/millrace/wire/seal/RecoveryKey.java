@@ -6,15 +6,15 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.VersionId;
 import javax.crypto.SecretKey;
 
-/// Seals the recovery headers of what one job writes, at a node without master keys. It opens no
-/// header of another job.
+/// The key with which a node that has no master keys encrypts the recovery headers of one job's
+/// output. It can't decrypt the headers of any other job.
 ///
 /// ```
 /// key      HKDF-SHA256(master key, info: "millrace version recovery v2" ‖ version id)
 /// a chunk  HKDF-SHA256(key, info: "millrace recovery v2" ‖ chunk id)
 /// ```
 ///
-/// @param version the job's answer. The key also serves the ids that
+/// @param version the id of the job's result. The key also covers the ids that
 ///   [dev.millrace.model.JobVersions] derives from it
 public record RecoveryKey(KeyFingerprint master, VersionId version, Bytes key) {
   public RecoveryKey {

@@ -11,19 +11,19 @@ import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
-/// Encrypts values that are one after another in a file, so that each can be read alone. A value is
-/// cut into segments, and each segment is followed by its tag. Not thread-safe.
+/// Encrypts consecutive values in a file so that each can be decrypted on its own. A value is split
+/// into segments, and each segment is followed by its tag. Not thread-safe.
 ///
 /// ```
 /// key    HKDF-SHA256(ikm: data key, salt: none, info: purpose ‖ file id), 32 bytes
 /// nonce  offset of the segment in the file (8 bytes) ‖ length of the whole value (4 bytes)
 /// ```
 ///
-/// AES-256-GCM therefore detects a segment that was moved, and a value that was cut short. A file
-/// id must never be used for two different files.
+/// AES-256-GCM therefore detects a moved segment or a truncated value. A file id must never be used
+/// for two different files.
 public final class SegmentCipher {
 
-  /// The plaintext of each segment but the last of its value.
+  /// The plaintext size of every segment except a value's last.
   public static final int SEGMENT_BYTES = 64 << 10;
 
   private static final int SEALED_BYTES = SEGMENT_BYTES + SealedChunk.TAG_BYTES;
@@ -53,10 +53,10 @@ public final class SegmentCipher {
     }
   }
 
-  /// Opens a value; absent when its bytes are not those that were written.
+  /// Decrypts a value, or returns empty if it fails authentication.
   ///
-  /// @param from where the value begins in `sealed`
-  /// @param offset where it begins in its file
+  /// @param from where the value starts in `sealed`
+  /// @param offset where the value starts in its file
   public Optional<byte[]> open(byte[] sealed, int from, int sealedBytes, int offset) {
     byte[] plain = new byte[plainLength(sealedBytes)];
     return open(sealed, from, sealedBytes, offset, plain) ? Optional.of(plain) : Optional.empty();
@@ -67,7 +67,7 @@ public final class SegmentCipher {
         0, sealedBytes - Math.ceilDiv(sealedBytes, SEALED_BYTES) * SealedChunk.TAG_BYTES);
   }
 
-  /// Opens a value into the beginning of `plain`. Returns whether the value is intact.
+  /// Decrypts a value into the start of `plain`, and returns whether it is intact.
   public boolean open(byte[] sealed, int from, int sealedBytes, int offset, byte[] plain) {
     int length = plainLength(sealedBytes);
     if (length == 0 || sealedLength(length) != sealedBytes) {

@@ -11,8 +11,8 @@ import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
-/// Seals the keys of a job for one node, under the key of its session with a master. The balancer
-/// that passes them on can neither read nor change them. Thread-safe.
+/// Encrypts a job's keys for one node, using the key of that node's session with a master. The
+/// balancer that forwards them can neither read nor alter them. Thread-safe.
 ///
 /// ```
 /// 0    nonce, random (12)
@@ -41,8 +41,8 @@ public final class SessionSeal {
     }
   }
 
-  /// Opens sealed bytes, or returns nothing when they were sealed for another session or job, or
-  /// were changed.
+  /// Decrypts the bytes, or returns empty if they were altered or were encrypted for another
+  /// session or job.
   public Optional<byte[]> open(JobId job, Bytes sealed) {
     byte[] in = sealed.toArray();
     int length = in.length - Primitives.NONCE_BYTES;

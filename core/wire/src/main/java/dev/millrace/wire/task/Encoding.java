@@ -12,8 +12,8 @@ public enum Encoding {
   /// One object, whose members are named as the fields in the `.proto` file.
   JSON;
 
-  /// JSON begins with a brace. In Protocol Buffers that byte would begin a group, and no message
-  /// has one.
+  /// Detects a body's encoding. JSON starts with `{`. In Protocol Buffers that byte would start a
+  /// group, which no message uses.
   public static Encoding of(Bytes body) {
     return body.length() > 0 && body.toArray()[0] == '{' ? JSON : PROTOBUF;
   }

@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The table of the files that a task wrote. It is the state of the task's result.
+/// Encodes the list of files that a task wrote, which is stored as the `state` of the task's
+/// result.
 ///
 /// ```
 /// | format 1 | count n | file ... |
@@ -24,8 +25,8 @@ import java.util.List;
 /// file: | length n | name, UTF-8 | version id 16 | size n | MD5 16 | extents n |
 /// ```
 ///
-/// Numbers `n` have 7 bits in each byte, lowest bits first. The top bit is set when another byte
-/// follows. Other numbers are big-endian.
+/// Fields marked `n` are varints: 7 bits per byte, lowest bits first, with the top bit set if
+/// another byte follows. Other numbers are big-endian.
 public final class FileTable {
   private static final byte FORMAT = 1;
   private static final int ID_BYTES = 16;
@@ -57,7 +58,6 @@ public final class FileTable {
     return bytes;
   }
 
-  /// Writes the table.
   public static Bytes write(List<TaskFile> files) {
     int size = HEAD_BYTES + files.stream().mapToInt(FileTable::sizeBytes).sum();
     ByteBuffer out = ByteBuffer.allocate(size);

@@ -18,7 +18,7 @@ import dev.millrace.wire.proto.ReductionRow;
 import dev.millrace.wire.proto.ShapeRequestRow;
 import dev.millrace.wire.proto.ShapeRow;
 
-/// The bytes of what balancers and workers tell each other about programs.
+/// Codecs for the program descriptions that balancers and workers exchange.
 public final class ProgramCodecs {
   /// Asks a worker for the shape of a program.
   public record ShapeRequest(Program program, JobOptions options) {}

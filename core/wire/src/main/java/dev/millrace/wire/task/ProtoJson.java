@@ -14,9 +14,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 
-/// Any message of Protocol Buffers as JSON. Integers are numbers, bytes are Base64, a value of an
-/// enumeration is its number, and a map is a list of objects with `key` and `value`. A field that
-/// has its default value is left out.
+/// Converts any Protocol Buffers message to and from JSON. Integers and enum values are written as
+/// numbers, bytes as Base64, and maps as lists of objects with `key` and `value`. Fields that have
+/// their default value are omitted.
 final class ProtoJson {
   private static final JsonFactory JSON = new JsonFactory();
 

@@ -11,11 +11,11 @@ import dev.millrace.model.Manifest;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/// The answer that a reduction wrote, and its form as the result of a task. Chunks are the result's
-/// output. The rest is its state, with big-endian numbers:
+/// The job result that a reduction wrote, and its encoding as a task result. Any chunks become the
+/// task result's output, and everything else becomes its state, with big-endian numbers:
 ///
 /// ```
-/// | MD5 16 | only for inline content: size 4 | number of its id 8 | sealed bytes |
+/// | MD5 16 | only for inline content: size 4 | number of its id 8 | encrypted bytes |
 /// ```
 ///
 /// @param md5 in hexadecimal
@@ -45,9 +45,9 @@ public record ReducedAnswer(long sizeBytes, String md5, Content content) {
         });
   }
 
-  /// Reads [#output] and [#state].
+  /// Decodes a result from its [#output] and [#state].
   ///
-  /// @throws MillraceException CORRUPT_DATA when no reduction has such a result
+  /// @throws MillraceException CORRUPT_DATA if they are not a valid reduction result
   public static ReducedAnswer of(Manifest output, Bytes state) {
     byte[] bytes = state.toArray();
     if (bytes.length == MD5_BYTES) {

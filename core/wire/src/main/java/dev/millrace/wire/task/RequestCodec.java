@@ -20,7 +20,7 @@ import dev.millrace.wire.proto.TaskProto;
 import java.util.List;
 import java.util.Optional;
 
-/// A [WorkerRequest] as a message of Protocol Buffers.
+/// Converts a [WorkerRequest] to and from a Protocol Buffers message.
 final class RequestCodec {
   private RequestCodec() {}
 

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/// Computes the digests under which an answer is recorded. Two jobs with the same digest have the
-/// same answer. Pure.
+/// Computes the digests under which a job's result is recorded for reuse. Two jobs with the same
+/// digest produce the same result. Pure.
 ///
 /// ```
 /// program   SHA-256( "millrace program v1" "instruction"  name  semantics
@@ -35,26 +35,27 @@ import java.util.function.ToLongFunction;
 /// owned     SHA-256( "millrace owned v1"   result or kin  id of the job's owner )
 /// ```
 ///
-/// The settings of a program follow its arguments, if it has any, and then `listed` of each
-/// `--with`. A text is preceded by its length. Numbers have eight bytes. The place of the answer,
-/// the priority and the limits of its job make no difference. Labels do, because answers print
-/// them.
+/// A program's settings, if it has any, follow its arguments, and are followed by the `listed`
+/// digest of each `--with`. Strings are preceded by their length, and numbers take eight bytes. The
+/// output location, priority and limits don't affect the digest. Labels do, because they appear in
+/// results.
 public final class ResultKey {
   private static final int EXACT = 1;
   private static final int PREFIX = 2;
 
-  /// Raised whenever the same command over the same input gets its input, or has its outputs
-  /// joined, in a different way.
+  /// Increase this whenever a change affects how a command receives its input or how its outputs
+  /// are joined, so that old results are not reused.
   private static final int EXECUTABLE_SEMANTICS = 2;
 
-  /// Raised whenever a further format is recognised. Commands with `--split` keep their results.
+  /// Increase this whenever automatic splitting recognises a new format. Results of commands with
+  /// `--split` stay valid.
   private static final int AUTO_CUT_SEMANTICS = 1;
 
   private ResultKey() {}
 
-  /// The digest of a program, without its arguments.
+  /// Returns the digest of a program, without its arguments.
   ///
-  /// @param semantics returns the semantics of the instruction with a name
+  /// @param semantics returns the semantics version of the instruction with a given name
   public static Sha256 program(Program program, ToLongFunction<String> semantics) {
     Sink sink = new Sink("millrace program v1");
     switch (program) {
@@ -147,10 +148,10 @@ public final class ResultKey {
     }
   }
 
-  /// The key of a job's answer.
+  /// Returns the key under which a job's result is recorded.
   ///
-  /// @param digest of the program
-  /// @param inputs their digest
+  /// @param digest the program's digest
+  /// @param inputs the digest of the inputs
   public static Sha256 result(Program program, Sha256 digest, Sha256 inputs) {
     Sink sink = new Sink("millrace result v1");
     sink.program(program, digest);
@@ -158,10 +159,10 @@ public final class ResultKey {
     return sink.digest();
   }
 
-  /// The key that jobs share when they can reuse parts of each other's answers.
+  /// Returns the key shared by jobs that can reuse parts of each other's results.
   ///
-  /// @param several whether there are several inputs and the program's answer to several inputs has
-  ///   another form than that to one
+  /// @param several true if there are several inputs and the program formats its result differently
+  ///   for several inputs than for one
   public static Sha256 kin(Program program, Sha256 digest, boolean several) {
     Sink sink = new Sink("millrace kin v1");
     sink.program(program, digest);
@@ -169,8 +170,8 @@ public final class ResultKey {
     return sink.digest();
   }
 
-  /// The key of a result or a kin among the jobs of one owner. Jobs of different owners share
-  /// nothing, so no one can see or influence what others have computed.
+  /// Scopes a result key or kin key to one owner. Jobs of different owners share nothing, so no one
+  /// can see or influence what others have computed.
   public static Sha256 owned(Sha256 key, Optional<JobOwner> owner) {
     if (owner.isEmpty()) {
       return key;
@@ -181,8 +182,8 @@ public final class ResultKey {
     return sink.digest();
   }
 
-  /// Computes a digest over values, so that different sequences of values never have the same
-  /// bytes.
+  /// Feeds values into a digest with an unambiguous encoding, so that different sequences never
+  /// produce the same bytes.
   private static final class Sink {
     private final MessageDigest sha256;
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);

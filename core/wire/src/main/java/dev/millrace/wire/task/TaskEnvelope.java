@@ -12,18 +12,19 @@ import dev.millrace.wire.message.Message;
 import dev.millrace.wire.proto.TaskProto;
 import java.util.function.Supplier;
 
-/// The structs and the bodies of `worker_request` and `worker_status` between members. Reading
-/// takes either [Encoding], and fails with INVALID_ARGUMENT for whatever is wrong.
+/// Encodes and decodes the headers and bodies of the `worker_request` and `worker_status` messages
+/// between cluster members. Decoding accepts either [Encoding], and fails with INVALID_ARGUMENT for
+/// any invalid input.
 public final class TaskEnvelope {
   private static final Header.WorkerRequest WITHOUT_JOB =
       new Header.WorkerRequest(new JobId(new Id128(0, 0)), 0, 0);
 
-  /// The state of a `worker_status` whose body says what became of each attempt.
+  /// The `state` of a `worker_status` whose body reports on each attempt.
   private static final int TAKEN = 0;
 
   private TaskEnvelope() {}
 
-  /// The struct that describes a request.
+  /// Returns the header for a request.
   public static Header.WorkerRequest header(WorkerRequest request) {
     return request
         .job()
@@ -40,7 +41,7 @@ public final class TaskEnvelope {
     return text.getBytes(UTF_8).length;
   }
 
-  /// The struct of the answer to a request.
+  /// Returns the header for the response to a request.
   public static Header.WorkerStatus answerHeader(WorkerRequest request) {
     return new Header.WorkerStatus(header(request).job(), TAKEN);
   }
@@ -59,7 +60,7 @@ public final class TaskEnvelope {
     return checked(() -> RequestCodec.read(message));
   }
 
-  /// Reads a request whose struct must agree with its body.
+  /// Decodes a request, and checks that its header matches its body.
   public static WorkerRequest request(Message message) {
     WorkerRequest request = request(message.body());
     require(header(request), message);
@@ -72,7 +73,7 @@ public final class TaskEnvelope {
     return checked(() -> StatusCodec.read(message));
   }
 
-  /// Reads an answer whose struct must agree with the request.
+  /// Decodes a response, and checks that its header matches the request.
   public static WorkerStatus status(Message answer, WorkerRequest request) {
     require(answerHeader(request), answer);
     return status(answer.body());
@@ -86,7 +87,8 @@ public final class TaskEnvelope {
     }
   }
 
-  /// The constructors of values check them, each with an error of its own.
+  /// Runs a decoder, and converts the various exceptions that constructors throw for invalid values
+  /// to INVALID_ARGUMENT.
   private static <T> T checked(Supplier<T> reader) {
     try {
       return reader.get();

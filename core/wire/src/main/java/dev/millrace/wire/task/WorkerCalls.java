@@ -17,12 +17,12 @@ import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.TaskProto;
 import java.util.List;
 
-/// What a balancer asks a host of workers on the data port.
+/// The calls that the balancer makes on the data port of a node that hosts workers.
 public final class WorkerCalls {
-  /// A question for one of the host's workers.
+  /// A request for one of the host's workers.
   public record Addressed<Q>(NodeId worker, Q question) {}
 
-  /// The bodies of [TaskEnvelope], when the control port can't carry them.
+  /// Carries the bodies of a [TaskEnvelope] exchange when the control port can't.
   public static final Procedure<Bytes, Bytes> EXCHANGE =
       new Procedure<>(Service.TASKS, "exchange", Codec.BYTES, Codec.BYTES);
 
@@ -40,7 +40,7 @@ public final class WorkerCalls {
   /// Asks for the running tasks of a job.
   public record TasksRequest(JobId job, LogRequest logs) {}
 
-  /// Hosts of release 0.5 and earlier refuse this call.
+  /// Lists a job's running tasks. Hosts of release 0.5 and earlier reject this call.
   public static final Procedure<Addressed<TasksRequest>, List<RunningTask>> RUNNING =
       new Procedure<>(
           Service.TASKS, "running", addressed(RunningTaskCodec.REQUEST), RunningTaskCodec.TASKS);

@@ -9,8 +9,7 @@ import dev.millrace.model.task.WorkerOffer;
 public sealed interface WorkerEvent {
   NodeId worker();
 
-  /// An attempt that an earlier balancer ordered. All of these come before the worker's first
-  /// offer.
+  /// An attempt that a previous balancer ordered. All such events precede the worker's first offer.
   record Held(NodeId worker, HeldAttempt held) implements WorkerEvent {}
 
   record Offered(WorkerOffer offer) implements WorkerEvent {

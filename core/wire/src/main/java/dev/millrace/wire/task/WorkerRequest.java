@@ -6,15 +6,18 @@ import dev.millrace.model.task.JobProgram;
 import java.util.List;
 import java.util.Optional;
 
-/// What the primary balancer sends to a host of workers: a batch of directives, or a poll.
+/// A request from the primary balancer to a node that hosts workers: either a batch of directives
+/// or a poll.
 ///
-/// @param epoch of the balancer
-/// @param session grows within an epoch each time the balancer has given the host up
-/// @param process as the host named itself in this session; 0 before its first answer
-/// @param heard how many events of the session the balancer has got
-/// @param batch numbers the batches, so that one that is sent again is done once; 0 for a poll
-/// @param waitMillis how long the host may wait for events before it answers
-/// @param directives in order; the orders among them are of one job
+/// @param epoch the balancer's epoch
+/// @param session increases within an epoch each time the balancer gives up on the host
+/// @param process the process id that the host reported in this session, or 0 before its first
+///   response
+/// @param heard how many of the session's events the balancer has received
+/// @param batch the batch number, which ensures that a resent batch is executed only once; 0 for a
+///   poll
+/// @param waitMillis how long the host may wait for events before responding
+/// @param directives in order. All task orders among them belong to one job
 public record WorkerRequest(
     long epoch,
     long session,
@@ -23,7 +26,7 @@ public record WorkerRequest(
     long batch,
     int waitMillis,
     List<Directive> directives) {
-  /// The longest wait. So a host says twice a second how far its attempts have come.
+  /// The maximum wait, so that a host reports the progress of its attempts at least twice a second.
   public static final int POLL_MILLIS = 500;
 
   public WorkerRequest {

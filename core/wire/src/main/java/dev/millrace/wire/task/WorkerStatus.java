@@ -4,14 +4,15 @@ import dev.millrace.base.Check;
 import dev.millrace.model.task.TaskStatus;
 import java.util.List;
 
-/// A host's answer to a [WorkerRequest].
+/// A host's response to a [WorkerRequest].
 ///
-/// @param process a random number other than 0, which changes when the host starts again
-/// @param taken acknowledges the batches up to this one
-/// @param skipped how many events of the session came before `events`
-/// @param events in order; each is repeated until a request says that it was heard
-/// @param more whether further events did not fit
-/// @param progress of the attempts that are under way after these events; empty with `more`
+/// @param process a non-zero random number that changes when the host restarts
+/// @param taken acknowledges all batches up to this number
+/// @param skipped how many of the session's events preceded `events`
+/// @param events in order. Each is resent until a request acknowledges it
+/// @param more whether there are more events that did not fit
+/// @param progress the progress of the attempts that are still running after these events; empty if
+///   `more` is true
 public record WorkerStatus(
     long process,
     long taken,

@@ -16,20 +16,21 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable set of chunks of one volume, by their local numbers. A volume can have a million
-/// chunks, so each takes only 8 bytes here.
+/// An immutable set of one volume's chunks, stored as their local numbers. A volume can have a
+/// million chunks, so each takes only 8 bytes.
 ///
-/// Two nodes compare sets without sending them. The chunks fall into 256 buckets by their lowest
-/// byte. One node sends a hash of each bucket, and the other answers with the buckets that differ.
+/// Two nodes can compare their sets without sending them in full. The chunks are divided into 256
+/// buckets by their lowest byte. One node sends a hash of each bucket, and the other responds with
+/// the contents of the buckets that differ.
 public final class ChunkSet {
   public static final int BUCKETS = 256;
   public static final ChunkSet EMPTY = new ChunkSet(new long[0]);
 
-  /// A page of the answer to a comparison.
+  /// One page of the response to a comparison.
   ///
-  /// @param buckets those that differ
-  /// @param chunks all chunks of these buckets
-  /// @param nextBucket where the next page begins; [#BUCKETS] on the last page
+  /// @param buckets the buckets that differ
+  /// @param chunks all chunks in those buckets
+  /// @param nextBucket where the next page starts, or [#BUCKETS] on the last page
   public record Difference(BitSet buckets, ChunkSet chunks, int nextBucket) {}
 
   private final long[] sorted;
@@ -140,7 +141,7 @@ public final class ChunkSet {
     return hashes().stream().filter(hash -> hash != 0).collect(Collectors.toUnmodifiableSet());
   }
 
-  /// The chunks of the buckets that are the same as in the set with these [#marks].
+  /// Returns the chunks in the buckets that are unchanged from the set that had these [#marks].
   public ChunkSet marked(Set<Long> marks) {
     List<Long> own = hashes();
     return filter(local -> marks.contains(own.get(bucket(local))));
@@ -159,9 +160,9 @@ public final class ChunkSet {
     return (int) local & (BUCKETS - 1);
   }
 
-  /// Where this set differs from the one with these [#hashes].
+  /// Compares this set with the set that has these [#hashes], and returns one page of differences.
   ///
-  /// @param mostChunks of a page, unless a single bucket has more
+  /// @param mostChunks the maximum page size, which is exceeded only if a single bucket is larger
   public Difference differenceFrom(List<Long> hashes, int firstBucket, int mostChunks) {
     List<Long> own = hashes();
     int[] sizes = new int[BUCKETS];

@@ -2,7 +2,7 @@ package dev.millrace.wire.volume;
 
 import org.jspecify.annotations.Nullable;
 
-/// The result of decoding the bytes at some place.
+/// The result of decoding an on-disk structure, which may be intact, blank or damaged.
 ///
 /// @param <T> the expected type
 public sealed interface Decoded<T> {

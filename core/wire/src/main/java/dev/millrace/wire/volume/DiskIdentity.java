@@ -42,10 +42,10 @@ public record DiskIdentity(DiskId disk, NodeId node) {
     return all.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// Reads the file at `where` (for the message).
+  /// Decodes the file. `where` is its location, for error messages.
   ///
-  /// @throws MillraceException HOME_VERSION for another format version, CORRUPT_DATA for everything
-  ///   else that [#encode] does not write
+  /// @throws MillraceException HOME_VERSION for another format version, or CORRUPT_DATA for
+  ///   anything else that [#encode] doesn't produce
   public static DiskIdentity decode(byte[] bytes, String where) {
     Matcher matcher = TEXT.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
     if (!matcher.matches()) {

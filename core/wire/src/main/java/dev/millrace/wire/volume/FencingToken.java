@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
-/// The fencing token on the orders of a leading master. A node that has accepted one refuses all
-/// older ones. Each disk of a cluster keeps the newest in its file `fencingToken`:
+/// The fencing token that accompanies a leader's orders. Once a node has accepted a token, it
+/// rejects all older ones. Each disk in a cluster stores the newest token in its `mandate` file:
 ///
 /// ```
 ///   0  u64  magic "MRMANDT1"

@@ -44,8 +44,8 @@ public final class IndexCodec {
 
   /// The state of a segment in the snapshot.
   ///
-  /// @param tombstones the number of tombstones in it, by the segment of the records that they
-  ///   delete
+  /// @param tombstones the number of tombstones in the segment, keyed by the segment whose records
+  ///   they delete
   public record SegmentState(
       long number, long nonce, long lengthBytes, Map<Long, Integer> tombstones) {
     public SegmentState {

@@ -40,11 +40,11 @@ public record IndexManifest(
     runs = List.copyOf(runs);
   }
 
-  /// The last chunk or tombstone that the index covers. It distinguishes the volume from a copy of
-  /// it that was written further in another way.
+  /// The last chunk or tombstone that the index covers. It distinguishes the volume from a copy
+  /// that has since diverged.
   ///
   /// @param place as in [IndexEntry]
-  /// @param fingerprint its local id XOR its sequence
+  /// @param fingerprint the record's local id XOR its sequence
   public record LastRecord(long place, long fingerprint) {
     public static final LastRecord NONE = new LastRecord(0, 0);
 
@@ -57,11 +57,11 @@ public record IndexManifest(
     }
   }
 
-  /// What the index covers of a segment.
+  /// The part of a segment that the index covers.
   ///
-  /// @param marked whether a mark follows its last record
-  /// @param unsettled whether it may hold dead records that no tombstone names
-  /// @param tombstones the number of tombstones in it, by the segment that they name
+  /// @param marked whether a mark follows the segment's last record
+  /// @param unsettled whether it may contain dead records that have no tombstone
+  /// @param tombstones the number of tombstones in the segment, keyed by their target segment
   public record SegmentState(
       long number,
       long nonce,
@@ -75,7 +75,7 @@ public record IndexManifest(
     }
   }
 
-  /// A file of entries. It has at least one.
+  /// A file of sorted index entries, which is never empty.
   public record Run(long number, long nonce, long entries, long firstLocal, long lastLocal) {}
 
   public IndexManifest with(List<Run> otherRuns) {

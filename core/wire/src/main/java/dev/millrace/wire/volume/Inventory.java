@@ -5,22 +5,23 @@ import dev.millrace.model.VolumeId;
 import java.util.List;
 import java.util.Map;
 
-/// The disks and volumes of a storage node, by its own report.
+/// A storage node's report of its disks and volumes.
 ///
 /// @param revision changes whenever the node may have lost chunks: at each start, and when files
-///   have vanished. A census holds only for its revision
-/// @param volumeHeapPercent how much of the heap that volumes may take is in use; 0 when unknown
+///   disappear. A census (a listing of a volume's chunks) is valid only for its revision
+/// @param volumeHeapPercent the percentage of the volumes' heap budget that is in use, or 0 if
+///   unknown
 public record Inventory(
     long revision, List<DiskInfo> disks, Map<VolumeId, Holding> volumes, int volumeHeapPercent) {
   public static final int NAMED_DAMAGES = 100;
 
   /// The node's copy of one volume.
   ///
-  /// @param damaged chunks that are known to be damaged
-  /// @param someDamaged up to [#NAMED_DAMAGES] of them. No census lists them, and they may be
-  ///   orphans
-  /// @param writable false after an error of the disk
-  /// @param overdue whether its last scrub is too long ago to rely on
+  /// @param damaged the number of chunks that are known to be damaged
+  /// @param someDamaged up to [#NAMED_DAMAGES] of those chunks. A census never lists them, and they
+  ///   may be orphans
+  /// @param writable false after a disk error
+  /// @param overdue whether the last scrub is too old to rely on
   public record Holding(
       VolumeEpoch epoch,
       long chunks,

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a leading master tells its successors about the chunks that nothing names.
+/// A leader's note to its successors about orphaned chunks, which nothing in the catalog
+/// references.
 ///
-/// @param lineage of the leader that wrote it
+/// @param lineage the lineage of the leader that wrote it
 public record OrphanNote(long lineage, List<Entry> entries) {
-  /// Chunks of one volume that have had no name for at least `age`.
+  /// Chunks of one volume that have been unreferenced for at least `age`.
   ///
   /// @param marks see [ChunkSet#marks]
   public record Entry(VolumeId volume, Duration age, Set<Long> marks) {

@@ -93,7 +93,8 @@ public final class RecordCodec {
   /// The expected place of a record. Its header must match it.
   public record Site(long volumeNumber, long segmentNonce, long offset) {}
 
-  /// The bytes of `header` without a body: 128 for a chunk, and the whole record for the others.
+  /// Encodes a header without a body. The result is 128 bytes for a chunk, and the whole record for
+  /// a tombstone or mark.
   public static byte[] encode(RecordHeader header) {
     byte[] bytes =
         new byte[header instanceof RecordHeader.Chunk ? HEADER_BYTES : header.extentBytes()];
@@ -146,8 +147,8 @@ public final class RecordCodec {
     INT.set(target, at + 116, chunk.bodyCrc());
   }
 
-  /// Writes the checksums of the sealed frames into the table of a record. `at` is the start of the
-  /// record's header, which recovery blob and table follow.
+  /// Writes the checksums of the encrypted frames into a record's frame table. `at` is the start of
+  /// the record's header, which is followed by the recovery blob and then the table.
   public static void writeTable(SealedChunk chunk, RecordShape shape, byte[] target, int at) {
     int frame = 0;
     for (int from = 0; from < chunk.sealedBytes(); from += SealedChunk.SEALED_FRAME_BYTES) {
@@ -226,7 +227,8 @@ public final class RecordCodec {
         null);
   }
 
-  /// Whether the two differ in one byte. Then the checksum itself is damaged.
+  /// Whether the checksums differ in exactly one byte, which suggests that the stored checksum
+  /// itself is damaged.
   private static boolean plausibleChecksumDamage(int stored, int computed) {
     int difference = stored ^ computed;
     int bytes = 0;

@@ -10,20 +10,21 @@ public sealed interface RecordHeader {
   /// The size of the record in its file, a multiple of 512.
   int extentBytes();
 
-  /// Identifies the place for which a record was written. So other bytes that look like a record
-  /// are never taken for one, such as old contents of the disk or the contents of a chunk.
+  /// The position for which a record was written. Checking it prevents other bytes that look like a
+  /// record, such as stale disk contents or a chunk's data, from being mistaken for one.
   ///
-  /// @param segmentNonce the random number of the segment file
-  /// @param offset of the record in its file
-  /// @param durableThrough the file was durable up to this offset when the header was written.
-  ///   Damage before this offset is therefore bit rot, and not an unfinished write
+  /// @param segmentNonce the segment file's random number
+  /// @param offset the record's offset in its file
+  /// @param durableThrough the offset up to which the file was durable when the header was written.
+  ///   Damage before this offset is therefore bit rot rather than an unfinished write
   record Place(long segmentNonce, long offset, long durableThrough) {}
 
-  /// A chunk.
+  /// The header of a record that stores a chunk.
   ///
-  /// @param sequence grows with every record of a volume. Of several valid records of a chunk, the
-  ///   one with the highest sequence counts. A copy made by compaction keeps it
-  /// @param bodyCrc CRC32C of recovery blob and table of frame checksums
+  /// @param sequence increases with every record in a volume. If a chunk has several valid records,
+  ///   the one with the highest sequence wins. Compaction preserves the sequence when it copies a
+  ///   record
+  /// @param bodyCrc the CRC32C of the recovery blob and the table of frame checksums
   record Chunk(ChunkId id, long sequence, RecordShape shape, int bodyCrc, Place place)
       implements RecordHeader {
     @Override

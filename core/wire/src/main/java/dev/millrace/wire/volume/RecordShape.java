@@ -5,10 +5,10 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import dev.millrace.wire.SealedChunk;
 
-/// The positions of the parts of a chunk record, from its start. They depend only on two lengths.
+/// The layout of a chunk record, as offsets from its start. It depends only on two lengths.
 ///
-/// @param plainBytes of the chunk, 1 to 8 MiB
-/// @param recoveryBytes length of the recovery blob, at most [#MAX_RECOVERY_BYTES]
+/// @param plainBytes the chunk's plaintext size, from 1 byte to 8 MiB
+/// @param recoveryBytes the length of the recovery blob, at most [#MAX_RECOVERY_BYTES]
 public record RecordShape(int plainBytes, int recoveryBytes) {
   /// Every record starts and ends at a multiple of this, so that a scan can find the next record
   /// after damage. This is the size of a disk sector, the smallest unit that a disk writes
@@ -18,11 +18,10 @@ public record RecordShape(int plainBytes, int recoveryBytes) {
   /// Large records, and their first frames, start at a multiple of this, the size of a page.
   public static final int LARGE_ALIGNMENT_BYTES = 4096;
 
-  /// Records with at least this many sealed bytes are large.
+  /// A record counts as large if it has at least this many encrypted bytes.
   public static final int LARGE_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// The largest recovery blob. It contains bucket, key (1 KiB), metadata (2 KiB) and a wrapped
-  /// key, and is sealed.
+  /// The maximum size of the recovery blob, which is the chunk's encrypted recovery header.
   public static final int MAX_RECOVERY_BYTES = (int) (16 * ByteUnits.KIB);
 
   public RecordShape {
@@ -63,7 +62,7 @@ public record RecordShape(int plainBytes, int recoveryBytes) {
     return tableOffset() + Integer.BYTES * frameCount();
   }
 
-  /// The start of the sealed frames.
+  /// The offset of the first encrypted frame.
   public int dataOffset() {
     return large() ? (int) align(metaBytes(), LARGE_ALIGNMENT_BYTES) : metaBytes();
   }

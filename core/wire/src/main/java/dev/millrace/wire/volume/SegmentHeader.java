@@ -57,8 +57,8 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
     return bytes;
   }
 
-  /// Reads the block. When one copy or a single byte is damaged, it is corrected and the damage is
-  /// named.
+  /// Decodes the block. If one copy or a single byte is damaged, the result describes the damage
+  /// and includes the corrected header.
   public static Decoded<SegmentHeader> decode(byte[] block) {
     Decoded<SegmentHeader> first = decodeAt(block, 0);
     if (first instanceof Decoded.Whole<SegmentHeader>) {

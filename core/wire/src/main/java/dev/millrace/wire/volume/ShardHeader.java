@@ -10,13 +10,13 @@ import dev.millrace.wire.SealedChunk;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// What each shard of a chunk carries in the place of a recovery header. It is the same for all
-/// shards, and needs no key.
+/// The header that each shard of a chunk carries instead of a plain recovery header. It is
+/// identical for all shards, and can be read without a key.
 ///
 /// ```
 /// 0  format, 3. Formats 1 and 2 are the recovery headers of whole chunks
 /// 1  plaintext bytes of the whole chunk (4, big-endian)
-/// 5  CRC32C of the sealed frames of the whole chunk (4, big-endian)
+/// 5  CRC32C of the encrypted frames of the whole chunk (4, big-endian)
 /// 9  the chunk's recovery header
 /// ```
 public record ShardHeader(int chunkBytes, int crc, Bytes recovery) {
@@ -55,7 +55,8 @@ public record ShardHeader(int chunkBytes, int crc, Bytes recovery) {
                 Bytes.copyOf(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES)));
   }
 
-  /// What is known of a whole chunk, from the header of that chunk or of one of its shards.
+  /// Returns a whole chunk's metadata, given the stored metadata of either that chunk or one of its
+  /// shards.
   public static Optional<ChunkInfo> owner(ChunkInfo stored) {
     ChunkId whole = Shard.owner(stored.id());
     return whole.equals(stored.id())

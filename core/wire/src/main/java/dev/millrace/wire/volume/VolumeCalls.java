@@ -28,7 +28,7 @@ import java.util.Optional;
 
 /// The calls about volumes between the leading master and storage nodes.
 public final class VolumeCalls {
-  /// The chunks on a page of a census: 1 MiB.
+  /// The number of chunks on a page of a census, which amounts to 1 MiB.
   public static final int CENSUS_PAGE_CHUNKS = 1 << 17;
 
   static {
@@ -38,7 +38,7 @@ public final class VolumeCalls {
   /// A request, with the fencing token of the leader that makes it.
   public record Fenced<B>(FencingToken fencingToken, B body) {}
 
-  /// A volume in an epoch, and the chunks that the order is about, if any.
+  /// The volume and epoch to which an order applies, and the affected chunks, if any.
   public record Subject(VolumeId volume, long epoch, ChunkSet chunks) {}
 
   public record Pull(Subject subject, NodeId source) {}
@@ -69,7 +69,8 @@ public final class VolumeCalls {
   public static final Procedure<Fenced<Subject>, Done> FREE =
       order(Service.BULK_ORDERS, "free-chunks", SUBJECT, Codec.NOTHING);
 
-  /// The answer names the chunks that the source could not give.
+  /// Orders a node to copy chunks from a source node. The response lists the chunks that the source
+  /// could not supply.
   public static final Procedure<Fenced<Pull>, Subject> PULL =
       order(
           Service.BULK_ORDERS,
@@ -81,7 +82,8 @@ public final class VolumeCalls {
               order -> new Pull(subject(order), ValueCodec.nodeId(order.getSource()))),
           SUBJECT);
 
-  /// The answer names the chunks that could not be rebuilt.
+  /// Orders a node to rebuild chunks from other nodes' parts. The response lists the chunks that
+  /// could not be rebuilt.
   public static final Procedure<Fenced<Rebuild>, Subject> REBUILD =
       order(
           Service.BULK_ORDERS,

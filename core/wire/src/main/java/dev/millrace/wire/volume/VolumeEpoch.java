@@ -6,19 +6,19 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
-/// The epoch that a member knows of a volume, as the file `epoch` in the volume's folder has it:
+/// A volume's epoch as one member knows it, stored in the `epoch` file in the volume's folder:
 ///
 /// ```
 ///   0  u64  magic "MREPOCH1"
 ///   8  u64  number
-///  16  u32  1 when the volume takes writes, 0 when it doesn't
+///  16  u32  1 if the volume accepts writes, otherwise 0
 ///  20  u32  CRC32C of bytes 0 to 19
 /// ```
 ///
-/// @param number goes up whenever the volume's members change
-/// @param open whether the volume takes writes that name this epoch
+/// @param number increases whenever the volume's members change
+/// @param open whether the volume accepts writes that carry this epoch
 public record VolumeEpoch(long number, boolean open) {
-  /// The epoch of a volume without the file: it was made before epochs were counted.
+  /// The epoch of a volume that has no `epoch` file, because it predates epochs.
   public static final VolumeEpoch UNCOUNTED = new VolumeEpoch(0, true);
 
   public static final int ENCODED_BYTES = 24;

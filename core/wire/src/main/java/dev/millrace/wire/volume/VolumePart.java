@@ -5,9 +5,9 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import java.util.List;
 
-/// What one node keeps of a volume: whole chunks, or the shards of one position.
+/// One node's part of a volume: either whole chunks, or the shards for one position.
 ///
-/// @param stored the number under which the node keeps it
+/// @param stored the local volume id under which the node stores it
 public record VolumePart(NodeId node, VolumeId stored) {
   /// The parts of a volume's members, in their order.
   public static List<VolumePart> of(Volume row) {

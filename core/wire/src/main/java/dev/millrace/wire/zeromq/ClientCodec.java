@@ -22,9 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Reads the requests of clients, and writes what answers them.
+/// Decodes the requests of ZeroMQ clients, and encodes the responses.
 public final class ClientCodec {
-  /// The values of a task's options together. Even as JSON they then fit into a message.
+  /// The maximum total length of a task's option values, which ensures that they fit in a message
+  /// even as JSON.
   public static final int OPTION_CHARS = 8192;
 
   private static final int OPTIONS = 32;
@@ -39,7 +40,7 @@ public final class ClientCodec {
 
   private ClientCodec() {}
 
-  /// Reads what may be anything.
+  /// Decodes and validates an untrusted request.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_BUCKET_NAME, INVALID_KEY
   public static ClientRequest read(Message message) {
@@ -141,7 +142,7 @@ public final class ClientCodec {
     }
   }
 
-  /// A misspelt field must not store an empty file.
+  /// Requires an explicit length, so that a misspelt field doesn't store an empty file.
   private static long length(boolean given, long value) {
     if (!given) {
       throw invalid("length: missing");
@@ -187,10 +188,10 @@ public final class ClientCodec {
     return Message.of(MessageType.DONE, encoding.write(receipt.build()));
   }
 
-  /// The `worker_request` that answers an idle worker.
+  /// Returns the `worker_request` that assigns a task to an idle worker.
   ///
-  /// @param program its name, in ASCII
-  /// @param inputs how many the piece touches
+  /// @param program the program's name, in ASCII
+  /// @param inputs the number of inputs that the piece covers
   public static Message order(
       Encoding encoding,
       ClientRequest.Attempt attempt,

@@ -8,21 +8,23 @@ import dev.millrace.plugin.Option;
 import dev.millrace.plugin.Split;
 import java.util.List;
 
-/// What a program with a client key asks of a gateway. Lengths and offsets are not negative.
+/// A request to a gateway from a program that holds a client key. Lengths and offsets are never
+/// negative.
 public sealed interface ClientRequest {
-  /// The highest credit: how many pieces of a transfer may be under way. 1 MiB keeps CURVE busy.
+  /// The maximum credit, which is the number of pieces of a transfer that may be in flight. That is
+  /// 1 MiB, enough to keep CURVE busy.
   int CREDIT = 4;
 
-  /// Sends a stored file to the client.
+  /// Downloads a stored file.
   record Fetch(ObjectRef file, long offset, int credit) implements ClientRequest {}
 
-  /// Takes a file from the client.
+  /// Uploads a file.
   record Store(BucketName bucket, ObjectKey key, long lengthBytes, int credit)
       implements ClientRequest {}
 
-  /// A worker has nothing to do, and says what its program is.
+  /// Announces that a worker is idle, and describes its program.
   ///
-  /// @param version of its answers, from 1
+  /// @param version the version of the program's results, starting at 1
   record Idle(int version, Split split, String description, List<Option> options)
       implements ClientRequest {
     public Idle {
@@ -30,7 +32,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// About the attempt that a worker was given.
+  /// A request that concerns the attempt assigned to a worker.
   sealed interface OfAttempt extends ClientRequest {
     Attempt attempt();
   }
@@ -40,10 +42,10 @@ public sealed interface ClientRequest {
   /// @param number counts the attempts of a connection, from 1
   record Attempt(JobId job, long number) {}
 
-  /// Sends the worker its part of one input.
+  /// Downloads the worker's part of one input.
   record Input(Attempt attempt, long index, int credit) implements OfAttempt {}
 
-  /// Takes the next bytes of the output from the worker.
+  /// Uploads the next bytes of the worker's output.
   record Output(Attempt attempt, long lengthBytes, int credit) implements OfAttempt {}
 
   record Running(Attempt attempt) implements OfAttempt {}
