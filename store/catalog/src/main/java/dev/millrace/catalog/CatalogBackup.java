@@ -3,60 +3,62 @@ package dev.millrace.catalog;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What a catalog can be restored from: a checkpoint, and the log entries after it. The caller
-/// stores them where it likes. Thread-safe; calls block.
+/// Exports the data needed to restore a catalog: a checkpoint, and the log entries after it. The
+/// caller decides where to store them. Thread-safe; calls block.
 ///
-/// To follow the catalog: export a checkpoint, then ask again and again for the entries since the
-/// last one stored. When the answer is [Since.Gone], export a new checkpoint.
+/// To keep a backup current, export a checkpoint, and then repeatedly request the entries since the
+/// last stored entry. If the result is [Since.Gone], export a new checkpoint.
 public interface CatalogBackup {
-  /// The state after a log entry.
+  /// An exported snapshot of the catalog's state after the log entry at `index`.
   ///
-  /// @param files names of the files in the folder it was exported to
-  /// @param sizeBytes of all files
+  /// @param files the names of the files in the export folder
+  /// @param sizeBytes the total size of the files
   record Checkpoint(long index, List<String> files, long sizeBytes) {
     public Checkpoint {
       files = List.copyOf(files);
     }
   }
 
-  /// A log entry.
+  /// An exported log entry.
   ///
-  /// @param timeMillis what the leader's clock said when it made it, since 1970; the clock may have
-  ///   been set back, or wrong
-  /// @param body what to give to a restore
+  /// @param timeMillis the leader's clock when it created the entry, in milliseconds since 1970.
+  ///   The clock may have been wrong or set back
+  /// @param body the encoded entry, to be passed to a restore
   record Entry(long index, long timeMillis, dev.millrace.base.Bytes body) {}
 
-  /// The entries after an index.
+  /// The result of requesting the log entries after an index.
   sealed interface Since {
-    /// The entries in order. The list is empty when there is none yet. Indices may have gaps:
-    /// entries of Raft itself carry no commands.
+    /// The entries in order, or an empty list if there are no new entries. Indexes may have gaps,
+    /// because Raft's own entries carry no commands and are omitted.
     ///
-    /// @param upTo ask for those since this index next
+    /// @param upTo the index to pass in the next request
     record Entries(List<Entry> entries, long upTo) implements Since {
       public Entries {
         entries = List.copyOf(entries);
       }
     }
 
-    /// The log begins later: a new checkpoint is needed.
+    /// The requested entries have been purged from the log, so a new checkpoint is needed.
     record Gone() implements Since {}
   }
 
-  /// The life that the log is in: what names a checkpoint or an entry together with its index.
+  /// Returns the log's current lineage. A lineage and an index together identify a checkpoint or an
+  /// entry.
   Lineage lineage();
 
-  /// Writes the present state into `folder`, which must not be there.
+  /// Writes a checkpoint of the current state to `folder`, which must not exist.
   ///
   /// @throws dev.millrace.base.MillraceException DISK_FULL, IO_ERROR, UNAVAILABLE
   Checkpoint exportCheckpoint(Path folder);
 
-  /// Committed entries after `index`, whole, about `limitBytes` of them but at least one. The next
-  /// checkpoint leaves the entries after them in the log, unless the disk is short of space.
+  /// Returns the committed entries after `index`, up to about `limitBytes`, but at least one if
+  /// there is any. The next checkpoint keeps the entries that follow them in the log, unless the
+  /// disk is short of space.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE, IO_ERROR
   Since entriesSince(long index, long limitBytes);
 
-  /// Bytes of commands executed since the catalog was opened. The log drops what is in a
-  /// checkpoint: the more is written, the more often its follower has to ask.
+  /// Returns the total size of the commands executed since the catalog was opened. Checkpoints
+  /// purge the log, so the faster this grows, the more often a backup must fetch entries.
   long executedBytes();
 }

@@ -8,19 +8,20 @@ import dev.millrace.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// What a catalog needs to know.
+/// The configuration of a catalog.
 ///
-/// @param folder holds everything; made when it isn't there
-/// @param self this node, as it is named among the masters
-/// @param voters who they are, and so what of their record may be deleted
-/// @param freeReserveBytes free disk space that ordinary commands leave; deletes may use it up to
-///   what the log and the tables need for their own maintenance, and a file of up to 32 MiB keeps
-///   that in case other programs fill the disk. With [#DEFAULT_FREE_RESERVE] 256 MiB, but never
-///   more than an eighth of the disk
-/// @param checkpointEntries take a checkpoint after this many log entries
-/// @param checkpointBytes … or after this many bytes of them
-/// @param checkpointInterval … or after this time, when there was any entry
-/// @param onApplied called after the tables have changed; must not block
+/// @param folder the folder for all of the catalog's files. It is created if necessary
+/// @param self this node's id
+/// @param voters how the voters are determined, which decides whether Ratis' record of them may be
+///   deleted
+/// @param freeReserveBytes the disk space that ordinary commands must leave free. Deletes may use
+///   it, except for what the log and the tables need for their own maintenance. A file of up to 32
+///   MiB reserves that part in case other programs fill the disk. [#DEFAULT_FREE_RESERVE] means 256
+///   MiB, but never more than an eighth of the disk
+/// @param checkpointEntries the number of log entries that triggers a checkpoint
+/// @param checkpointBytes the total size of log entries that triggers a checkpoint
+/// @param checkpointInterval the time after which a checkpoint is taken if there has been any entry
+/// @param onApplied called after the tables have changed. It must not block
 public record CatalogConfig(
     Path folder,
     NodeId self,
@@ -32,13 +33,12 @@ public record CatalogConfig(
     long checkpointBytes,
     Duration checkpointInterval,
     Runnable onApplied) {
-  /// Who votes on what is in the log.
+  /// How the voters of the Raft group are determined.
   public enum Voters {
-    /// This node votes alone, without a port. What Ratis recorded of voters is deleted at each
-    /// start: it is known, and has no checksum.
+    /// This node is the only voter, and opens no port. Ratis' record of the voters is deleted at
+    /// each start, because it is redundant and has no checksum.
     EMBEDDED,
-    /// The nodes that the folder names vote. Their record is kept, and so is every vote that was
-    /// cast.
+    /// The voters are the nodes recorded in the folder. That record is kept, as is every vote cast.
     RECORDED
   }
 

@@ -3,15 +3,16 @@ package dev.millrace.catalog;
 import dev.millrace.base.Check;
 import dev.millrace.base.Id128;
 
-/// One life of the catalog's log. Within a life an index names one entry for good. A restore, a
-/// rebuild, or putting a replaced catalog back begins a new life, in which an index may name
-/// another entry than before.
+/// Identifies one history (*life*) of the catalog's log. Within a life, an index always refers to
+/// the same entry. A restore, a rebuild, or reinstating a replaced catalog starts a new life, in
+/// which an index may refer to a different entry.
 ///
-/// @param life grows from one life to the next of the same home, whatever the clocks say
-/// @param log tells logs of the same number apart
+/// @param life a counter that increases with each new life in the same home, regardless of the
+///   clocks
+/// @param log distinguishes logs that have the same life number
 public record Lineage(long life, Id128 log) implements Comparable<Lineage> {
-  /// The life of a catalog that was made in an empty home, or by a version that did not count
-  /// lives.
+  /// The life number of a catalog that was created in an empty home, or by a release that didn't
+  /// count lives.
   public static final long FIRST_LIFE = 1;
 
   public Lineage {

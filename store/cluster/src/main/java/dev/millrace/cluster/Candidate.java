@@ -4,6 +4,8 @@ import dev.millrace.model.NodeId;
 
 /// A node that could hold a volume.
 ///
-/// @param failureDomain nodes of one domain fail together: a machine, a rack
-/// @param roomBytes on its best disk, without the head-room; 0 when it takes no writes
+/// @param failureDomain the group of nodes that could fail together with this node, such as a
+///   machine or a rack
+/// @param roomBytes the free space on the node's best disk, excluding the headroom, or 0 if it
+///   accepts no writes
 record Candidate(NodeId node, String failureDomain, long roomBytes) {}

@@ -6,24 +6,27 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
 
-/// The copies of all chunks, as the leading master counts and moves them. Thread-safe; calls block.
+/// The leader's control over data redundancy: it counts the copies of all chunks, and moves them
+/// between nodes. Thread-safe; calls block.
 public interface Copies {
   Redundancy redundancy();
 
-  /// Refuses a policy that no bucket can have in this cluster.
+  /// Checks that this cluster can support a storage policy.
   ///
-  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED
+  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if it can't
   void admit(StoragePolicy policy);
 
-  /// Begins to move all volumes off a node. Its standing is DRAINED when that is done.
+  /// Starts moving all volumes off a node. When that is done, the node's standing becomes DRAINED.
   ///
-  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED when its data fit nowhere else
+  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if its data doesn't fit on the
+  ///   other nodes
   void drain(NodeId node);
 
-  /// Refuses the removal of a node whose copies are still needed.
+  /// Checks that a node can be removed, meaning that its copies are no longer needed.
   ///
-  /// @param lost the owner says that the node will not come back, so it need not be drained
-  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED
+  /// @param lost whether the operator has declared the node permanently lost, so that it needn't be
+  ///   drained
+  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if it can't be removed
   void checkRemoval(NodeId node, boolean lost);
 
   List<Problem> problems();

@@ -9,33 +9,33 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/// All that the leading master issues: tokens for nodes, and keys for clients of the control port.
-/// Thread-safe; calls block.
+/// Manages the credentials that the leader issues: join tokens for nodes, and client keys for
+/// programs that use the control port. Thread-safe; calls block.
 public interface Credentials {
-  /// Makes a token. Only a hash of its secret is kept.
+  /// Creates a join token. Only a hash of its secret is stored.
   ///
-  /// @return the text for `millrace up --join`
+  /// @return the token text to pass to `millrace up --join`
   String create(Set<Role> roles, int uses, Duration lifetime);
 
   /// The tokens that can still be used.
   List<TokenInfo> list();
 
-  /// Makes a token useless.
+  /// Revokes a join token.
   ///
-  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT when there is no such token
+  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT if there is no such token
   void revoke(String id);
 
-  /// Makes a key. Only its public half is kept.
+  /// Creates a client key. Only its public half is stored.
   ///
-  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT, LIMIT_HIT; PRECONDITION_FAILED
-  ///   while a master may run a version that would forget the key
+  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT or LIMIT_HIT, or
+  ///   PRECONDITION_FAILED while a master may be running a release that would forget the key
   IssuedKey issueClientKey(String name, Set<ClientRight> rights);
 
   List<ClientKey> clientKeys();
 
-  /// Makes a key useless.
+  /// Revokes a client key.
   ///
-  /// @param id whole or brief
-  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT when there is no such key
+  /// @param id the key's full or abbreviated id
+  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT if there is no such key
   void revokeClientKey(String id);
 }

@@ -2,16 +2,17 @@ package dev.millrace.cluster;
 
 import dev.millrace.wire.seal.KeyFingerprint;
 
-/// The catalog's record of the master key that is in use, within one term. Thread-safe.
+/// Reads and changes the catalog's record of which master key is in use. An instance is valid for
+/// one term. Thread-safe.
 public interface KeyRegister {
-  /// The key that the map names. Does not block.
+  /// Returns the key in use according to the cluster map. Does not block.
   KeyFingerprint keyInUse();
 
-  /// Confirms the term, and then returns the key in use. A [#useKey] that failed earlier can't take
-  /// effect any more.
+  /// Confirms the leader's term, and returns the key in use. Afterwards, an earlier [#useKey] call
+  /// that failed can no longer take effect.
   KeyFingerprint settledKey();
 
-  /// Records another key. This revokes all join tokens: a holder of the old key could have made
-  /// them.
+  /// Records a new master key. This revokes all join tokens and client keys, because someone with
+  /// the old key could have created them.
   void useKey(KeyFingerprint key);
 }

@@ -10,14 +10,15 @@ import dev.millrace.model.cluster.Standing;
 import java.util.List;
 import java.util.Set;
 
-/// The members of the cluster, as the leading master sees and changes them within one term.
-/// Thread-safe. Changes go through the log, and are in the map when they return.
+/// The leader's view of the cluster's members, and the operations that change them. An instance is
+/// valid for one term. Changes go through the Raft log, and are visible in the cluster map when the
+/// call returns. Thread-safe.
 public interface MemberRegistry {
   /// All members. Does not block.
   List<NodeStatus> nodes();
 
-  /// Whether more than half of the storage nodes vanished at once, and are still lost. That is a
-  /// fault of the network, and no repair starts.
+  /// Whether more than half of the storage nodes disappeared at the same time and are still lost.
+  /// This is treated as a network fault, and no repair is started.
   boolean networkFault();
 
   /// Which nodes can't reach each other. Does not block.
@@ -25,7 +26,7 @@ public interface MemberRegistry {
     return Partitions.NONE;
   }
 
-  /// Whether a node had requests or tasks of users at its last heartbeat.
+  /// Whether a node was serving user requests or running tasks at its last heartbeat.
   default boolean isBusy(NodeId node) {
     return nodes().stream()
         .filter(status -> status.member().liveness() == Liveness.OPEN)
@@ -36,7 +37,8 @@ public interface MemberRegistry {
 
   void setRoles(NodeId node, Set<Role> roles);
 
-  /// Takes a node out of the map for good. The caller has checked what it holds.
+  /// Permanently removes a node from the cluster map. The caller must already have checked that its
+  /// data isn't needed.
   void remove(NodeId node);
 
   List<Problem> problems();

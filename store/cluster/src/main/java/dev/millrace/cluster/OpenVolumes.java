@@ -28,24 +28,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leading master's table of the volumes that take writes, a few for each storage policy.
-/// Thread-safe when its source of randomness is.
+/// Leases volumes to writers on a standalone node, keeping a few volumes open for each storage
+/// policy. Thread-safe if its random generator is.
 ///
-/// Volumes that the catalog has open are taken up again after a restart; new ones are made as
-/// wanted, where [VolumePlacement] says.
+/// After a restart, it reuses the volumes that the catalog lists as open. New volumes are created
+/// on demand, on the nodes that [VolumePlacement] chooses.
 public final class OpenVolumes implements VolumeLeases {
-  /// The most volumes that are kept open, however many disks there are. Each costs its members a
-  /// file or two.
+  /// The maximum number of open volumes for one policy, however many disks there are. Each costs
+  /// its members one or two open files.
   private static final int MAX_SPREAD = 16;
 
   private static final long LEASE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /// How long a count of the disks is valid. Writers ask for every chunk, and disks change seldom.
+  /// How long the disk count is cached. Writers ask for it for every chunk, and disks rarely
+  /// change.
   private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenVolumes.class);
 
-  /// How many disks took writes at some time.
+  /// The number of writable disks, and when they were counted.
   private record Count(int disks, long countedNanos) {}
 
   private final Catalog catalog;
@@ -89,7 +90,7 @@ public final class OpenVolumes implements VolumeLeases {
     return pools.computeIfAbsent(policy, key -> new VolumePool(new Source(key)));
   }
 
-  /// How many disks take writes.
+  /// Returns the number of writable disks that have free space.
   private int disks(long now) {
     Count known = count;
     if (known == null || now - known.countedNanos() > COUNT_NANOS) {
@@ -99,7 +100,8 @@ public final class OpenVolumes implements VolumeLeases {
     return known.disks();
   }
 
-  /// The disks of a node that take writes; none of one that can't be asked.
+  /// Returns a node's writable disks that have free space, or an empty list if the node can't be
+  /// queried.
   private static List<DiskInfo> disks(VolumeService node) {
     return allDisks(node).stream()
         .filter(disk -> disk.writable() && disk.freeBytes() > disk.headRoomBytes())
@@ -115,7 +117,8 @@ public final class OpenVolumes implements VolumeLeases {
     }
   }
 
-  /// Gets volumes for one policy: first those that the catalog has open, from then on new ones.
+  /// Supplies the volumes for one policy: first those that the catalog lists as open, and then new
+  /// ones.
   private final class Source implements VolumePool.Supply {
     private final StoragePolicy policy;
     private boolean lookedUp;
@@ -142,7 +145,8 @@ public final class OpenVolumes implements VolumeLeases {
           .toList();
     }
 
-    /// Whether its chunks are on a disk that is absent. Opening it would make it on another disk.
+    /// Whether the volume's chunks are on an absent disk. Opening the volume would then create it
+    /// afresh on another disk.
     private boolean isAway(Volume volume) {
       return volume.members().stream()
               .map(nodes::get)
@@ -188,7 +192,8 @@ public final class OpenVolumes implements VolumeLeases {
       return volume;
     }
 
-    /// Fails when a disk is absent, because the advice to free space would then be wrong.
+    /// Fails with a specific message if a disk is absent, since the usual advice to free space
+    /// would be misleading.
     private void refuseAbsentDisks() {
       for (VolumeService node : nodes.values()) {
         for (DiskInfo disk : allDisks(node)) {
@@ -215,14 +220,14 @@ public final class OpenVolumes implements VolumeLeases {
     }
   }
 
-  /// A volume that is full, or on a disk that takes no writes, is sealed. Any other one may be good
-  /// again, and is taken up at the next start.
+  /// Stops using a volume after a write to it failed. If the volume is full or its disk accepts no
+  /// writes, it is also sealed. Otherwise it may recover, and is reused after the next restart.
   @Override
   public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
     Volume volume = lease.volume();
     VolumePool pool = pools.get(volume.policy());
     if (pool == null || !pool.remove(volume)) {
-      return; // Another writer has met the same failure before.
+      return; // Another writer has already reported it.
     }
     boolean seal =
         reason == ErrorCode.VOLUME_FULL
@@ -234,7 +239,7 @@ public final class OpenVolumes implements VolumeLeases {
       try {
         catalog.execute(new CatalogCommand.SealVolume(volume.id()));
       } catch (MillraceException e) {
-        // It is taken up again at the next start, and left again.
+        // Harmless: after a restart, the volume is reused, fails, and is dropped again.
         LOG.info("event=volume-not-sealed volume={} reason=\"{}\"", volume.id(), e.getMessage());
       }
     }

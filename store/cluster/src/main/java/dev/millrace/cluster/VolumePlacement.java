@@ -13,30 +13,31 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
-/// Chooses the nodes of a new volume.
+/// Chooses the nodes for a new volume.
 ///
-/// Goals, in order: as many nodes as the policy needs, all different; as many failure domains as
-/// there are, so that two members share one only when there are fewer domains than members; nodes
-/// with more room more often, in proportion, so that they fill up together whatever their sizes.
-/// Nodes that are to be avoided come last, whatever else speaks for them.
+/// The goals, in order of priority, are to use as many distinct nodes as the policy needs, to
+/// spread them over as many failure domains as possible, and to choose nodes in proportion to their
+/// free space, so that disks of different sizes fill up together. Nodes that the caller wants to
+/// avoid always come last.
 ///
-/// Each node draws a number, `u^(1/room)` with `u` uniform in (0, 1): the order of these numbers is
-/// a sample without replacement by weight (Efraimidis, Spirakis: *Weighted random sampling with a
-/// reservoir*, 2006). The best of each domain come first, then the others.
+/// Each node draws the number `u^(1/room)`, with `u` uniform in (0, 1). Sorting by these numbers
+/// gives a weighted sample without replacement (Efraimidis and Spirakis, *Weighted random sampling
+/// with a reservoir*, 2006). The best node of each domain is taken first, and then the rest.
 ///
-/// Example: of a1 and a2 in domain a, b1 in b, `replicated(2)` takes b1 and one of a's; with
-/// `replicated(3)` all three.
+/// For example, with nodes a1 and a2 in domain a, and b1 in domain b, `replicated(2)` uses b1 and
+/// either a1 or a2, and `replicated(3)` uses all three.
 public final class VolumePlacement {
-  /// A node with less room isn't given another volume: it is better kept for those it has.
+  /// A node with less free space than this gets no new volumes, because the space is better kept
+  /// for its existing volumes.
   public static final long MIN_ROOM_BYTES = 64 * ByteUnits.MIB;
 
   private record Draw<N>(N node, double logarithm) {}
 
   private VolumePlacement() {}
 
-  /// The nodes for a volume of this policy, best choice first.
+  /// Returns the nodes for a volume with this policy, best first.
   ///
-  /// @throws MillraceException DISK_FULL when too few nodes have room
+  /// @throws MillraceException DISK_FULL if too few nodes have enough free space
   static List<NodeId> place(
       List<Candidate> candidates, StoragePolicy policy, Set<NodeId> avoid, RandomGenerator random) {
     int wanted = policy.members();
@@ -59,12 +60,12 @@ public final class VolumePlacement {
     return inOrder(draws, avoid).stream().map(Candidate::node).limit(wanted).toList();
   }
 
-  /// The nodes with enough room, in the order of their draws.
+  /// Returns the nodes that have enough free space, in a random order weighted by that space.
   public static <N> List<N> byRoom(
       List<N> nodes, ToLongFunction<N> roomBytes, RandomGenerator random) {
     List<Draw<N>> draws = new ArrayList<>();
     for (N node : nodes) {
-      // Drawn for all, so that one node's lack of room changes nothing for the others.
+      // Draw for every node, so that one node's lack of space doesn't change the others' draws.
       double uniform = 1 - random.nextDouble();
       long room = roomBytes.applyAsLong(node);
       if (room >= MIN_ROOM_BYTES) {
@@ -75,7 +76,7 @@ public final class VolumePlacement {
     return draws.stream().map(Draw::node).toList();
   }
 
-  /// The best of each domain, then the others, then those to be avoided.
+  /// Orders the candidates: the best of each domain, then the rest, and finally the nodes to avoid.
   private static List<Candidate> inOrder(List<Candidate> draws, Set<NodeId> avoid) {
     List<Candidate> first = new ArrayList<>();
     List<Candidate> others = new ArrayList<>();

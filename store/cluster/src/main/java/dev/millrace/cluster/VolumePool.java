@@ -15,17 +15,17 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The volumes of one storage policy that take writes, given out in turn. Thread-safe.
+/// The open volumes of one storage policy, which are handed out in rotation. Thread-safe.
 ///
-/// When there are too few, one thread gets more for all. The lock is free meanwhile, and writers
-/// for whom there is a volume don't wait.
+/// When there are too few, a single thread fetches more on behalf of all writers. The lock isn't
+/// held during that time, so writers that can use an existing volume don't wait.
 final class VolumePool {
-  /// Where volumes come from. Called by one thread at a time.
+  /// The source of new volumes. It is called by one thread at a time.
   @FunctionalInterface
   interface Supply {
-    /// More volumes that take writes, at least one.
+    /// Returns at least one more open volume.
     ///
-    /// @param avoid nodes that should have none of them
+    /// @param avoid the nodes that the volumes should not use
     List<Volume> more(Set<NodeId> avoid);
   }
 
@@ -46,10 +46,10 @@ final class VolumePool {
     this.supply = supply;
   }
 
-  /// The next volume, without a member among `avoid` if there is such a one.
+  /// Returns the next volume, preferring one that has no member in `avoid`.
   ///
-  /// @param wanted volumes to have at least
-  /// @throws MillraceException that the supply met
+  /// @param wanted the minimum number of volumes to keep in the pool
+  /// @throws MillraceException if the supply fails
   Volume next(int wanted, Set<NodeId> avoid) {
     FutureTask<Volume> more;
     lock.lock();
@@ -93,8 +93,8 @@ final class VolumePool {
     }
   }
 
-  /// Gets more volumes on a thread of its own: an interrupt of the writer that came first must not
-  /// fail the others.
+  /// Fetches more volumes on a separate thread, so that interrupting the first writer doesn't fail
+  /// the others.
   @GuardedBy("lock")
   private FutureTask<Volume> startSupply(Set<NodeId> avoid) {
     Set<NodeId> avoided = Set.copyOf(avoid);
@@ -136,9 +136,9 @@ final class VolumePool {
     }
   }
 
-  /// Takes a volume out of the pool.
+  /// Removes a volume from the pool.
   ///
-  /// @return false when it wasn't there
+  /// @return false if it wasn't in the pool
   boolean remove(Volume volume) {
     lock.lock();
     try {

@@ -1,5 +1,13 @@
-/// What the leading master decides and does once for the whole cluster: where volumes are, and who
-/// may write to them.
+/// The decisions that the leader makes for the whole cluster, such as which nodes are members,
+/// where volumes are placed and what must be repaired.
+///
+/// This package holds the interfaces that other modules use (`MemberRegistry`, `Copies`,
+/// `Credentials` and `KeyRegister`), while the subpackages implement them. Start with
+/// `MemberRegistry` and the `member` package.
+///
+/// It also contains the volume allocation for a standalone node. A writer asks `OpenVolumes` for a
+/// lease, which takes a volume from a `VolumePool`, or creates one on the nodes that
+/// `VolumePlacement` chooses.
 @NullMarked
 package dev.millrace.cluster;
 

@@ -20,18 +20,19 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What the readers of this process still need, although its version may be destroyed. The
-/// collector of garbage asks before it frees a chunk. Thread-safe.
+/// Tracks the chunks that this process's readers still need, even if their version has been
+/// destroyed. The garbage collector checks here before it frees a chunk. Thread-safe.
 ///
-/// A reader needs its content while one of its calls runs. A reader that comes back for the next
-/// part, as a mount does, has its version *retained* in between.
+/// A reader's chunks are protected while one of its calls is running. A reader that returns later
+/// for the next part, such as a mount, has its version *retained* between calls.
 public final class ActiveReads implements ChunkReaders {
-  /// How long a version is retained after its last use. A read plan is renewed more often.
+  /// How long a version is retained after its last use. Read plans are renewed at shorter intervals
+  /// than this.
   public static final Duration RETENTION = Duration.ofMinutes(10);
 
-  /// The most extents of all retained versions together, which then take about 16 MiB. Beyond
-  /// either bound, the version that was unused for longest is dropped. The last one stays, whatever
-  /// its size.
+  /// The maximum total number of extents in retained versions, which corresponds to about 16 MiB.
+  /// If this limit or `MAX_VERSIONS` is exceeded, the least recently used version is dropped. The
+  /// most recent version is always kept, whatever its size.
   static final int MAX_EXTENTS = 250_000;
 
   static final int MAX_VERSIONS = 2_000;
@@ -56,12 +57,12 @@ public final class ActiveReads implements ChunkReaders {
     this.clock = clock;
   }
 
-  /// Wraps a reader, so that its calls keep all chunks of `content`.
+  /// Wraps a reader so that all chunks of `content` are protected during its calls.
   ContentReader track(Content content, ContentReader reader) {
     return content instanceof Content.Chunked ? new Tracked(content.extents(), reader) : reader;
   }
 
-  /// Keeps a version and its chunks for [#RETENTION] from this moment.
+  /// Protects a version and its chunks for the next [#RETENTION].
   public synchronized void retain(StoredVersion version) {
     Retained entry = new Retained(version, clock.nanoTime());
     Retained earlier = retained.putLast(ObjectRef.of(version), entry);
@@ -72,7 +73,7 @@ public final class ActiveReads implements ChunkReaders {
     }
   }
 
-  /// The exact version that `ref` names, if it is retained.
+  /// Returns the exact version that `ref` identifies, if it is retained.
   synchronized Optional<StoredVersion> find(ObjectRef ref) {
     dropExpired();
     return Optional.ofNullable(retained.get(ref)).map(Retained::version);
@@ -107,7 +108,8 @@ public final class ActiveReads implements ChunkReaders {
     retainedExtents -= retained.pollFirstEntry().getValue().extents().size();
   }
 
-  /// Belongs to one thread at a time, as every [ContentReader] does.
+  /// A reader that is registered in `running` during each call. Like every [ContentReader], it is
+  /// used by one thread at a time.
   private final class Tracked implements ContentReader {
     private final List<Extent> extents;
     private final ContentReader reader;

@@ -9,8 +9,8 @@ import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
 
-/// When each writer began that has not ended. The sweep of chunks that no version names asks for
-/// it: such a chunk may belong to a writer that is still at work. Thread-safe.
+/// Tracks the start times of the writers in progress. The orphan sweep needs them, because a chunk
+/// that no version references may belong to a writer that hasn't finished. Thread-safe.
 final class ActiveWriters {
   /// One writer; compared by identity.
   static final class Handle {
@@ -41,7 +41,7 @@ final class ActiveWriters {
     handles.remove(handle);
   }
 
-  /// How long the oldest writer has been at work.
+  /// Returns how long the oldest active writer has been running, or empty if there is none.
   synchronized Optional<Duration> oldestAge() {
     long now = clock.nanoTime();
     return handles.stream()

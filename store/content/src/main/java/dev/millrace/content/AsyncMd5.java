@@ -11,10 +11,11 @@ import java.util.Deque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// The MD5 of one stream, computed in order on a thread that is not the stream's. A step at a time,
-/// so that many streams share few threads fairly. Steps hold buffers, which bounds their number.
+/// Computes the MD5 of one stream in the background, in order. Each executor task digests a single
+/// step, so that many streams share a few threads fairly. The number of queued steps is bounded
+/// because each holds a buffer.
 final class AsyncMd5 {
-  /// Computes an MD5.
+  /// An incremental MD5 computation.
   interface Digest {
     void update(byte[] source, int offset, int length);
 
@@ -44,7 +45,7 @@ final class AsyncMd5 {
   @GuardedBy("this")
   private final Deque<Step> steps = new ArrayDeque<>();
 
-  /// Whether a thread takes steps.
+  /// Whether a task that processes the queued steps is scheduled or running.
   @GuardedBy("this")
   private boolean running;
 
@@ -53,13 +54,13 @@ final class AsyncMd5 {
     this.digest = digest;
   }
 
-  /// The fastest digest, for a stream that is written in one go.
+  /// Returns the fastest digest, which suits a stream that doesn't need to be resumed later.
   static Digest newDigest() {
     return new JdkDigest(Digests.md5());
   }
 
-  /// Digests plaintext bytes `from` to `to` of a chunk's buffer, whose frames have gaps for their
-  /// tags between them.
+  /// Queues the plaintext bytes `from` to `to` of a chunk's buffer for digesting. The offsets don't
+  /// count the gaps that the buffer leaves between frames for authentication tags.
   void add(byte[] buffer, int from, int to, Runnable after) {
     if (begins(new Step(buffer, from, to, after))) {
       cpu.execute(this::next);
@@ -88,8 +89,8 @@ final class AsyncMd5 {
     return step;
   }
 
-  /// Digests at once, on the caller's thread; only before the first [#add] or after the last was
-  /// done.
+  /// Digests bytes immediately on the caller's thread. May be called only before the first [#add],
+  /// or after all queued steps have finished.
   void update(byte[] buffer, int from, int to) {
     for (int at = from; at < to; ) {
       int inFrame = at % Limits.FRAME_BYTES;
@@ -100,7 +101,7 @@ final class AsyncMd5 {
     }
   }
 
-  /// The digest in hexadecimal; once, after the last step was done.
+  /// Returns the digest in hexadecimal. Call it once, after all queued steps have finished.
   String finish() {
     return digest.hex();
   }

@@ -15,14 +15,16 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Copies a body into a writer, and refuses one that hasn't its announced length.
+/// Copies a request body into a writer, and rejects a body whose length differs from the declared
+/// length.
 final class BodyCopy {
   private static final int BUFFER_BYTES = Limits.FRAME_BYTES;
 
-  /// The size of the first buffer, and of the only one for a body of a MiB at most.
+  /// The size of the initial buffer. A body of up to 1 MiB never gets a larger buffer.
   private static final int SMALL_BYTES = 4 * Limits.INLINE_BYTES;
 
-  /// Large buffers are outside the pool's budget, so only this many bodies have one at a time.
+  /// The maximum number of bodies that have a large buffer at once, because these buffers aren't
+  /// counted in the pool's budget.
   static final int MAX_LARGE_BUFFERS = 64;
 
   private static final Semaphore LARGE_BUFFERS = new Semaphore(MAX_LARGE_BUFFERS);
@@ -43,9 +45,9 @@ final class BodyCopy {
     this.progress = progress;
   }
 
-  /// Writes the whole body and finishes the writer. After any failure the writer is aborted.
+  /// Writes the whole body and finishes the writer. On any failure, the writer is aborted.
   ///
-  /// @throws MillraceException INCOMPLETE_BODY when the body fails or has another length
+  /// @throws MillraceException INCOMPLETE_BODY if reading the body fails or its length is wrong
   ContentWriter.Written write(InputStream body, ContentWriter writer) {
     try {
       expectedBytes.ifPresent(writer::expect);
@@ -59,7 +61,7 @@ final class BodyCopy {
 
   void copy(InputStream body, ContentWriter writer) {
     long limit = expectedBytes.orElse(Long.MAX_VALUE);
-    // One byte more than announced, so that a longer body shows.
+    // Allow one byte more than declared, to detect a body that is too long.
     byte[] buffer = new byte[Math.clamp(limit, 0, SMALL_BYTES - 1) + 1];
     boolean large = false;
     long taken = 0;
@@ -71,7 +73,8 @@ final class BodyCopy {
         if (taken > limit) {
           throw incomplete("it is longer than the " + limit + " bytes announced", null);
         }
-        // A body that stalls at its beginning takes none of the memory that all transfers share.
+        // Hold back the first bytes, so that a body that stalls early takes no memory from the
+        // shared pool.
         if (taken >= SMALL_BYTES) {
           writer.write(buffer, 0, held);
           held = 0;

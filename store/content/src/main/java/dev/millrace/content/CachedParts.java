@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Which node has cached which part of a file. Not thread-safe while it is filled.
+/// Records which node has cached each part of a file. Not thread-safe while parts are being added.
 final class CachedParts {
   private final Map<ChunkId, Map<Integer, NodeId>> nodes = new ConcurrentHashMap<>();
 
@@ -24,7 +24,7 @@ final class CachedParts {
         .forEach(one -> add(one.part().chunk(), one.part().firstFrame(), one.nodes().getFirst()));
   }
 
-  /// The first frames of the parts of a chunk, by node.
+  /// Returns, for each node, the first frame of each part of the chunk that it has cached.
   Map<NodeId, List<Integer>> of(ChunkId chunk) {
     Map<NodeId, List<Integer>> frames = new TreeMap<>();
     nodes

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 
-/// Puts the small chunks of many writers for one volume together. All chunks of a batch have the
-/// same outcome. Thread-safe.
+/// Combines the small chunks that different writers send to the same volume into batches. All
+/// chunks in a batch succeed or fail together. Thread-safe.
 final class ChunkBatcher {
   /// Stores a batch at all members, and returns those that failed.
   interface Sender {
@@ -20,7 +20,8 @@ final class ChunkBatcher {
 
   private final Batcher<Volume, Put, List<MemberFailure>> batcher;
 
-  /// @param longestWait for an earlier batch, which may hang until its deadline
+  /// @param longestWait the maximum time to wait for an earlier batch, which may hang until its
+  ///   deadline
   ChunkBatcher(Sender sender, Duration longestWait) {
     batcher =
         new Batcher<>(
@@ -32,8 +33,8 @@ final class ChunkBatcher {
                     puts.stream().mapToLong(Put::timeoutNanos).max().orElseThrow()));
   }
 
-  /// Stores a chunk as a part of a batch, and returns the members that failed. An interrupt does
-  /// not end it, because the batch uses the chunk's buffer.
+  /// Stores a chunk as part of a batch, and returns the members that failed. It is uninterruptible,
+  /// because the batch is using the chunk's buffer.
   List<MemberFailure> put(Volume volume, SealedChunk chunk, long timeoutNanos) {
     Future<List<MemberFailure>> outcome =
         batcher.add(volume, new Put(chunk, timeoutNanos), ChunkBatch.sizeBytes(chunk)).outcome();

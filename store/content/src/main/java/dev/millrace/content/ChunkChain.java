@@ -18,17 +18,21 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Brings one large chunk to all members of a volume, so that each machine sends it once. The first
-/// member gets the frames from the writer, and each further one from the member before it. The
-/// shards of a stripe all differ, so they all come from the writer. Not thread-safe.
+/// Sends one large chunk to all members of a volume by chain replication, so that each machine
+/// sends it only once. The first member gets the frames from the writer, and each later member gets
+/// them from its predecessor. The shards of a stripe all differ, so they all come directly from the
+/// writer. Not thread-safe.
 ///
-/// A member that declines is asked again in the next round:
+/// There are up to three rounds, and a member that declines the chunk is asked again in the next
+/// round. The chunk is sent:
 ///
-/// 1. along a chain while the writer still receives the chunk, if it does;
-/// 2. along a chain, when the chunk is complete;
-/// 3. by the writer itself. So a failure is always that of the member which it names.
+/// 1. along a chain while the writer is still receiving it (skipped if the chunk is already
+///    complete);
+/// 2. along a chain once it is complete;
+/// 3. directly from the writer, so that a failure is always attributed to the right member.
 final class ChunkChain {
-  /// A few chains run backwards, which distinguishes a slow member from the one after it.
+  /// One chain in this many runs in reverse order, which helps to tell a slow member from its
+  /// successor.
   private static final int REVERSED_ONE_IN = 16;
 
   private final Members members;
@@ -55,7 +59,7 @@ final class ChunkChain {
     List<NodeId> order = order();
     for (int round = chunk.fill().isComplete() ? 2 : 1; round <= 3; round++) {
       List<MemberFailure> failures = round(order, round < 3 && !volume.striped());
-      var _ = chunk.whole(); // If the writer has given up, no member is at fault.
+      var _ = chunk.whole(); // Throws if the writer gave up: no member is at fault.
       if (!failures.isEmpty() || order.stream().noneMatch(this::lacks)) {
         return failures;
       }
@@ -63,9 +67,10 @@ final class ChunkChain {
     return order.stream().filter(this::lacks).map(ChunkChain::declined).toList();
   }
 
-  /// The writer's machine comes first, and slow members last. The others form a ring that begins
-  /// after the writer, and is the same for all writers, so that they load all lines evenly. A
-  /// writer on another machine begins with each member in turn.
+  /// Returns the order of the chain: the writer's own machine first, and slow members last. The
+  /// others follow a ring that starts after the writer and is the same for all writers, so that all
+  /// network links are loaded evenly. A writer that isn't on a member's machine starts with each
+  /// member in turn.
   private List<NodeId> order() {
     List<NodeId> ring = new ArrayList<>(volume.members());
     Collections.sort(ring);
@@ -91,7 +96,8 @@ final class ChunkChain {
 
   private List<MemberFailure> round(List<NodeId> order, boolean chained) {
     List<NodeId> due = order.stream().filter(this::lacks).toList();
-    // The source of each member, and of one more: the last one before it that has accepted.
+    // Element i is the source for member i: the nearest earlier member that accepted the chunk.
+    // There is one extra element at the end.
     List<CompletableFuture<Optional<NodeId>>> sources = new ArrayList<>();
     sources.add(
         CompletableFuture.completedFuture(
@@ -113,7 +119,7 @@ final class ChunkChain {
                   tookNanos.put(member, Clock.system().nanoTime() - startNanos);
                 }
               } catch (RuntimeException e) {
-                failed |= chained; // Those that still wait for their source need not begin.
+                failed |= chained; // Members still waiting for a source needn't start.
                 throw e;
               } finally {
                 sources.get(at + 1).complete(source);

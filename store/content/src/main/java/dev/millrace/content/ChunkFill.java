@@ -7,10 +7,12 @@ import dev.millrace.base.Waits;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// How many frames of a chunk's buffer are filled and digested, so that they may be sealed. The
-/// last one counts only when the writer has accepted the whole chunk. Thread-safe.
+/// Tracks how many frames of a chunk's buffer have been filled and digested, and may therefore be
+/// encrypted and sent. The last frame counts only once the writer has accepted the whole chunk.
+/// Thread-safe.
 final class ChunkFill {
-  /// Members keep memory for a chunk whose frames they get, so they don't wait longer for one.
+  /// How long a chunk may go without new frames before it counts as stalled. Members reserve memory
+  /// for a chunk that they are receiving, so they don't wait longer than this.
   private static final Duration STALL = Duration.ofSeconds(2);
 
   private final int frames;
@@ -38,7 +40,7 @@ final class ChunkFill {
     notifyAll();
   }
 
-  /// Says that no further frame comes.
+  /// Signals that no more frames will arrive.
   synchronized void abandon() {
     abandoned = true;
     notifyAll();
@@ -54,7 +56,7 @@ final class ChunkFill {
             || Clock.system().nanoTime() - grewNanos > Clock.system().stretch(STALL).toNanos());
   }
 
-  /// Whether `count` frames are ready in time.
+  /// Waits up to `atMost` for `count` frames, and returns whether they are ready.
   synchronized boolean await(int count, Duration atMost) {
     long endNanos = Clock.system().nanoTime() + atMost.toNanos();
     try {
@@ -69,9 +71,9 @@ final class ChunkFill {
     return ready >= count;
   }
 
-  /// Waits for `count` frames, as long as the writer's input takes.
+  /// Waits for `count` frames, however slowly the writer's input arrives.
   ///
-  /// @throws MillraceException CANCELLED
+  /// @throws MillraceException CANCELLED if the write is abandoned
   synchronized void await(int count) {
     while (!await(count, STALL)) {
       if (abandoned) {

@@ -12,33 +12,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Says where the chunks of one writer go. Thread-safe; calls block.
+/// Chooses the volume and id for each chunk of one writer. Thread-safe; calls block.
 interface ChunkPlaces {
-  /// A place for one try. Each has a new id: under one id and data key there must never be two
-  /// plaintexts, and a member that fails may still have the chunk.
+  /// The destination for one attempt to store a chunk. Each attempt gets a new chunk id, because
+  /// the same id and data key must never be used for two plaintexts, and a member that reported a
+  /// failure may have stored the chunk anyway.
   ///
-  /// @param recovery the sealed header of the chunk
+  /// @param recovery the chunk's encrypted recovery header
   record Place(ChunkId id, Volume volume, Bytes recovery) {}
 
-  /// Fails when no chunk can have a place. A writer calls it before it takes more input.
+  /// Fails if no chunk can be placed at all. A writer calls this before it accepts more input.
   default void check() {}
 
-  /// Finds a place.
+  /// Chooses a destination for a chunk.
   ///
-  /// @param avoid nodes that have failed this chunk
-  /// @throws dev.millrace.base.MillraceException TOO_FEW_COPIES, and what a lease fails with
+  /// @param avoid the nodes that have already failed to store this chunk
+  /// @throws dev.millrace.base.MillraceException TOO_FEW_COPIES, or any failure to lease a volume
   Place place(ChunkPosition position, Set<NodeId> avoid);
 
-  /// Gives a place up, and frees what has arrived there.
+  /// Abandons a destination, and frees any data that was stored there.
   ///
-  /// @param reasons what the leading master is told
+  /// @param reasons the member failures to report to the leader
   void failed(Place place, Map<NodeId, ErrorCode> reasons);
 
-  /// The manifest of the chunks that have arrived.
+  /// Builds the manifest for the stored chunks.
   ///
-  /// @throws dev.millrace.base.MillraceException CHUNK_GONE when one has lost all its copies since
+  /// @throws dev.millrace.base.MillraceException CHUNK_GONE if a chunk has lost all its copies
+  ///   since it was stored
   Manifest manifest(List<Extent> extents);
 
-  /// Frees chunks that have arrived and will not be named.
+  /// Frees stored chunks that will never be committed.
   void free(List<Extent> extents);
 }

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads sealed frames of a chunk from a member that has them good. Thread-safe.
+/// Reads a chunk's encrypted frames from whichever member has a good copy. Thread-safe.
 final class ChunkReads {
   private final VolumeRows rows;
   private final StorageNodes nodes;
@@ -33,12 +33,13 @@ final class ChunkReads {
     this.order = order;
   }
 
-  /// Reads by other rows. What is learned about the nodes is shared with this one.
+  /// Returns an instance that looks up volumes in `other`. It shares its statistics about the nodes
+  /// with this instance.
   ChunkReads with(VolumeRows other) {
     return new ChunkReads(other, nodes, pool, order);
   }
 
-  /// Whether this process has a copy of the chunk, as far as it knows.
+  /// Whether a full copy of the chunk is believed to be on this process's own disks.
   boolean isHere(ChunkId chunk) {
     Volume row = rows.volume(chunk.volume());
     return !row.striped()
@@ -54,29 +55,30 @@ final class ChunkReads {
     return !nodes.isCluster() && nodes.allHere(rows.volume(chunk.volume()));
   }
 
-  /// Takes the frames that a member gave.
+  /// Receives the frames that a member returned.
   @FunctionalInterface
   interface FrameConsumer {
-    /// Opens the frames.
+    /// Decrypts and verifies the frames.
     ///
-    /// @throws MillraceException CORRUPT_DATA when they are not those that were written
+    /// @throws MillraceException CORRUPT_DATA if they fail authentication
     void take(byte[] sealed);
   }
 
-  /// Frames to read.
+  /// A range of consecutive frames in a chunk.
   ///
-  /// @param chunkBytes the plaintext of the whole chunk
+  /// @param chunkBytes the plaintext size of the whole chunk
   record Run(ChunkId chunk, int chunkBytes, int firstFrame, int frameCount) {}
 
-  /// A run, the buffer for it, and who takes it from there.
+  /// A read request: the frames to read, the buffer to read them into, and the consumer that
+  /// decrypts them.
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
   record Wanted(Run run, byte[] sealed, FrameConsumer consumer, ReadTally tally) {}
 
-  /// Reads a run from the members until its consumer accepts it. Taking may begin again with
-  /// another member's frames after it has failed.
+  /// Reads a run from one member after another until the consumer accepts it. If the consumer
+  /// rejects one member's frames, it is called again with another member's.
   ///
-  /// @throws MillraceException CORRUPT_DATA when no member's copy is good, naming each; UNAVAILABLE
-  ///   when that may change
+  /// @throws MillraceException CORRUPT_DATA, listing each member's failure, if no member has a good
+  ///   copy. UNAVAILABLE if a later attempt may succeed
   void read(Wanted wanted) {
     VolumeId volume = wanted.run().chunk().volume();
     RetryPolicy retries = new RetryPolicy(wanted.run().frameCount() * Limits.FRAME_BYTES);
@@ -100,7 +102,7 @@ final class ChunkReads {
       List<ErrorCode> codes =
           failures.stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
       boolean timedOut = codes.contains(ErrorCode.TIMEOUT);
-      // A slow node is worth waiting for. One that is down gets a second try only.
+      // Keep retrying a slow node, but retry a node that is down only once.
       boolean hope =
           timedOut
               || codes.contains(ErrorCode.BUSY)
@@ -140,8 +142,8 @@ final class ChunkReads {
     return result;
   }
 
-  /// Whether a copy that failed so may be good after all. An I/O error is the disk's last word on
-  /// these bytes.
+  /// Whether a failure may be temporary, so that the copy could still be good. An I/O error counts
+  /// as permanent.
   static boolean mayChange(ErrorCode code) {
     return code.kind() == ErrorCode.Kind.RETRYABLE || code == ErrorCode.BUSY;
   }

@@ -40,31 +40,35 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Converts the chunks whose volume keeps its form for another bucket. Each is written again by its
-/// bucket's policy and read back. Then one command makes its versions name the new chunk. The
-/// leading master runs this, and a new one has nothing to resume. Not thread-safe. See decision 58.
+/// Applies a bucket's new storage policy to chunks whose volume can't be converted as a whole,
+/// because another bucket needs it unchanged. Each chunk is rewritten under its bucket's policy and
+/// read back, and then one catalog command points its versions to the new chunk. The leader runs
+/// this, and there is no state for a new leader to resume. Not thread-safe. See decision 58.
 public final class ChunkRewriter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkRewriter.class);
 
-  /// The chunks of one command. A leader that dies leaves at most these as orphans.
+  /// The number of chunks replaced by one catalog command. A leader that dies leaves at most this
+  /// many orphans.
   private static final int BATCH_CHUNKS = 16;
 
-  /// The versions that one step keeps in memory.
+  /// The maximum number of versions that one step keeps in memory.
   private static final int MAX_VERSIONS = 20_000;
 
-  /// How long a version is left alone after a failure, so that it holds up no others.
+  /// How long a version is skipped after a failure, so that it doesn't block the others.
   private static final Duration BACK_OFF = Duration.ofSeconds(20);
 
-  /// After a step, the pause is this many times as long as its search.
+  /// The next search is delayed by this many times the duration of the last one.
   private static final int PAUSE_FACTOR = 10;
 
-  /// While users keep nodes busy, the pause after a chunk is this many times as long as the chunk.
+  /// While nodes are busy with user requests, each chunk is followed by a pause of this many times
+  /// the time it took to rewrite.
   private static final int GIVE_WAY_STEPS = 3;
 
-  /// Versions that are copies by reference of each other. They go on sharing their chunks.
+  /// Identifies a group of versions that share their chunks because they are copies of each other.
+  /// They still share their chunks after the rewrite.
   ///
-  /// @param first the first chunk that must be written again
+  /// @param first the first chunk that must be rewritten
   private record Group(StoragePolicy policy, ChunkId first) {}
 
   private final Catalog catalog;
@@ -76,9 +80,9 @@ public final class ChunkRewriter {
   private final Map<Group, Long> restingUntilNanos = new HashMap<>();
   private long dueNanos;
 
-  /// @param bytesPerSecond 0 for no limit
-  /// @param inUse whether any node works for users now
-  /// @param replaced gets the old chunks after each command, and may block
+  /// @param bytesPerSecond the rate limit, or 0 for none
+  /// @param inUse tells whether any node is currently busy with user requests
+  /// @param replaced receives the old chunks after each command. It may block
   public ChunkRewriter(
       Catalog catalog,
       ContentStore content,
@@ -95,9 +99,9 @@ public final class ChunkRewriter {
     this.dueNanos = clock.nanoTime();
   }
 
-  /// Finds versions to convert, and converts them. Blocks for that time.
+  /// Searches for versions that need converting, and converts them before returning.
   ///
-  /// @param displaced for each volume, the policies whose chunks must leave it
+  /// @param displaced for each volume, the policies whose chunks must move out of it
   public void step(Supplier<Map<VolumeId, Set<StoragePolicy>>> displaced) {
     long startNanos = clock.nanoTime();
     Map<VolumeId, Set<StoragePolicy>> volumes = displaced.get();
@@ -139,7 +143,8 @@ public final class ChunkRewriter {
   }
 
   private Map<Group, List<ObjectRef>> search(Map<VolumeId, Set<StoragePolicy>> volumes) {
-    // Millrace's own buckets stay: an upload joins the manifests of its parts as it has read them.
+    // Skip the system buckets, because an upload joins the manifests of its parts as it read them
+    // earlier.
     Map<BucketName, StoragePolicy> policies =
         CatalogQuery.ListBuckets.all(catalog::query)
             .filter(bucket -> !bucket.name().system())
@@ -151,7 +156,8 @@ public final class ChunkRewriter {
       Page<StoredVersion> page = catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(after));
       for (StoredVersion version : page.entries()) {
         StoragePolicy policy = policies.get(version.bucket());
-        // No node has the key of a version that a customer's key encrypts.
+        // A version with a customer-provided key (SSE-C) can't be rewritten, because no node has
+        // the key.
         if (policy == null || version.stored().details().encryption().byCustomer()) {
           continue;
         }
@@ -201,14 +207,14 @@ public final class ChunkRewriter {
       }
       List<Integer> batch = due.subList(from, Math.min(due.size(), from + BATCH_CHUNKS));
       List<ChunkId> old = batch.stream().map(index -> extents.get(index).chunk()).toList();
-      // The chunks of a command that fails are swept later.
+      // If the command fails, the orphan sweep frees the new chunks.
       catalog.execute(new CatalogCommand.ReplaceChunks(versions, old, write(version, batch)));
       replaced.accept(old);
     }
     LOG.info("event=version-rewritten version={} chunks={}", version.id(), due.size());
   }
 
-  /// Writes some extents of a version again, and reads them back.
+  /// Rewrites the given extents of a version, and verifies them by reading them back.
   private Manifest write(StoredVersion version, List<Integer> indexes) {
     List<Manifest> written = new ArrayList<>();
     try {
@@ -235,7 +241,8 @@ public final class ChunkRewriter {
     return Manifest.concatenation(written);
   }
 
-  /// The new chunk has all its copies or shards, so it is never less safe than the policy asks.
+  /// Rewrites one extent. The new chunk must get all its copies or shards, so it is never less safe
+  /// than the policy requires.
   private Manifest write(StoredVersion version, int index) {
     Extent extent = version.stored().content().extents().get(index);
     byte[] bytes = new byte[extent.lengthBytes()];
@@ -259,7 +266,7 @@ public final class ChunkRewriter {
       if (written instanceof Content.Chunked(Manifest manifest) && manifest.extents().size() == 1) {
         return manifest;
       }
-      // A writer cuts smaller chunks when its buffers are short.
+      // The writer split the extent into smaller chunks because it was short of buffers.
       content.discard(written);
       throw new MillraceException(
           ErrorCode.BUSY, "conversion: the node has too little memory now: it is tried again");

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Seals the chunks of one writer and brings each to all members of a volume; when one of them
-/// doesn't take it, to another volume. Thread-safe.
+/// Encrypts one writer's chunks and sends each to all members of a volume. If a member fails, the
+/// chunk is retried on another volume. Thread-safe.
 final class ChunkSender {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkSender.class);
 
@@ -31,22 +31,23 @@ final class ChunkSender {
 
   /// A chunk whose length is known.
   ///
-  /// @param buffer the plaintext as far as `fill` says, frame `i` at `i` times
-  ///   [SealedChunk#SEALED_FRAME_BYTES]; holds ciphertext afterwards
-  /// @param early whether it is sent while it is being filled
+  /// @param buffer holds the plaintext frames that `fill` reports as ready, with frame `i` at
+  ///   offset `i` times [SealedChunk#SEALED_FRAME_BYTES]. The frames are encrypted in place
+  /// @param early whether the chunk is sent while it is still being filled
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
   record SizedChunk(
       byte[] buffer, DataKey dataKey, ChunkPosition position, ChunkFill fill, boolean early) {}
 
-  /// Returns when the chunk is durable at all members.
+  /// Sends a chunk, and returns once it is durable on all members.
   ///
-  /// @throws MillraceException the last failure, when no volume took it. What has arrived is freed,
-  ///   or swept later
+  /// @throws MillraceException the last failure, if no volume accepted the chunk. Any partial
+  ///   copies are freed, or swept later
   Extent send(SizedChunk sized) {
     int plainBytes = sized.position().plainBytes();
     ChunkWrite write = new ChunkWrite(plainBytes);
     while (true) {
-      // The leader avoids all these nodes or none, so slow ones must not be added to failed ones.
+      // The leader avoids either all the listed nodes or none, so don't add slow nodes to failed
+      // ones.
       Set<NodeId> avoid =
           write.avoid().isEmpty() && plainBytes > Members.SHORT_BYTES
               ? members.times().slow(Clock.system().nanoTime())

@@ -10,17 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Decides what follows when members do not take a chunk: which nodes to avoid, how long to pause,
-/// and when to give up. Pure; not thread-safe.
+/// The retry policy for one chunk. When members fail to store the chunk, it decides which nodes to
+/// avoid, how long to pause, and when to give up. Does no I/O. Not thread-safe.
 final class ChunkWrite {
-  /// How often a disk may fail before the write does. Waiting does not help a disk.
+  /// The number of disk failures after which the write fails. This is a count rather than a time,
+  /// because waiting doesn't fix a disk.
   private static final int MAX_DISK_FAULTS = 4;
 
-  /// How many full volumes a write may meet. That is more than are open, because all may be full at
-  /// once.
+  /// The number of full volumes that a write may run into. It exceeds the number of open volumes,
+  /// because all of them may fill up at once.
   private static final int MAX_FULL_VOLUMES = 40;
 
-  /// A new epoch is no fault, however long the try took. With their pauses these last about 20 s.
+  /// The number of retries after a stale epoch. An epoch change isn't a fault, so it doesn't count
+  /// toward the time limit. With their pauses, these retries last about 20 seconds.
   private static final int MAX_OLD_LEASES = 40;
 
   private final RetryPolicy retries;
@@ -33,24 +35,24 @@ final class ChunkWrite {
     this.retries = new RetryPolicy(bytes);
   }
 
-  /// The nodes that have failed this chunk.
+  /// The nodes that have failed to store this chunk.
   Set<NodeId> avoid() {
     return Set.copyOf(avoid);
   }
 
-  /// The time that the members have for the next try.
+  /// The members' timeout for the next attempt.
   long timeoutNanos() {
     return retries.timeoutNanos();
   }
 
-  /// What a failure says.
+  /// The categories of member failure, each of which is retried differently.
   private enum Cause {
     FULL_VOLUME,
     OLD_LEASE,
     /// A disk has failed, or a node in this process is stopping.
     DISK,
     NODE,
-    /// No other volume would do better.
+    /// The problem is with the chunk or the request, so another volume wouldn't help.
     CHUNK;
 
     static Cause of(MemberFailure failure) {
@@ -64,15 +66,16 @@ final class ChunkWrite {
     }
   }
 
-  /// Whether the leading master is told of a failure. A busy member is no reason to close a volume.
+  /// Whether a failure should be reported to the leader. A busy member isn't reported, because that
+  /// is no reason to seal a volume.
   static boolean isReported(MemberFailure failure) {
     return Cause.of(failure) != Cause.CHUNK && failure.code() != ErrorCode.BUSY;
   }
 
-  /// Notes the failures of one try.
+  /// Records the failures of one attempt.
   ///
-  /// @return the pause before the next try
-  /// @throws MillraceException the failure that ends the write
+  /// @return the pause before the next attempt
+  /// @throws MillraceException the failure, if the write should give up
   Duration failed(long nowNanos, List<MemberFailure> failures) {
     Map<Cause, MillraceException> causes = new EnumMap<>(Cause.class);
     for (MemberFailure failure : failures) {

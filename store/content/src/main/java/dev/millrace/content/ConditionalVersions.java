@@ -13,17 +13,18 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import java.util.Optional;
 
-/// Adds a version or a delete marker only on top of an expected one.
+/// Adds a version or a delete marker only if the key's current version is the expected one.
 ///
-/// The catalog decides this in one command. A cluster has that command only after its upgrade to
-/// format 8. Until then the version is added, and destroyed again when it has superseded another
-/// one. That one is hidden for a moment, or until it is restored if this process ends just then.
+/// The catalog normally does this atomically in one command, but a cluster has that command only
+/// after its upgrade to format 8. Until then, the version is added, and destroyed again if it turns
+/// out to have superseded an unexpected version. That version is hidden briefly. If this process
+/// dies at that moment, it stays hidden until it is restored.
 final class ConditionalVersions {
   private ConditionalVersions() {}
 
-  /// @param current absent for no condition
-  /// @param adding adds a version to this key
-  /// @throws MillraceException INPUT_CHANGED
+  /// @param current the expected current version, or empty for no condition
+  /// @param adding the command that adds a version to this key
+  /// @throws MillraceException INPUT_CHANGED if the current version isn't the expected one
   static <V extends ObjectVersion> V add(
       Catalog catalog,
       BucketName bucket,

@@ -9,18 +9,18 @@ import dev.millrace.wire.seal.DataKey;
 import dev.millrace.wire.seal.RecoveryHeader;
 import java.util.List;
 
-/// The keys and rights with which content is read and written. A node with the master keys has all
-/// of them, and a worker has those of one task. Thread-safe.
+/// The keys and permissions needed to read and write content. A node that has the master keys has
+/// full access, while a worker has access only for one task. Thread-safe.
 public interface ContentAccess {
-  /// The data key that a version or an order names.
+  /// Decrypts the data key of a version or a write order.
   DataKey unwrap(WrappedKey key);
 
-  /// The bucket that is written to.
+  /// Looks up the bucket that is being written to.
   Bucket bucket(BucketName name);
 
-  /// Seals the recovery header of a chunk.
+  /// Encrypts a chunk's recovery header.
   Bytes header(ChunkId chunk, RecoveryHeader recovery);
 
-  /// Frees chunks that nothing names. Does not wait for other nodes. What stays is swept later.
+  /// Frees unreferenced chunks without waiting for other nodes. Any that remain are swept later.
   void free(List<ChunkId> chunks);
 }

@@ -6,14 +6,14 @@ import dev.millrace.model.ReadStats;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/// Reads the content of one version. Holds no file open and needs no closing. Only verified bytes
-/// are returned; a read fails with CORRUPT_DATA when no good copy is left. Its message is for
-/// people, its cause names the chunk.
+/// Reads the content of one version. It holds no open files and doesn't need closing. Only verified
+/// bytes are returned. If no good copy is left, a read fails with CORRUPT_DATA, whose message is
+/// meant for users and whose cause identifies the chunk.
 public interface ContentReader {
   long sizeBytes();
 
-  /// Reads `length` bytes from `position`, which must be inside the content. Opens only the frames
-  /// that it needs.
+  /// Reads `length` bytes from `position`. The range must be within the content. Only the frames
+  /// that overlap it are decrypted.
   void read(long position, byte[] target, int offset, int length);
 
   /// The most efficient length for a [#read] at `position`. It is a multiple of the frame size.
@@ -21,10 +21,10 @@ public interface ContentReader {
     return (int) ByteUnits.MIB;
   }
 
-  /// Writes `length` bytes from `position` to `sink`, reading ahead.
+  /// Writes `length` bytes from `position` to `sink`, using read-ahead.
   ///
-  /// @throws dev.millrace.base.MillraceException IO_ERROR with the sink's `IOException` as cause
-  ///   when the sink fails
+  /// @throws dev.millrace.base.MillraceException IO_ERROR if the sink fails, with the sink's
+  ///   `IOException` as the cause
   void transferTo(long position, long length, OutputStream sink);
 
   /// Returns `lengthBytes` bytes from `position` as a stream without a buffer.
@@ -50,7 +50,7 @@ public interface ContentReader {
     };
   }
 
-  /// Where the bytes came from that were read so far.
+  /// Returns statistics on where the bytes read so far came from.
   default ReadStats stats() {
     return ReadStats.NONE;
   }

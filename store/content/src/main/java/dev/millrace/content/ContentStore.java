@@ -15,9 +15,9 @@ import dev.millrace.net.LostChunks;
 import java.util.List;
 import java.util.Optional;
 
-/// The bytes of versions. Callers write and read plain bytes; only sealed ones are stored. The
-/// store knows nothing of versions: content becomes visible when a catalog command names it.
-/// Thread-safe; each reader and writer belongs to one thread at a time.
+/// Reads and writes the content of file versions. Callers see plaintext, but only encrypted bytes
+/// are stored. The store doesn't track versions: content becomes visible when a catalog command
+/// references it. Thread-safe, but each reader and writer must be used by one thread at a time.
 public interface ContentStore {
   /// A fresh random data key, wrapped by the current master key.
   WrappedKey newDataKey();
@@ -28,17 +28,18 @@ public interface ContentStore {
   ///   be unwrapped
   ContentReader open(Stored stored);
 
-  /// Opens content for reading, with the rows of its volumes that were just read from the catalog.
-  /// The reader needs no query for them.
+  /// Opens content for reading, using volume rows that the caller has just read from the catalog,
+  /// which saves the reader a query.
   default ContentReader open(Stored stored, List<Volume> volumes) {
     return open(stored);
   }
 
-  /// Keeps the bytes of a version for a reader that will come back for more, even when the version
-  /// is destroyed meanwhile. That lasts [ActiveReads#RETENTION] from the last call.
+  /// Keeps a version's content readable for a reader that will return for more, even if the version
+  /// is destroyed in the meantime. The protection lasts for [ActiveReads#RETENTION] after the last
+  /// call.
   default void retain(StoredVersion version) {}
 
-  /// The exact version that `ref` names, while it is [retained][#retain].
+  /// Returns the exact version that `ref` identifies, if it is still [retained][#retain].
   default Optional<StoredVersion> retained(ObjectRef ref) {
     return Optional.empty();
   }
@@ -46,22 +47,25 @@ public interface ContentStore {
   /// Begins to write one piece of a version.
   ContentWriter write(WriteOrder order);
 
-  /// Begins to write a piece that continues the MD5 of earlier ones. Use `md5` again only after the
-  /// writer has finished. A store that takes no uploads fails with UNSUPPORTED.
+  /// Begins to write a piece that continues the MD5 of earlier pieces. Don't use `md5` again until
+  /// the writer has finished. A store that doesn't support resumable uploads fails with
+  /// UNSUPPORTED.
   default ContentWriter write(WriteOrder order, ResumableMd5 md5) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED,
         "upload: this store doesn't support resumable uploads: upload the file in one request");
   }
 
-  /// Opens content that was written with a customer's key.
+  /// Opens content that was written with a customer-provided key (SSE-C).
   ///
-  /// @throws MillraceException ACCESS_DENIED for another key; UNSUPPORTED in a store without them
+  /// @throws MillraceException ACCESS_DENIED if the key is wrong, or UNSUPPORTED if the store
+  ///   doesn't support such keys
   default ContentReader open(Stored stored, List<Volume> volumes, Bytes customerKey) {
     throw noCustomerKeys();
   }
 
-  /// Begins to write content that opens only with a customer's key.
+  /// Begins to write content that can be decrypted only with the given customer-provided key
+  /// (SSE-C).
   default ContentWriter write(WriteOrder order, Bytes customerKey) {
     throw noCustomerKeys();
   }
@@ -72,17 +76,17 @@ public interface ContentStore {
         "customer-provided key (SSE-C): this store doesn't support it: omit the key");
   }
 
-  /// What is known to be lost of the stored bytes.
+  /// Returns the means to check which chunks are known to be lost.
   default LostChunks losses() {
     return LostChunks.NONE;
   }
 
-  /// Whether content has all the copies that a policy asks for. Lost content does not.
+  /// Whether content has all the copies that a policy requires. Returns false for lost content.
   default boolean hasAllCopies(Content content, StoragePolicy policy) {
     return true;
   }
 
-  /// Frees content that no command will name, because its commit was refused. Must not be called
-  /// while the outcome of the commit is unknown. What can't be freed now is swept later.
+  /// Frees content that will never be referenced because its commit was refused. Must not be called
+  /// while the outcome of the commit is unknown. Chunks that can't be freed now are swept later.
   default void discard(Content content) {}
 }

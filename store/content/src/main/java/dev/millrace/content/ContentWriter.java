@@ -3,27 +3,29 @@ package dev.millrace.content;
 import dev.millrace.model.Content;
 import java.util.Optional;
 
-/// Writes one piece of a version's content. Full chunks are sent to their volumes while the next
-/// one is filled, a bounded number at a time. End it with [#finish] or [#abort].
+/// Writes one piece of a version's content. A bounded number of full chunks are sent to their
+/// volumes while the next chunk is being filled. The caller must end with [#finish] or [#abort].
 public interface ContentWriter {
-  /// Promises the number of all bytes, and that the version ends with them. Chunks can then be sent
-  /// while they are filled. Call it before the first byte, or not at all.
+  /// Declares the exact number of bytes that will be written, and that this is the version's last
+  /// piece. Chunks can then be sent while they are still being filled. Optional, but must be called
+  /// before the first write.
   default void expect(long sizeBytes) {}
 
-  /// Takes bytes. Blocks while too many chunks are being sent. Throws the failure of an earlier
-  /// chunk, unless [#finish] does.
+  /// Appends bytes, blocking while too many chunks are in flight. If an earlier chunk has failed,
+  /// either this method or [#finish] throws the failure.
   void write(byte[] source, int offset, int length);
 
-  /// Ends the piece. Everything that was written is durable on return.
+  /// Completes the piece, and waits until all of it is durable.
   ///
-  /// @param lastPiece whether the version ends with this piece; recorded for `catalog rebuild`
+  /// @param lastPiece whether this is the version's last piece, which is recorded for `catalog
+  ///   rebuild`
   Written finish(boolean lastPiece);
 
   /// Drops the piece. Its chunks are freed, or swept later. Does nothing after [#finish].
   void abort();
 
-  /// What was written.
+  /// The result of a finished write.
   ///
-  /// @param md5 in hexadecimal, when it was asked for
+  /// @param md5 the MD5 in hexadecimal, if the write order requested it
   record Written(long sizeBytes, Optional<String> md5, Content content) {}
 }

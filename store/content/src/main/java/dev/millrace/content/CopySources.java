@@ -26,15 +26,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Notes where a copy came from when its bytes were written again. Such a copy has a data key of
-/// its own, so nothing else connects it with its source.
+/// Records the source of a copy whose bytes were rewritten instead of shared. Such a copy has its
+/// own data key, so nothing else links it to its source.
 public final class CopySources {
-  /// The key that names the source in the metadata of a part of a multipart upload.
+  /// The metadata key under which a part of a multipart upload records its source.
   private static final String PART_SOURCE = "source";
 
   private CopySources() {}
 
-  /// Call this before the copy is committed. A cluster without general records notes nothing.
+  /// Records the sources of a copy, and must be called before the copy is committed. Does nothing
+  /// in a cluster whose format has no general records.
   public static void note(Catalog catalog, VersionId id, Stored copy, List<Source> sources) {
     if (sources.isEmpty()) {
       return;
@@ -56,14 +57,16 @@ public final class CopySources {
         () -> catalog.execute(new CatalogCommand.RequireFormat(FeatureFormat.RELEASE_05)));
   }
 
-  /// The version that a body is read from, if any.
+  /// Returns the version that a body is read from, or an empty list if it isn't read from a
+  /// version.
   static List<Source> of(Catalog catalog, ObjectStore.Body body) {
     return body.source().stream()
         .map(from -> source(catalog, from).taking(body.lengthBytes().orElse(from.sizeBytes())))
         .toList();
   }
 
-  /// Only the catalog knows the chunk of a version, which may have been deleted meanwhile.
+  /// Looks the version up in the catalog, the only place that lists its chunks. Falls back to
+  /// `version` itself if it has been deleted in the meantime.
   private static Source source(Catalog catalog, ObjectInfo version) {
     ObjectRef ref = version.ref();
     return Failures.emptyOn(
@@ -73,7 +76,7 @@ public final class CopySources {
         .orElseGet(() -> Source.of(version));
   }
 
-  /// The metadata of a part, with the source of its body.
+  /// Returns the metadata for a multipart upload's part, including the source of its body.
   static Map<String, String> partMetadata(
       Catalog catalog, BucketName target, ObjectStore.Body body) {
     Map<String, String> metadata = new HashMap<>(UploadPart.metadata(target));
@@ -94,7 +97,7 @@ public final class CopySources {
           Bytes.copyOf(
               HexFormat.of().parseHex(part.stored().metadata().getOrDefault(PART_SOURCE, ""))));
     } catch (IllegalArgumentException | MillraceException _) {
-      return List.of(); // An administrator has put another file there.
+      return List.of(); // An administrator has overwritten the part.
     }
   }
 }

@@ -32,11 +32,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The files of a cluster for a caller outside of it. The bytes of large files go to and from the
-/// storage nodes directly, by [Plans]. Everything else goes through a gateway, and so does a
+/// A `Files` implementation for a client outside the cluster, which transfers large files directly
+/// to and from the storage nodes using [Plans]. Everything else goes through a gateway, as does any
 /// transfer whose plan fails. Thread-safe.
 public final class DirectFiles implements Files {
-  /// From this size on a transfer is worth its plan and its connections.
+  /// The size from which a direct transfer is worth the cost of a plan and extra connections.
   public static final long WORTHWHILE_BYTES = 2L * Limits.CHUNK_BYTES;
 
   private final Files gateway;
@@ -53,8 +53,8 @@ public final class DirectFiles implements Files {
     this.leastBytes = leastBytes;
   }
 
-  /// Returns what the transfers share. It is made at the first transfer, since most commands have
-  /// none.
+  /// Returns the resources that all transfers share. They are created on first use, since most
+  /// commands transfer nothing.
   private synchronized Parts parts() {
     if (parts == null) {
       Clock clock = Clock.system();
@@ -67,7 +67,7 @@ public final class DirectFiles implements Files {
     return parts;
   }
 
-  /// Whether a transfer that failed in this way may succeed through a gateway.
+  /// Whether a direct transfer that failed with this error may succeed through a gateway.
   static boolean gatewayMayHelp(MillraceException failure) {
     return switch (failure.code()) {
       case UNSUPPORTED, UNAVAILABLE, TIMEOUT, BUSY, TOO_LARGE, CHUNK_GONE -> true;
@@ -75,7 +75,8 @@ public final class DirectFiles implements Files {
     };
   }
 
-  /// Only a file that can be read again uses a plan.
+  /// Uses a plan only for a large file that can be rewound, so that it can be resent through the
+  /// gateway.
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
     if (request.expectedBytes().orElse(0L) < leastBytes
@@ -83,7 +84,8 @@ public final class DirectFiles implements Files {
         || !file.rewind()) {
       return gateway.put(request, body);
     }
-    // One id for both ways: when the answer to the commit is lost, the file is still stored once.
+    // Use the same version id on both routes, so that the file is stored only once if the commit's
+    // response is lost.
     PutRequest named =
         request.as(request.version().orElseGet(() -> new VersionId(parts().ids().timeOrdered())));
     if (!request.file().equals(FileAttributes.NONE)) {
@@ -99,7 +101,7 @@ public final class DirectFiles implements Files {
     }
   }
 
-  /// Takes one request, whose answer is the plan or the bytes.
+  /// Needs only one request: the gateway responds with either a plan or the bytes.
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
     return open(ref, range, leastBytes);

@@ -25,8 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The copy of the [ErasedList] in the volumes, beside the copies of the catalog. A restore finds
-/// it without any catalog. Thread-safe, also among processes.
+/// Maintains a copy of the [ErasedList] as a file in the volumes, next to the catalog's copies, so
+/// that a restore can find it without a catalog. Safe for concurrent use by several threads or
+/// processes.
 public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids) {
   /// The key of the file in [BucketName#CATALOG].
   public static final ObjectKey KEY = new ObjectKey("erased");
@@ -39,13 +40,14 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
     return catalog.query(new CatalogQuery.ListObjects(request)).entries();
   }
 
-  /// Writes the file again if the catalog has marks that it lacks.
+  /// Rewrites the file if the catalog has erasure marks that haven't been copied yet.
   public void update() {
     Optional<StoredRecord> due = catalog.query(new CatalogQuery.GetRecord(ErasedList.UNCOPIED, ""));
     if (due.isEmpty()) {
       return;
     }
-    // Only a version that exists before the list is read has nothing that the new one lacks.
+    // List the old versions first. Only those that existed before the list is read are sure to
+    // contain nothing that the new version lacks.
     List<Listed> replaced = versions();
     write(ErasedList.read(catalog));
     replaced.forEach(old ->

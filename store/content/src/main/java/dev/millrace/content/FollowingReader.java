@@ -12,15 +12,15 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Reads a version, and goes on in its new chunks when a [ChunkRewriter] has replaced the old ones
-/// meanwhile. The catalog is asked only after a failure. Not thread-safe.
+/// A reader that switches to a version's new chunks if a [ChunkRewriter] replaces the old ones
+/// during the read. The catalog is queried only after a read fails. Not thread-safe.
 final class FollowingReader implements ContentReader {
   private final Catalog catalog;
   private final ContentStore content;
   private StoredVersion version;
   private ContentReader reader;
 
-  /// @param first reads the chunks that `version` names
+  /// @param first the reader for the chunks that `version` currently references
   FollowingReader(
       Catalog catalog, ContentStore content, StoredVersion version, ContentReader first) {
     this.catalog = catalog;
@@ -69,7 +69,9 @@ final class FollowingReader implements ContentReader {
     }
   }
 
-  /// @return false when the version names the same chunks, or can't be found
+  /// Reopens the version from the catalog.
+  ///
+  /// @return false if its chunks are unchanged, or the version can't be found
   private boolean reopen(MillraceException failure) {
     ReadScope.expire(); // The chunks may have been replaced since this request began.
     try {

@@ -35,18 +35,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Makes read plans and write plans at a gateway. Thread-safe.
+/// Creates read and write plans on a gateway, which let a client transfer data directly to and from
+/// the storage nodes. Thread-safe.
 ///
-/// The gateway chooses the ids of chunks and builds the manifest, so a caller can neither name nor
-/// free the chunks of another version. That the chunks have arrived is the caller's word.
+/// The gateway chooses the chunk ids and builds the manifest, so a client can neither reference nor
+/// free another version's chunks. The gateway trusts the client's claim that the chunks were
+/// stored.
 public final class GatewayPlans implements Plans {
-  /// When there are more write plans, the one that was idle longest is forgotten. Its chunks are
-  /// swept later.
+  /// The maximum number of open write plans. Beyond it, the least recently used plan is forgotten,
+  /// and its chunks are swept later.
   private static final int MAX_WRITES = 1024;
 
   private static final int NODES_TO_CHECK = 16;
 
-  /// With its passes, a read plan of this many chunks fits into the 64 MiB that a caller accepts.
+  /// The maximum number of chunks in a read plan. Including its access tokens, such a plan fits
+  /// within the 64 MiB that a client accepts.
   private static final int MAX_EXTENTS = 500_000;
 
   private record Given(ChunkPlaces.Place place, ChunkPosition position) {}
@@ -60,7 +63,7 @@ public final class GatewayPlans implements Plans {
   private final IdSource ids;
   private final LruMap<Id128, Write> writes = new LruMap<>(MAX_WRITES);
 
-  /// @param store that of `files`
+  /// @param store the content store that `files` uses
   public GatewayPlans(
       LocalFiles files, SealedContentStore store, ClusterStorageNodes nodes, IdSource ids) {
     this.files = files;
@@ -94,7 +97,8 @@ public final class GatewayPlans implements Plans {
         files.noteRead(version, range);
         return new Plans.Opened.Planned(plan);
       } catch (MillraceException e) {
-        // Without a leader there are no new tokens, but this gateway may have what it needs.
+        // No new tokens are issued without a leader, but this gateway may already have the tokens
+        // it needs to relay the bytes.
         if (!DirectFiles.gatewayMayHelp(e)) {
           throw e;
         }
@@ -111,7 +115,7 @@ public final class GatewayPlans implements Plans {
   }
 
   private Plans.ReadPlan plan(StoredVersion version, List<Extent> extents, List<Volume> located) {
-    // Never a remembered row: the caller may be renewing its plan because a volume moved.
+    // Don't use cached rows: the client may be renewing its plan because a volume has moved.
     VolumeRows rows = new LocatedRows(located, store.rows());
     List<Plans.Holders> volumes =
         extents.stream()
@@ -121,7 +125,7 @@ public final class GatewayPlans implements Plans {
             .map(volume ->
                 holders(volume, Access.toAll(Access.Operation.READ, volume.id(), volume.epoch())))
             .toList();
-    store.retain(version); // The gateway hears of this reader only when it renews its plan.
+    store.retain(version); // Renewals are the only sign of this reader.
     return new Plans.ReadPlan(
         ObjectInfo.of(version), store.reveal(version.stored().readableKey()), extents, volumes);
   }
@@ -239,7 +243,8 @@ public final class GatewayPlans implements Plans {
     }
   }
 
-  /// The chunks in order. None of them can be given up afterwards.
+  /// Removes and returns the plan's chunks in order, so that a later call to `failed` can't free
+  /// any of them.
   private static List<Given> takeAll(Write write) {
     return write.given().keySet().stream()
         .map(write.given()::remove)

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks members for a run of frames until one delivers it. When a member is late, the next one is
-/// asked at the same time, and the loser is cancelled. Not thread-safe.
+/// Reads a run of frames from the first member that can deliver it. If a member is slow, a second
+/// request (a *hedge*) goes to the next member, and the slower request is cancelled. Not
+/// thread-safe.
 final class HedgedRead {
   private static final Logger LOG = LoggerFactory.getLogger(HedgedRead.class);
 
@@ -39,7 +40,7 @@ final class HedgedRead {
       new LinkedBlockingQueue<>(); // bounded by the members
   private final List<MemberFailure> failures = new ArrayList<>();
 
-  /// @param timeoutNanos the time that each member has
+  /// @param timeoutNanos the timeout for each member
   HedgedRead(
       StorageNodes nodes,
       ReadOrder order,
@@ -58,14 +59,14 @@ final class HedgedRead {
     return failures;
   }
 
-  /// Puts a node that is not a member before the members, unless it has just failed.
+  /// Tries a caching node before the volume's members, unless that node has failed recently.
   void prefer(NodeId cache) {
     if (!order.isDoubtful(cache, clock.nanoTime())) {
       waiting.addFirst(cache);
     }
   }
 
-  /// Asks the members that have not failed yet. False when none of them has a good copy.
+  /// Tries the members that haven't failed yet. Returns false if none of them delivers a good copy.
   boolean from(Volume volume) {
     waiting.addAll(order.order(volume.members(), clock.nanoTime()));
     failures.forEach(failure -> waiting.remove(failure.member()));
@@ -166,7 +167,8 @@ final class HedgedRead {
     failures.add(new MemberFailure(attempt.member, attempt.thread != null, reason));
   }
 
-  /// Returns when no buffer is written to any more. The members may be asked again.
+  /// Cancels the running attempts, and waits until they have stopped writing to their buffers.
+  /// Their members may be tried again.
   private void cancelRunning() {
     for (Attempt loser : running) {
       Thread thread = loser.thread;
@@ -181,7 +183,7 @@ final class HedgedRead {
     ended.clear();
   }
 
-  /// A request to one member. Its outcome is read after it has passed through [#ended].
+  /// A request to one member. Its outcome may be read only after it has been taken from [#ended].
   private final class Attempt implements Runnable {
     private final NodeId member;
     private final ChunkContext context;

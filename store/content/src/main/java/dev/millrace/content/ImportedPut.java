@@ -11,7 +11,8 @@ import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.ObjectCommand;
 import java.io.InputStream;
 
-/// Stores a version with the date, id, ETag and lock that it has on another server.
+/// Stores an imported version, keeping the date, id, ETag and object lock that it has on the source
+/// server.
 record ImportedPut(Files.PutRequest request, S3Attributes.Imported imported, WriteOrder order) {
   ObjectInfo store(InputStream body, VersionCommits commits) {
     boolean inParts = !imported.partBytes().isEmpty();

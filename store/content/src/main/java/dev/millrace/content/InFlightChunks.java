@@ -12,11 +12,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The chunks of one writer that are being sent or were: at most a few at a time, each on a thread
-/// of its own. The first failure is kept, and no further chunk is sent after it.
+/// Sends one writer's chunks, a few at a time and each on its own thread, and collects the
+/// resulting extents. The first failure is kept, and no more chunks are sent after it.
 final class InFlightChunks {
-  /// The number of chunks of one stream that are sent at the same time. This is enough to keep the
-  /// computation of the MD5 busy while disks work.
+  /// The maximum number of chunks of one stream that are sent concurrently. This is enough to keep
+  /// the MD5 computation busy while the disks are writing.
   private static final int MAX_IN_FLIGHT = 4;
 
   private final ChunkSender sender;
@@ -41,7 +41,8 @@ final class InFlightChunks {
     this.overNetwork = members.nodes().isCluster();
   }
 
-  /// Whether a line may be idle unless the next chunk is sent while it is being filled.
+  /// Whether the network link might sit idle unless the next chunk is sent while it is still being
+  /// filled.
   boolean wantsEarlyChunk() {
     lock.lock();
     try {
@@ -93,7 +94,7 @@ final class InFlightChunks {
                     ErrorCode.BUG, "chunk: could not be sent (" + e + "): report it", e);
           } finally {
             done.run();
-            // An Error ends this thread, but its writer must not wait for ever.
+            // Report even an Error, or the writer would wait forever.
             arrived(index, extent, extent == null && fault == null ? died() : fault);
           }
         });
@@ -121,14 +122,14 @@ final class InFlightChunks {
     }
   }
 
-  /// Throws the failure of a chunk, if one has failed.
+  /// Checks that no chunk has failed.
   ///
-  /// @throws MillraceException that a chunk met
+  /// @throws MillraceException the first chunk's failure, if any has failed
   void throwFailure() {
     lock.lock();
     try {
       if (failure != null) {
-        // A new one with this thread's stack; the first is the cause.
+        // Wrap the failure to include this thread's stack trace.
         throw new MillraceException(failure.code(), String.valueOf(failure.getMessage()), failure);
       }
     } finally {
@@ -136,7 +137,7 @@ final class InFlightChunks {
     }
   }
 
-  /// Waits until one of the chunks under way has arrived; false when there is none.
+  /// Waits until one of the chunks in flight has been stored. Returns false if none is in flight.
   boolean awaitArrival() {
     lock.lock();
     try {
@@ -149,7 +150,7 @@ final class InFlightChunks {
     }
   }
 
-  /// Waits for all chunks.
+  /// Waits until all chunks are stored, and returns their manifest.
   Manifest join() {
     lock.lock();
     try {
@@ -168,7 +169,7 @@ final class InFlightChunks {
     }
   }
 
-  /// Waits for the chunks under way and frees all.
+  /// Waits for the chunks in flight, and then frees all of the writer's chunks.
   void abandon() {
     List<Extent> arrived = new ArrayList<>();
     lock.lock();
@@ -191,7 +192,7 @@ final class InFlightChunks {
     places.free(arrived);
   }
 
-  /// Returns when no more than `count` are under way, or one has failed.
+  /// Waits until at most `count` chunks are in flight, or a chunk has failed.
   @GuardedBy("lock")
   private void awaitAtMost(int count) {
     try {

@@ -35,14 +35,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Places in volumes that the leading master has leased. Thread-safe.
+/// Places one writer's chunks in volumes leased from the leader. Thread-safe.
 ///
-/// A writer stays on a volume for a run of 64 MiB, so that a task finds its whole piece on one
-/// node. Outside a cluster, each chunk goes to the next volume, so that all disks have work.
+/// A writer stays on the same volume for 64 MiB, so that a task can find its whole piece on one
+/// node. On a standalone node, each chunk goes to the next volume instead, to keep all disks busy.
 final class LeasedPlaces implements ChunkPlaces {
   private static final Logger LOG = LoggerFactory.getLogger(LeasedPlaces.class);
 
-  /// What all writers of a store share.
+  /// The services that all writers of a store share.
   record Parts(
       VolumeLeases leases, StorageNodes nodes, VolumeMap map, Members members, IdSource ids) {}
 
@@ -54,7 +54,7 @@ final class LeasedPlaces implements ChunkPlaces {
 
   private volatile @Nullable Bucket knownBucket;
 
-  /// The log's time at the first lease. Only the leases of a cluster have it.
+  /// The Raft log's time when the first lease was granted. Only leases in a cluster have this time.
   private volatile OptionalLong leasedMillis = OptionalLong.empty();
 
   @GuardedBy("this")
@@ -63,7 +63,8 @@ final class LeasedPlaces implements ChunkPlaces {
   @GuardedBy("this")
   private long run;
 
-  /// Why there was no lease. The other chunks do not wait for the same answer.
+  /// The error with which a lease was refused. Later chunks fail with it at once instead of waiting
+  /// for the same response.
   @GuardedBy("this")
   private @Nullable MillraceException refusal;
 
@@ -174,7 +175,7 @@ final class LeasedPlaces implements ChunkPlaces {
   @Override
   public Manifest manifest(List<Extent> extents) {
     if (leasedMillis.isPresent() && extents.size() > 1) {
-      // The last chunk has arrived just now.
+      // Skip the last chunk, which has only just been stored.
       new PresenceCheck(parts.map(), parts.nodes())
           .require(
               new Manifest(

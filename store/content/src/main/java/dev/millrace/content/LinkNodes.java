@@ -37,12 +37,13 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The storage nodes of a link's plan that accept a connection. When one of them refuses a pass,
-/// which lasts only seconds, all passes are renewed. Thread-safe.
+/// Downloads a share link's file directly from those storage nodes in its plan that accept a
+/// connection. The plan's access tokens (*passes*) last only seconds, so all of them are renewed
+/// when a node refuses one. Thread-safe.
 public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCloseable {
   private static final int CONNECTS_AT_A_TIME = 64;
 
-  /// A refusal this soon after a renewal is taken for that of an earlier pass.
+  /// A refusal this soon after a renewal is assumed to concern a pass from before the renewal.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private record Scope(NodeId node, ChunkId chunk) {}
@@ -93,7 +94,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     keys.put(id, chunk.key());
     List<NodeId> members =
         chunk.members().stream().map(Plans.Pass::node).filter(services::containsKey).toList();
-    // A row has at least one member. A request to an unreached one fails at once.
+    // A row needs at least one member, so use a placeholder. Requests to it fail at once.
     List<NodeId> named = members.isEmpty() ? List.of(new NodeId(new Id128(0, 0))) : members;
     rows.put(id.volume(), new Volume(id.volume(), StoragePolicy.AUTO, named, Volume.State.OPEN, 0));
     for (LinkPlan.Cache cache : chunk.caches()) {
@@ -103,7 +104,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     }
   }
 
-  /// Reads from the nodes of a plan. It implements [LinkPlan.Reader#read].
+  /// Reads from the nodes of a plan. Implements [LinkPlan.Reader#read].
   public static ReadStats read(
       LinkPlan plan, Supplier<LinkPlan> renewal, long from, OutputStream sink) {
     try (LinkNodes nodes = new LinkNodes(plan, renewal)) {
@@ -165,7 +166,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     }
   }
 
-  /// Gets new passes. It is a part of [#grant], whose time does not count against the node.
+  /// Fetches new passes. This runs inside [#grant], so the time it takes doesn't count toward the
+  /// node's timeout.
   @GuardedBy("this")
   private void renew() {
     passes.clear();
@@ -173,9 +175,10 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
       passes.putAll(passesOf(renewal.get()));
     } catch (MillraceException e) {
       if (Thread.currentThread().isInterrupted()) {
-        throw e; // This request has lost against a hedge. The next one renews.
+        throw e; // A hedge won. The next request will renew.
       }
-      // Without passes the read stops. The gateway then sends the bytes, or says why not.
+      // Without passes, the direct read stops. The gateway then sends the bytes or reports the
+      // error.
     }
     freshUntilNanos = Clock.system().nanoTime() + FRESH_NANOS;
     stale = false;

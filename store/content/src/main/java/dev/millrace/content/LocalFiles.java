@@ -52,9 +52,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The object service: files over a catalog and a content store.
+/// Implements `Files` on top of a catalog and a content store. It checks no permissions.
 public final class LocalFiles implements Files {
-  /// How far the time in a caller's version id may be ahead. All later ids must sort after it.
+  /// How far in the future the timestamp of a caller-supplied version id may be. It is limited
+  /// because all later ids must sort after that id.
   private static final Duration ID_TOLERANCE = Duration.ofDays(1);
 
   private final Catalog catalog;
@@ -65,7 +66,7 @@ public final class LocalFiles implements Files {
   private final VersionCommits commits;
   private final Consumer<ObjectInfo> downloads;
 
-  /// @param downloads is told each read of [ByteRange#whole] before its first byte
+  /// @param downloads is notified of each read of [ByteRange#whole], before its first byte is sent
   public LocalFiles(
       Catalog catalog,
       ContentStore content,
@@ -139,7 +140,8 @@ public final class LocalFiles implements Files {
     return commit(request.with(file), order, written);
   }
 
-  /// A put that requires all copies is never inline: the catalog may have fewer than the policy.
+  /// Checks the quota, and creates the write order for a put. A put that requires all copies is
+  /// never stored inline, because the catalog may have fewer replicas than the policy requires.
   WriteOrder order(PutRequest request) {
     QuotaCheck.requireRoom(catalog, request.bucket(), request.key(), request.expectedBytes());
     return new WriteOrder(
@@ -169,7 +171,7 @@ public final class LocalFiles implements Files {
               return new CatalogCommand.CommitVersion(
                   request.bucket(), request.key(), id, stored, request.precondition());
             });
-    // After an earlier put with this id, the chunks of this one are orphans.
+    // If an earlier put already committed this id, the chunks just written are orphans.
     if (!committed.etag().equals(written.md5().orElseThrow())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -218,8 +220,8 @@ public final class LocalFiles implements Files {
     return requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
   }
 
-  /// Finds a version whose bytes will be read, with the rows of its volumes. Rows that the answer
-  /// lacks are taken from pages of the volume map.
+  /// Looks up a version for reading, together with the rows of its volumes. Any rows that the
+  /// catalog's response omits are fetched by paging through the volume list.
   LocatedVersion locate(ObjectRef ref) {
     LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(ref));
     List<Volume> rows = new ArrayList<>(located.volumes());
@@ -237,7 +239,7 @@ public final class LocalFiles implements Files {
     return new LocatedVersion(located.version(), rows);
   }
 
-  /// The version that `ref` names, unless its key is missing or deleted.
+  /// Returns the version that `ref` identifies, or empty if its key is missing or deleted.
   static Optional<StoredVersion> findStored(Catalog catalog, ObjectRef ref) {
     var query = new CatalogQuery.GetVersion(ref);
     return Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> catalog.query(query))
@@ -302,7 +304,8 @@ public final class LocalFiles implements Files {
     }
   }
 
-  /// A reader whose connection breaks may come back for the rest.
+  /// Opens a range of a version. If the connection breaks, the version is retained so that the
+  /// client can return for the rest.
   OpenObject open(StoredVersion version, List<Volume> volumes, ByteRange range) {
     return new StoredObject(
         ObjectInfo.of(version),

@@ -47,7 +47,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The [ObjectStore] over a catalog and a content store. It checks no rights.
+/// Implements [ObjectStore] on top of a catalog and a content store. It checks no permissions.
 record LocalObjects(
     LocalFiles files,
     Catalog catalog,
@@ -102,7 +102,8 @@ record LocalObjects(
     return new VersionId(ids.timeOrdered());
   }
 
-  /// A new version without its bytes. Fails with TOO_LARGE for too much metadata.
+  /// Builds the description of a new version, with empty content. Fails with TOO_LARGE if there is
+  /// too much metadata.
   Stored describe(NewObject object) {
     ObjectDetails details =
         object
@@ -115,8 +116,8 @@ record LocalObjects(
         .with(details);
   }
 
-  /// Writes a body, and commits it with the metadata and details of `empty`. Its chunks are freed
-  /// when that is refused.
+  /// Writes a body, and commits it with the metadata and details of `empty`. If the commit is
+  /// refused, the chunks are freed.
   StoredVersion store(
       WriteOrder order,
       Stored empty,
@@ -145,7 +146,8 @@ record LocalObjects(
                     empty.details().withContent(body.checksum().get(), List.of()))));
   }
 
-  /// A listing shows the ETag, and with a plain MD5 anyone could test a guess of the bytes.
+  /// Derives the ETag for content with a customer-provided key. Listings show the ETag, and a plain
+  /// MD5 would let anyone test a guess at the content.
   private static String conceal(String md5, Bytes customerKey) {
     String text = "millrace customer etag v1" + md5 + Text.hex(customerKey.toArray());
     return Sha256.of(text.getBytes(UTF_8)).toString().substring(0, md5.length());

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The rows that came with a version, for one get. They neither age nor make room for others, so
-/// the get needs no further query while its volumes stay where they are. Thread-safe.
+/// The volume rows that were returned with a version, kept for one read of it. They never expire or
+/// get evicted, so the read needs no further query unless a volume moves. Thread-safe.
 final class LocatedRows implements VolumeRows {
   private final Map<VolumeId, Volume> rows = new ConcurrentHashMap<>();
   private final VolumeRows catalog;
 
-  /// @param catalog only its [VolumeRows#refresh] is used
+  /// @param catalog the fallback, of which only [VolumeRows#refresh] is used
   LocatedRows(List<Volume> located, VolumeRows catalog) {
     this.catalog = catalog;
     located.forEach(volume -> rows.put(volume.id(), volume));

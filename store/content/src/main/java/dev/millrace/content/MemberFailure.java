@@ -4,15 +4,15 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 
-/// A member did not take or deliver a chunk.
+/// A volume member's failure to store or deliver a chunk.
 ///
-/// @param remote whether the call had a deadline, as all in a cluster have
+/// @param remote whether the call had a deadline, as every call in a cluster does
 record MemberFailure(NodeId member, boolean remote, MillraceException reason) {
   ErrorCode code() {
     return reason.code();
   }
 
-  /// The reason for anything that a member's thread has thrown.
+  /// Converts anything thrown by a member's thread into a `MillraceException`.
   static MillraceException reason(Throwable thrown) {
     return thrown instanceof MillraceException known
         ? known

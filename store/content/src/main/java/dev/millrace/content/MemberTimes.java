@@ -9,36 +9,36 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// What the writers of this process have seen of the speed of the members. Time is passed in.
-/// Thread-safe.
+/// Tracks how fast each storage node has responded to this process's writes, in order to adapt
+/// timeouts and avoid slow nodes. The caller supplies the time. Thread-safe.
 final class MemberTimes {
-  /// A member may be silent this many times as long as it recently was before an answer, when that
-  /// is more than the caller allows. So a cluster with busy disks becomes slower, and does not
-  /// fail.
+  /// A member's timeout is raised to this multiple of its longest recent silence, if that exceeds
+  /// the caller's timeout. A cluster with busy disks therefore slows down instead of failing.
   private static final int SLOWDOWN = 3;
 
   private static final Duration RECENT = Duration.ofSeconds(30);
   private static final long LONGEST_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /// A member is slow when it takes this many times as long as another one for the same chunk, and
+  /// A member is slow if it takes this many times as long as another member for the same chunk, and
   /// at least [#SLOW_NANOS].
   private static final int SLOW_FACTOR = 4;
 
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// After this time a slow member gets chunks again, which show whether it still is.
+  /// How long a slow member is avoided. It then gets chunks again, which show whether it is still
+  /// slow.
   private static final long SLOW_FOR_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final Map<NodeId, RecentMaximum> silences = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> slowSinceNanos = new ConcurrentHashMap<>();
 
-  /// How long a member may make no progress.
+  /// Returns how long a call to the member may go without progress.
   long timeoutNanos(long nowNanos, NodeId member, long leastNanos) {
     long observedNanos = SLOWDOWN * silences(nowNanos, member).nanos(nowNanos);
     return Math.max(leastNanos, Math.min(observedNanos, LONGEST_TIMEOUT_NANOS));
   }
 
-  /// Notes how long a member was silent in a call that it has answered.
+  /// Records the member's longest silence during a call that succeeded.
   void answered(long nowNanos, NodeId member, long silentNanos) {
     silences(nowNanos, member).add(nowNanos, silentNanos);
   }
@@ -47,9 +47,10 @@ final class MemberTimes {
     return silences.computeIfAbsent(member, _ -> new RecentMaximum(RECENT, nowNanos));
   }
 
-  /// Compares the times that members took for one chunk.
+  /// Compares the times that the members took to store one chunk, and marks the slow ones.
   ///
-  /// @param chained whether each got it from the one before, and so could not be faster
+  /// @param chained whether each member received the chunk from its predecessor, and so couldn't
+  ///   finish before it
   void compare(long nowNanos, List<Map.Entry<NodeId, Long>> tookNanos, boolean chained) {
     long otherNanos = tookNanos.stream().mapToLong(Map.Entry::getValue).min().orElse(0);
     for (Map.Entry<NodeId, Long> took : tookNanos) {
@@ -60,7 +61,7 @@ final class MemberTimes {
     }
   }
 
-  /// The members that large chunks avoid where others can take their copies.
+  /// Returns the slow members. Large chunks avoid them if other nodes can store the copies.
   Set<NodeId> slow(long nowNanos) {
     slowSinceNanos.values().removeIf(since -> nowNanos - since >= SLOW_FOR_NANOS);
     return Set.copyOf(slowSinceNanos.keySet());

@@ -28,17 +28,17 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores and frees chunks at all members of a volume. Thread-safe.
+/// Stores and deletes chunks on all members of a volume. Thread-safe.
 final class Members {
   private static final Logger LOG = LoggerFactory.getLogger(Members.class);
 
   private static final long DELETE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// Up to this size a member's bytes go to it in one piece. A chain would cost more in round trips
-  /// than it saves on the line.
+  /// Up to this size, the writer sends the data to each member directly. A chain would cost more in
+  /// round trips than it saves in bandwidth.
   static final int SHORT_BYTES = 4 * Limits.FRAME_BYTES;
 
-  /// How long a small chunk waits for others at most.
+  /// The maximum time that a small chunk waits for its batch to be sent.
   private static final Duration BATCH_WAIT = Duration.ofMillis(100);
 
   private final StorageNodes nodes;
@@ -58,16 +58,16 @@ final class Members {
     return times;
   }
 
-  /// Counts the chains of this process. Not negative.
+  /// Returns the next value of a non-negative counter, which is used to rotate the order of chains.
   int nextTurn() {
     return turns.getAndIncrement() & Integer.MAX_VALUE;
   }
 
-  /// Stores a chunk at all members; returns when the chunk is complete, and each member has
-  /// answered or has made no progress for its time.
+  /// Stores a chunk on all members. Returns once the chunk is complete and every member has
+  /// responded or timed out.
   ///
-  /// @return those that failed; when there is one, others may have the chunk
-  /// @throws MillraceException CANCELLED when the writer gives the chunk up
+  /// @return the members that failed. The other members may have stored the chunk
+  /// @throws MillraceException CANCELLED if the writer abandons the chunk
   List<MemberFailure> put(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
     int shortBytes = volume.striped() ? 2 * SHORT_BYTES : SHORT_BYTES;
     return nodes.isCluster() && (chunk.plainBytes() > shortBytes || !chunk.fill().isComplete())
@@ -75,7 +75,7 @@ final class Members {
         : putWhole(volume, chunk.whole(), timeoutNanos);
   }
 
-  /// Stores a sealed chunk at all members, and returns those that failed.
+  /// Stores an already encrypted chunk on all members, and returns those that failed.
   List<MemberFailure> put(Volume volume, SealedChunk chunk, long timeoutNanos) {
     return put(volume, new OutgoingChunk(chunk), timeoutNanos);
   }
@@ -90,8 +90,8 @@ final class Members {
     }
   }
 
-  /// Stores the only chunk of a writer, and returns the members that failed. A small chunk may
-  /// share its calls with others.
+  /// Stores a writer's only chunk, and returns the members that failed. A small chunk may be
+  /// batched with those of other writers.
   List<MemberFailure> putSole(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES
             && !volume.striped()
@@ -107,13 +107,13 @@ final class Members {
         : toAll(volume, timeoutNanos, (_, chunks, context) -> chunks.putAll(context, batch));
   }
 
-  /// @param parts what each member gets, in their order
+  /// @param parts the copy or shard for each member, in member order
   private List<MemberFailure> put(Volume volume, List<SealedChunk> parts, long timeoutNanos) {
     return toAll(
         volume, timeoutNanos, (index, chunks, context) -> chunks.put(context, parts.get(index)));
   }
 
-  /// The call to the member with this index.
+  /// A call that stores data on the member at `index`.
   private interface Put {
     void to(int index, ChunkService chunks, ChunkContext context);
   }
@@ -129,9 +129,9 @@ final class Members {
                 (chunks, context) -> put.to(index, chunks, context)));
   }
 
-  /// Does something for some members in parallel, and returns those for which it has thrown.
+  /// Runs an action for each member in parallel, and returns the members for which it threw.
   ///
-  /// @param action gets the index in `members`
+  /// @param action receives the member's index in `members`
   List<MemberFailure> toEach(List<NodeId> members, IntConsumer action) {
     List<FutureTask<Boolean>> puts = new ArrayList<>();
     while (puts.size() < members.size()) {
@@ -156,7 +156,7 @@ final class Members {
     return failures;
   }
 
-  /// Calls a member with a timeout that follows from its recent speed.
+  /// Calls a member with a timeout adapted to its recent response times.
   void call(
       Volume volume, NodeId member, long leastNanos, BiConsumer<ChunkService, ChunkContext> call) {
     Clock clock = Clock.system().paced();
@@ -167,14 +167,14 @@ final class Members {
     times.answered(clock.nanoTime(), member, context.progress().longestSilenceNanos());
   }
 
-  /// Frees chunks of any volumes that no one names.
+  /// Frees unreferenced chunks, which may belong to different volumes.
   void free(VolumeRows rows, List<ChunkId> all) {
     all.stream()
         .collect(Collectors.groupingBy(ChunkId::volume))
         .forEach((volume, chunks) -> free(rows.volume(volume), chunks));
   }
 
-  /// Frees chunks that no one names. It does not wait for other nodes. What stays is swept later.
+  /// Frees unreferenced chunks without waiting for other nodes. Any that remain are swept later.
   void free(Volume volume, List<ChunkId> chunks) {
     for (NodeId member : volume.members()) {
       switch (nodes.reach(member)) {

@@ -36,16 +36,17 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the catalog holds of unfinished multipart uploads. Thread-safe. See decision 40.
+/// Stores the state of unfinished multipart uploads in the catalog. Thread-safe. See decision 40.
 ///
-/// | what | key | holds |
+/// | entry | key | contents |
 /// |---|---|---|
-/// | a general record | `BUCKET-ID/KEY`, NUL, `ID` | the version's details; listings read it |
-/// | the head, a version in `.uploads` | `multipart/ID/00000` | its data key and metadata |
-/// | each part, a version there | `multipart/ID/NUMBER` | its chunks |
+/// | a general record | `BUCKET-ID/KEY`, NUL, `ID` | the future version's details; used for listings |
+/// | the *head*, a version in `.uploads` | `multipart/ID/00000` | the data key and metadata |
+/// | each part, also a version in `.uploads` | `multipart/ID/NUMBER` | the part's chunks |
 ///
-/// Record and head are committed together. A part is committed only while the head exists, so parts
-/// never conflict with each other. The upload ends when its record is deleted.
+/// The record and the head are committed together. A part's commit requires only that the head
+/// still exists, so parts never conflict with each other. The upload ends when its record is
+/// deleted.
 public final class MultipartRows {
   /// The folder of multipart uploads in [BucketName#UPLOADS].
   public static final String FOLDER = "multipart";
@@ -54,7 +55,8 @@ public final class MultipartRows {
   private static final String KIND = "multipart-upload";
   private static final int NUMBER_DIGITS = 5;
 
-  /// Calls that are made at the same time, so that they share a write of the log or a round trip.
+  /// The number of concurrent catalog calls, which lets them share a Raft log write or a round
+  /// trip.
   private static final int AT_ONCE = 64;
 
   private final Catalog catalog;
@@ -63,7 +65,7 @@ public final class MultipartRows {
     this.catalog = catalog;
   }
 
-  /// @param head the version that it becomes, without bytes
+  /// @param head describes the version that the upload will become, with empty content
   record Upload(long bucketId, ObjectKey key, VersionId id, Stored head) {}
 
   Upload begin(long bucketId, ObjectKey key, VersionId id, Stored head) {
@@ -86,7 +88,8 @@ public final class MultipartRows {
     return new Upload(bucketId, key, id, head);
   }
 
-  /// The id of an upload's head. The upload's own id is kept for the version that it becomes.
+  /// Derives the version id of an upload's head. The upload's own id is reserved for the completed
+  /// version.
   private static VersionId id(VersionId upload) {
     return new VersionId(new Id128(upload.value().high(), ~upload.value().low()));
   }
@@ -109,7 +112,7 @@ public final class MultipartRows {
         ErrorCode.NO_SUCH_RECORD, "upload: it is unknown or has ended: start a new one");
   }
 
-  /// The command that commits a part. It fails with INPUT_CHANGED after the upload's end.
+  /// Returns the command that commits a part. It fails with INPUT_CHANGED if the upload has ended.
   CatalogCommand<StoredVersion> commit(VersionId upload, int number, VersionId id, Stored part) {
     return new CatalogCommand.IfCurrent<>(
         BucketName.UPLOADS,
@@ -119,7 +122,7 @@ public final class MultipartRows {
             BucketName.UPLOADS, partKey(upload, number), id, part, new Precondition.None()));
   }
 
-  /// The parts with these numbers that exist, in the order of `numbers`.
+  /// Returns the parts with these numbers, in the same order, omitting those that don't exist.
   List<StoredVersion> parts(VersionId upload, List<Integer> numbers) {
     return numbers.stream()
         .gather(Gatherers.mapConcurrent(AT_ONCE, number -> part(upload, number)))
@@ -132,7 +135,7 @@ public final class MultipartRows {
     return LocalFiles.findStored(catalog, ref);
   }
 
-  /// The numbers of the parts after this one.
+  /// Lists the part numbers that are greater than `after`.
   Page<Integer> numbers(VersionId upload, int after, int limit) {
     var cursor = new ListRequest.Cursor(partKey(upload, after).value(), Optional.empty());
     ListPage page =
@@ -147,8 +150,8 @@ public final class MultipartRows {
     return Integer.parseInt(part.value().substring(part.value().length() - NUMBER_DIGITS));
   }
 
-  /// Ends an upload together with a command, and frees its parts. Fails with NO_SUCH_RECORD when it
-  /// has ended already.
+  /// Atomically ends an upload and executes `command`, and then destroys the parts. Fails with
+  /// NO_SUCH_RECORD if the upload has already ended.
   <R> R end(long bucketId, ObjectKey key, VersionId id, CatalogCommand<R> command) {
     StoredRecord record = record(bucketId, key, id);
     R result;
@@ -160,8 +163,7 @@ public final class MultipartRows {
                   command));
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.PRECONDITION_FAILED) {
-        var _ =
-            record(bucketId, key, id); // Tells an upload that has ended from a failed condition.
+        var _ = record(bucketId, key, id); // Throws if the upload has ended.
       }
       throw e;
     }
@@ -169,7 +171,7 @@ public final class MultipartRows {
     return result;
   }
 
-  /// Ends an upload without a version. Fails with NO_SUCH_RECORD when it has ended already.
+  /// Ends an upload without creating a version. Fails with NO_SUCH_RECORD if it has already ended.
   public void abort(long bucketId, ObjectKey key, VersionId id) {
     var _ = end(bucketId, key, id, new CatalogCommand.Touch(Optional.empty()));
   }
@@ -198,9 +200,10 @@ public final class MultipartRows {
         RowCodec.details(record.value().toArray()).acl());
   }
 
-  /// Removes the uploads of buckets that are gone, and then all parts that have no record.
+  /// Removes the uploads of deleted buckets, and then all parts whose upload has no record.
   public void sweep() {
-    // In this order of the reads, what is missing in a later one has ended and will not come back.
+    // Read the parts, then the records, then the buckets. In this order, anything missing from a
+    // later read is gone for good.
     Set<String> folders = new HashSet<>();
     eachPage(FOLDER + "/", "/", page -> folders.addAll(page.commonPrefixes()));
     Optional<String> after = Optional.empty();
@@ -226,7 +229,7 @@ public final class MultipartRows {
     folders.forEach(this::destroyParts);
   }
 
-  /// Destroys the parts of an upload. It does not fail: [#sweep] finds what is left.
+  /// Destroys an upload's parts. Failures are only logged, because [#sweep] removes any leftovers.
   private void destroyParts(String folder) {
     try {
       eachPage(

@@ -27,12 +27,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/// One multipart upload. All its parts are sealed under one data key, so that their manifests can
-/// be joined.
+/// An unfinished multipart upload. All its parts are encrypted with the same data key, so that
+/// their manifests can be joined.
 record OpenMultipart(
     LocalObjects objects, MultipartRows rows, BucketName bucket, MultipartRows.Upload upload)
     implements MultipartUpload {
-  /// The most characters of a key in a part's name. They leave room for the rest of the name.
+  /// The maximum number of the key's characters that are used in a part's recovery name, which
+  /// leaves space for the suffix.
   private static final int NAME_CHARS = 240;
 
   @Override
@@ -65,8 +66,9 @@ record OpenMultipart(
     }
   }
 
-  /// No part knows whether it is the last, or will be used at all. So `catalog rebuild` brings each
-  /// back as a file of its own, and never a file that lacks its end.
+  /// Returns the key to record in a part's recovery headers. When a part is written, it isn't known
+  /// whether it is the last or will be used at all. So `catalog rebuild` recovers each part as a
+  /// separate file, rather than risk recovering a truncated file.
   private ObjectKey recoveryName(int number) {
     String key = upload.key().value();
     int end = key.offsetByCodePoints(0, Math.min(NAME_CHARS, key.codePointCount(0, key.length())));
@@ -109,7 +111,7 @@ record OpenMultipart(
                         ? part.checksum().map(Checksum::value).orElse("")
                         : ""))
             .toList();
-    // The catalog counts these chunks already, so their age does not matter.
+    // The catalog already references these chunks, so no lease time is needed to check their age.
     var stored =
         new Stored(
             all.sizeBytes(),
@@ -135,7 +137,7 @@ record OpenMultipart(
     if (part.stored().content() instanceof Content.Chunked(Manifest manifest)) {
       return manifest;
     }
-    throw MultipartRows.ended(); // An administrator has put another file there.
+    throw MultipartRows.ended(); // An administrator has overwritten the part.
   }
 
   @Override

@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A chunk in one try to store it. Its frames are sealed in place when the first member needs them.
-/// Thread-safe.
+/// A chunk during one attempt to store it. Each frame is encrypted in place when a member first
+/// needs it. Thread-safe.
 final class OutgoingChunk {
   private final SealedChunk chunk;
   private final ChunkFill fill;
@@ -24,14 +24,15 @@ final class OutgoingChunk {
   @GuardedBy("this")
   private int sealedFrames;
 
-  /// @param chunk as it will be; its buffer has plaintext as far as `fill` says
+  /// @param chunk the chunk as it will be stored. Its buffer still holds plaintext, up to the point
+  ///   that `fill` reports
   OutgoingChunk(SealedChunk chunk, ChunkFill fill, ChunkCipher cipher) {
     this.chunk = chunk;
     this.fill = fill;
     this.cipher = cipher;
   }
 
-  /// A chunk that is sealed already.
+  /// Wraps a chunk that is already encrypted.
   OutgoingChunk(SealedChunk chunk) {
     this.chunk = chunk;
     this.fill = new ChunkFill(SealedChunk.frameCount(chunk.plainBytes()));
@@ -51,16 +52,17 @@ final class OutgoingChunk {
     return fill;
   }
 
-  /// Waits for all frames, and seals them.
+  /// Waits for all frames, and returns the fully encrypted chunk.
   ///
-  /// @throws dev.millrace.base.MillraceException CANCELLED
+  /// @throws dev.millrace.base.MillraceException CANCELLED if the writer abandons the chunk
   SealedChunk whole() {
     fill.await(fill.frames());
     seal(fill.frames());
     return chunk;
   }
 
-  /// A frame that is ready, sealed. It is empty after the end of the chunk.
+  /// Returns an encrypted frame, which must be ready. Beyond the end of the chunk, the result is
+  /// empty.
   ByteBuffer frame(int frame) {
     if (frame >= fill.frames()) {
       return ByteBuffer.allocate(0);
@@ -78,14 +80,14 @@ final class OutgoingChunk {
     }
   }
 
-  /// What the member at this position of a volume gets.
+  /// Returns the copy or shard for the volume's member at `index`.
   Part part(Volume volume, int index) {
     return volume.policy() instanceof StoragePolicy.Erasure policy
         ? new ShardFeed(this, new Stripe(policy, chunk.plainBytes()), index)
         : new Copy();
   }
 
-  /// A copy or a shard.
+  /// The data that one member receives: either a full copy of the chunk or one shard.
   abstract static class Part implements ChunkFeed {
     final OutgoingChunk of;
 
@@ -93,13 +95,14 @@ final class OutgoingChunk {
       this.of = of;
     }
 
-    /// How many frames of the chunk must be ready for a frame of this part.
+    /// Returns how many of the chunk's frames must be ready before the given frame of this part can
+    /// be sent.
     abstract int needs(int frame);
 
     /// Waits for the whole chunk, and lends this part of it to `consumer`.
     abstract void lendWhole(Consumer<SealedChunk> consumer);
 
-    /// Waits for the first frame, as long as the writer's input takes.
+    /// Waits until this part's first frame is ready, however slowly the writer's input arrives.
     final void awaitBeginning() {
       of.fill.await(Math.min(of.fill.frames(), needs(0)));
     }

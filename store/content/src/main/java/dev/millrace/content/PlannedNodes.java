@@ -24,14 +24,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The storage nodes as the plan of one transfer names them. Thread-safe.
+/// The storage nodes and access tokens listed in the plan for one direct transfer. Thread-safe.
 final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
-  /// A version whose volumes have more copies in all is read through a gateway.
+  /// The maximum number of grants kept. A version whose volumes have more replicas than this in
+  /// total is read through a gateway.
   static final int KEPT_GRANTS = 65_536;
 
   private static final int CONNECT_MILLIS = 1000;
 
-  /// What a grant is for.
+  /// The node, volume and optional single chunk that a grant applies to.
   private record Scope(NodeId node, VolumeId volume, Optional<ChunkId> only) {}
 
   private record Address(NodeId node, Endpoint endpoint) {}
@@ -40,8 +41,8 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
   private final Map<NodeId, Plans.Pass> newest = new ConcurrentHashMap<>();
   private final Map<Address, RemoteChunks> services = new ConcurrentHashMap<>();
 
-  /// Whether all of these nodes accept a connection. A firewall may let a caller reach only the
-  /// gateways.
+  /// Whether all of these nodes accept a connection. A firewall may allow a client to reach only
+  /// the gateways.
   static boolean allListen(Collection<Endpoint> nodes) {
     for (Endpoint node : nodes) {
       try (Socket socket = new Socket()) {
@@ -53,10 +54,10 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
     return true;
   }
 
-  /// Takes the passes of a volume.
+  /// Remembers the access tokens for a volume's members.
   ///
-  /// @param only the chunk that may be written; absent when all may be read
-  /// @return the volume's row, of which only id, members and epoch are known
+  /// @param only the one chunk that may be written, or empty if the tokens allow reading all chunks
+  /// @return a row for the volume, in which only the id, members and epoch are meaningful
   Volume learn(Plans.Holders holders, Optional<ChunkId> only) {
     for (Plans.Pass pass : holders.passes()) {
       newest.put(pass.node(), pass);
@@ -103,7 +104,7 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
 
   @Override
   public void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
-    // The failure that follows makes the transfer ask the gateway again.
+    // Nothing to do: the request will fail, and the transfer will then ask the gateway again.
   }
 
   private static MillraceException notPlanned(NodeId node) {

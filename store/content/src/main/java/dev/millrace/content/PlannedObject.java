@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A part of a version that is read from the storage nodes by a plan. When they can't be reached,
-/// the rest comes through a gateway. Not thread-safe.
+/// A byte range of a version that is read directly from the storage nodes using a plan. If they
+/// can't be reached, the remainder is read through a gateway. Not thread-safe.
 final class PlannedObject implements OpenObject {
   private final Files gateway;
   private final Plans plans;
@@ -120,6 +120,6 @@ final class PlannedObject implements OpenObject {
 
   @Override
   public void close() {
-    // Connections are open only while it is written.
+    // Nothing to close: connections are open only during writeTo.
   }
 }

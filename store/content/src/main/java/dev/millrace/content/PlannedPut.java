@@ -20,7 +20,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A put whose chunks are sealed here and sent to the places that a gateway names.
+/// A direct upload: the client encrypts the chunks itself, and sends them to the storage nodes that
+/// a gateway assigns.
 final class PlannedPut implements ChunkPlaces {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedPut.class);
 
@@ -61,8 +62,8 @@ final class PlannedPut implements ChunkPlaces {
         placed.recovery());
   }
 
-  /// Tells only what members have answered. Silence may be the fault of this caller's own line, and
-  /// must not close volumes.
+  /// Reports only errors that members actually returned. A timeout or failed connection may be
+  /// caused by this client's own network, and must not get volumes sealed.
   @Override
   public void failed(ChunkPlaces.Place place, Map<NodeId, ErrorCode> reasons) {
     Map<NodeId, ErrorCode> answered = new HashMap<>(reasons);

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The volumes of a read plan. The plan is renewed at half of its life. Thread-safe.
+/// The volume rows of a read plan. The plan is renewed halfway through its lifetime. Thread-safe.
 final class PlannedRows implements VolumeRows {
   private final PlannedNodes nodes;
   private final Supplier<Plans.ReadPlan> renewal;
@@ -24,7 +24,7 @@ final class PlannedRows implements VolumeRows {
   @GuardedBy("this")
   private long plannedNanos;
 
-  /// @param nodes get the tokens of each plan
+  /// @param nodes receives the access tokens from each plan
   PlannedRows(
       PlannedNodes nodes, Plans.ReadPlan first, Supplier<Plans.ReadPlan> renewal, Clock clock) {
     this.nodes = nodes;

@@ -34,12 +34,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Shared files at a gateway of a cluster. The leading master hears of each download, and says
-/// where parts are cached. A download never fails for lack of that answer. Thread-safe.
+/// Serves share links on a cluster's gateway. Each download is reported to the leader, which
+/// responds with the locations of cached parts. A download never fails because the leader doesn't
+/// respond. Thread-safe.
 public final class PopularReads implements SharedReads {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /// The chunks of one plan, which are up to 256 MiB.
+  /// The maximum number of chunks in one plan, which covers up to 256 MiB.
   private static final int PLAN_CHUNKS = 32;
 
   private final LocalFiles files;
@@ -47,7 +48,7 @@ public final class PopularReads implements SharedReads {
   private final ClusterStorageNodes nodes;
   private final Peers peers;
 
-  /// @param store that of `files`
+  /// @param store the content store that `files` uses
   public PopularReads(
       LocalFiles files, SealedContentStore store, ClusterStorageNodes nodes, Peers peers) {
     this.files = files;
@@ -142,8 +143,8 @@ public final class PopularReads implements SharedReads {
         chunks);
   }
 
-  /// A key of a version may also seal other files, and a volume holds them. So keys and tokens are
-  /// those of single chunks.
+  /// Builds the plan's chunk entries. Keys and tokens are issued per chunk, because the version's
+  /// data key may also encrypt other files, and its volumes hold other files too.
   private List<LinkPlan.Chunk> chunks(
       Stored stored, List<Extent> extents, VolumeRows rows, CachedParts parts) {
     if (extents.isEmpty()) {
@@ -180,7 +181,7 @@ public final class PopularReads implements SharedReads {
         node, new Access(Access.Operation.READ, chunk.volume(), 0, Optional.of(chunk), 0));
   }
 
-  /// The passes for these uses. A node that has left the cluster gets none.
+  /// Issues an access token for each use. Nodes that have left the cluster are omitted.
   private Map<ChunkUse, Plans.Pass> passes(List<ChunkUse> uses) {
     Map<NodeId, Endpoint> addresses = nodes.addresses();
     List<Grant> grants = nodes.visitorGrants(uses);

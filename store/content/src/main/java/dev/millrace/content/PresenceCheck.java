@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
-/// Asks whether chunks are still there, before they are committed. No census misses a chunk that
-/// nothing names yet, so only its writer can notice that all its copies are gone, or too many of
-/// its shards. Thread-safe.
+/// Checks that chunks still exist before they are committed. A census doesn't notice the loss of a
+/// chunk that nothing references yet, so only the writer can detect that all its copies, or too
+/// many of its shards, are gone. Thread-safe.
 final class PresenceCheck {
   private static final int AT_A_TIME = 8;
 
@@ -35,14 +35,14 @@ final class PresenceCheck {
     this.order = new ReadOrder(nodes::reach);
   }
 
-  /// What a member of its volume knows of each chunk, in order.
+  /// Returns each chunk's size and header, in order, as reported by a member of its volume.
   ///
-  /// @throws MillraceException CHUNK_GONE
+  /// @throws MillraceException CHUNK_GONE if a chunk can't be found
   List<ChunkInfo> require(List<ChunkId> chunks) {
     return chunks.stream().gather(Gatherers.mapConcurrent(AT_A_TIME, this::await)).toList();
   }
 
-  /// Asks each member once, and leaves out the chunks that it does not find.
+  /// Like `require`, but doesn't retry, and omits the chunks that aren't found.
   List<ChunkInfo> find(List<ChunkId> chunks) {
     return chunks.stream()
         .gather(
@@ -51,7 +51,7 @@ final class PresenceCheck {
         .toList();
   }
 
-  /// What a member of its volume knows of one chunk. Waits for members that are busy.
+  /// Returns a chunk's size and header, retrying while members are busy or unreachable.
   ChunkInfo await(ChunkId chunk) {
     RetryPolicy retries = new RetryPolicy(0);
     while (true) {
@@ -71,7 +71,7 @@ final class PresenceCheck {
     }
   }
 
-  /// @param failures gets those of the members
+  /// @param failures receives the error code of each member that fails
   private Optional<ChunkInfo> round(
       ChunkId chunk, RetryPolicy retries, Consumer<ErrorCode> failures) {
     // Repair may have moved the volume since its row was read.

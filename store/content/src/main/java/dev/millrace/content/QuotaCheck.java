@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Refuses a large write before its bytes travel, when a quota has no room for it. It only saves
-/// time: the catalog decides at the commit.
+/// Rejects a large write that would exceed a quota, before its bytes are transferred. This is only
+/// an optimization: the catalog enforces quotas at the commit.
 public final class QuotaCheck {
   private QuotaCheck() {}
 
-  /// Reads nothing for a write of up to one chunk, or of unknown length.
+  /// Checks the quotas for one write. The check is skipped if the write is at most one chunk long,
+  /// or of unknown length.
   ///
   /// @throws MillraceException QUOTA_EXCEEDED
   public static void requireRoom(
@@ -36,9 +37,9 @@ public final class QuotaCheck {
                 .plus(present(catalog, ObjectRef.current(bucket, key)).negated()));
   }
 
-  /// Checks the quotas for several writes that should all be made, or none.
+  /// Checks the quotas for a group of writes that should either all happen or not start.
   ///
-  /// @param growth is asked only when a quota applies
+  /// @param growth supplies the additional usage. It is called only if a quota applies
   public static void requireRoom(Catalog catalog, BucketName bucket, Supplier<StorageUse> growth) {
     var records = new QuotaRecords(catalog::query);
     Map<QuotaScope, Quota> quotas = quotas(records, bucket);
@@ -48,7 +49,8 @@ public final class QuotaCheck {
     }
   }
 
-  /// The bytes and files that the quotas still allow in a bucket. Both are huge without a limit.
+  /// Returns the bytes and files that the quotas still allow in a bucket. A value without a limit
+  /// is `Long.MAX_VALUE`.
   public static StorageUse room(Catalog catalog, BucketName bucket) {
     var records = new QuotaRecords(catalog::query);
     long bytes = Long.MAX_VALUE;
@@ -73,7 +75,8 @@ public final class QuotaCheck {
     return quotas;
   }
 
-  /// The write may replace the present version, or be a repetition of the put that made it.
+  /// Returns the usage of the key's current version. It is subtracted because the write may replace
+  /// that version, or be a retry of the put that created it.
   private static StorageUse present(Catalog catalog, ObjectRef ref) {
     return LocalFiles.findStored(catalog, ref)
         .map(version -> StorageUse.ofVersions(version.sizeBytes(), 1))

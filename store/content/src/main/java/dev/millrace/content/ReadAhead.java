@@ -8,8 +8,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/// A read that goes on while its starter does something else. It fills a buffer, which is free
-/// again only after [#finish].
+/// A read that runs in the background. The buffer that it fills may be reused only after [#finish]
+/// has returned.
 final class ReadAhead<T> {
   private final FutureTask<Optional<T>> task;
 
@@ -23,7 +23,7 @@ final class ReadAhead<T> {
     return new ReadAhead<>(task);
   }
 
-  /// Runs a read on the caller's own thread. It has ended on return.
+  /// Runs a read to completion on the caller's thread.
   static <T> ReadAhead<T> now(Callable<Optional<T>> read) {
     FutureTask<Optional<T>> task = new FutureTask<>(read);
     task.run();
@@ -41,9 +41,9 @@ final class ReadAhead<T> {
     }
   }
 
-  /// Waits until the buffer is free, even when interrupted.
+  /// Waits uninterruptibly until the read has stopped using its buffer.
   void finish() {
     UninterruptibleWaits.forEnd(
-        task); // Its failure was told by await, or the transfer has failed before.
+        task); // await reports failures, unless the transfer has already failed.
   }
 }

@@ -14,31 +14,32 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Decides which member of a volume is asked first, and when it is late, from what this process has
-/// seen of the nodes. Time is passed in. Thread-safe.
+/// Decides which member of a volume to read from first, and when to send a second (hedged) request,
+/// based on this process's observations of the nodes. The caller supplies the time. Thread-safe.
 ///
-/// A request is hedged after the 95th percentile of its node's times, so that about one in twenty
-/// is sent twice (Dean and Barroso, "The Tail at Scale", 2013). When the network is the limit,
-/// hedges make all requests later and cause more hedges. So they also have a budget.
+/// A request is hedged once it exceeds the 95th percentile of its node's response times, so about
+/// one request in twenty is sent twice (Dean and Barroso, "The Tail at Scale", 2013). Hedges also
+/// have a budget, because on a saturated network they slow down all requests and so cause more
+/// hedges.
 final class ReadOrder {
   static final long SHORTEST_HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// A node that did not answer is asked after the others for so long.
+  /// How long a node that failed to respond is tried after the other members.
   private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// A request that makes no progress for this long is hedged whatever the budget.
   static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// The number of answers that add one hedge to the budget.
+  /// The number of successful responses that earn one hedge for the budget.
   static final int ANSWERS_PER_HEDGE = 20;
 
-  /// The hedges that can be saved up.
+  /// The maximum number of hedges that the budget can accumulate.
   static final int SAVED_HEDGES = 3;
 
   private static final int SAMPLES = 64;
   private static final double PERCENTILE = 0.95;
 
-  /// What is known of one node. Guarded by the [ReadOrder].
+  /// The statistics for one node. Guarded by the [ReadOrder]'s lock.
   private static final class Seen {
     private final long[] timesNanos = new long[SAMPLES];
     private long answers;
@@ -63,8 +64,8 @@ final class ReadOrder {
     this.reach = reach;
   }
 
-  /// The members in the order in which they are asked: the nearest first, then the least busy.
-  /// Equal ones take turns. Those that are silent or have just failed come last.
+  /// Returns the members in the order in which to try them: the nearest first, then the least busy,
+  /// with ties rotated. Members that are unresponsive or have failed recently come last.
   synchronized List<NodeId> order(List<NodeId> members, long nowNanos) {
     if (members.size() < 2) {
       return members;
@@ -83,7 +84,7 @@ final class ReadOrder {
     return ranks.stream().map(Rank::node).toList();
   }
 
-  /// Whether a node is silent or has just failed.
+  /// Whether a node is unresponsive or has failed recently.
   synchronized boolean isDoubtful(NodeId node, long nowNanos) {
     return isDoubtful(seen(node), reach.apply(node), nowNanos);
   }
@@ -105,7 +106,8 @@ final class ReadOrder {
     return Math.max(SHORTEST_HEDGE_NANOS, times[(int) (times.length * PERCENTILE)]);
   }
 
-  /// Whether a request that is late may be hedged now. Takes the hedge from the budget.
+  /// Whether a slow request may be hedged now. The hedge is charged to the budget, unless the
+  /// request is overdue or its node is unresponsive.
   synchronized boolean takeHedge(NodeId late, long silentNanos) {
     if (silentNanos >= OVERDUE_NANOS || reach.apply(late) == Reachability.SILENT) {
       return true;
@@ -121,7 +123,7 @@ final class ReadOrder {
     seen(node).inFlight++;
   }
 
-  /// Follows each [#began], whatever the outcome.
+  /// Must be called once for each [#began], whatever the outcome.
   synchronized void ended(NodeId node) {
     seen(node).inFlight--;
   }

@@ -6,7 +6,8 @@ import dev.millrace.model.ReadStats;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Counts what happens to the requests of one reader. Thread-safe.
+/// Collects one reader's statistics: the bytes read from each node, the hedged requests, and the
+/// failed requests that were retried elsewhere. Thread-safe.
 final class ReadTally {
   @GuardedBy("this")
   private final Map<NodeId, Long> bytesByNode = new HashMap<>();

@@ -8,10 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 
-/// MD5 (RFC 1321) that another process can continue, which that of the JDK does not allow. Not
-/// thread-safe.
+/// An MD5 implementation (RFC 1321) whose state can be saved and resumed in another process, which
+/// the JDK's doesn't allow. Not thread-safe.
 ///
-/// The state is stored, so its layout never changes. Numbers are little-endian.
+/// The state is persisted, so its layout must never change. Numbers are little-endian.
 ///
 /// ```
 /// | bytes so far 8 | A 4 | B 4 | C 4 | D 4 | the 0 to 63 bytes after the last whole block |
@@ -42,7 +42,7 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
     return md5;
   }
 
-  /// All that is needed to continue. It contains up to 63 bytes of the input.
+  /// Returns the state needed to resume. It contains up to 63 bytes of the input.
   public byte[] state() {
     byte[] state = new byte[HEAD_BYTES + restBytes()];
     littleEndian(state).putLong(countBytes).asIntBuffer().put(sums);

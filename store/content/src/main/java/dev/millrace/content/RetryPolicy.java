@@ -5,12 +5,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/// How long one chunk waits for other nodes, and how often it tries again. Pure; not thread-safe.
+/// The timeouts and retries for reading or writing one chunk on other nodes. Does no I/O. Not
+/// thread-safe.
 ///
-/// A member may make no progress for 2 s, and 1 s for each 2 MB, which its disk may need. That
-/// doubles after a time-out: when all nodes are slow, giving up early would only add to their work.
-/// Tries go on for 15 s after the first failure. The leading master finds a lost node in less. On a
-/// full line one try can take longer than that, so there are at least three.
+/// A member may go without progress for 2 seconds, plus 1 second per 2 MB to allow for its disk.
+/// This doubles after a timeout, because if all nodes are slow, giving up early would only add to
+/// their load. Retries continue for 15 seconds after the first failure, which is longer than the
+/// leader needs to detect a lost node. On a saturated link a single attempt can take longer than
+/// that, so there are always at least three attempts.
 final class RetryPolicy {
   private static final long BASE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long NANOS_PER_BYTE = 500;
@@ -26,19 +28,19 @@ final class RetryPolicy {
   private long pauseMillis;
   private OptionalLong firstFailureNanos = OptionalLong.empty();
 
-  /// @param bytes that each try moves
+  /// @param bytes the number of bytes that each attempt transfers
   RetryPolicy(int bytes) {
     this.bytes = bytes;
   }
 
-  /// How long a member may make no progress in the next try.
+  /// How long a member may go without progress in the next attempt.
   long timeoutNanos() {
     return (BASE_NANOS + bytes * NANOS_PER_BYTE) << Math.min(timeouts, MAX_DOUBLINGS);
   }
 
-  /// Notes that a try has failed.
+  /// Records a failed attempt.
   ///
-  /// @return the pause before the next one; absent when the time is over
+  /// @return the pause before the next attempt, or empty if it is time to give up
   Optional<Duration> failed(long nowNanos, boolean timedOut) {
     firstFailureNanos = OptionalLong.of(firstFailureNanos.orElse(nowNanos));
     if (++failures >= MIN_TRIES && nowNanos - firstFailureNanos.getAsLong() >= BUDGET_NANOS) {
@@ -48,7 +50,7 @@ final class RetryPolicy {
     return Optional.of(nextPause());
   }
 
-  /// The pause before a try that does not count against the time.
+  /// Returns the next backoff pause, without counting a failure toward the time limit.
   Duration nextPause() {
     Duration pause = Duration.ofMillis(pauseMillis);
     pauseMillis = Math.clamp(2 * pauseMillis, SHORTEST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS);

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 
-/// Reads and writes whole chunks under their ids, without opening them. Stripes are joined and cut
-/// on the way. Thread-safe.
+/// Reads and writes whole encrypted chunks under their existing ids, without decrypting them.
+/// Erasure-coded chunks are reassembled from shards when read, and split into shards when written.
+/// Thread-safe.
 public final class SealedChunks {
 
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -32,7 +33,7 @@ public final class SealedChunks {
     this.pool = pool;
   }
 
-  /// The chunks at these nodes, for a process that has no other reader or writer.
+  /// Creates a standalone instance, for a process that has no other reader or writer.
   public static SealedChunks of(Catalog catalog, StorageNodes nodes) {
     var rows =
         new VolumeMap(
@@ -48,7 +49,7 @@ public final class SealedChunks {
         pool);
   }
 
-  /// The size and the header of a chunk. Fails with CHUNK_GONE when no node that answers has it.
+  /// Returns a chunk's size and header. Fails with CHUNK_GONE if no reachable node has the chunk.
   public ChunkInfo info(ChunkId chunk) {
     return presenceCheck.await(chunk);
   }
@@ -80,7 +81,8 @@ public final class SealedChunks {
     }
   }
 
-  /// Stores a chunk at all members of an open volume, or throws the failure of one.
+  /// Stores a chunk on all members of an open volume. If any member fails, throws the first
+  /// failure.
   public void put(Volume volume, SealedChunk chunk) {
     requireNone(members.put(volume, chunk, TIMEOUT_NANOS));
   }
@@ -88,7 +90,7 @@ public final class SealedChunks {
   /// Stores a batch of small chunks at the members of a volume.
   public void putAll(Volume volume, ChunkBatch batch) {
     if (volume.striped()) {
-      // At the same time, so that they share the syncs of the disks.
+      // Send the chunks concurrently, so that they share disk syncs.
       batch.chunks().stream()
           .gather(Gatherers.mapConcurrent(8, chunk -> members.put(volume, chunk, TIMEOUT_NANOS)))
           .toList()

@@ -24,22 +24,28 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Reads content frame by frame. A run of up to eight frames is fetched at once. Once fetching is
-/// slow, for a disk or a network, further runs are fetched while one is written to a sink. So they
-/// are in a long transfer, which then uses several cores: while memory is plentiful, the thread
-/// that fetches a run opens it too. A short transfer from memory isn't worth the change of thread.
+/// Reads and decrypts content in runs of up to eight frames.
+///
+/// When writing to a sink, it starts to read ahead once a fetch turns out to be slow, because of a
+/// disk or the network. A long transfer reads ahead from the start. While memory is plentiful, the
+/// thread that fetches a run also decrypts it, so the transfer uses several cores. A short transfer
+/// from the page cache stays on the caller's thread, because switching threads would cost more than
+/// it saves.
 final class SealedContentReader implements ContentReader {
-  /// A run of a MiB takes a third of this from the page cache.
+  /// A fetch that takes this long turns on read-ahead. Reading 1 MiB from the page cache takes
+  /// about a third of this time.
   private static final long SLOW_NANOS = 1_000_000;
 
   private static final long LONG_TRANSFER_BYTES = Limits.CHUNK_BYTES;
 
-  /// Two frames stay in the CPU cache from the disk read to the caller. A read that goes through
-  /// another thread or a network costs more than that saves, so it takes eight.
+  /// The read size for a local disk. Two frames stay in the CPU cache all the way from the disk
+  /// read to the caller. A read through another thread or the network has more overhead than that
+  /// saves, so it uses eight frames.
   private static final int DIRECT_STEP_BYTES = 2 * Limits.FRAME_BYTES;
 
-  /// The runs that are held at once: from a disk of this node, and from other nodes. The latter
-  /// gives each of three members four requests while one run is written.
+  /// The number of runs held at once when reading from a local disk, and (next constant) from other
+  /// nodes. The network window allows four requests to each of three members while one run is being
+  /// written.
   private static final int DISK_WINDOW = 2;
 
   private static final int NETWORK_WINDOW = 13;
@@ -55,22 +61,22 @@ final class SealedContentReader implements ContentReader {
   private final Content content;
   private final List<Extent> extents;
 
-  /// Where each extent begins; the last entry is the size.
+  /// The offset at which each extent starts. The last element is the total size.
   private final long[] starts;
 
   private final long sizeBytes;
   private @Nullable ChunkCipher cipher;
 
-  /// One opened frame, for reads of parts of it.
+  /// A buffer for one decrypted frame, used when only part of a frame is needed.
   private byte @Nullable [] frame;
 
-  /// The part of the content that the last read has left in [#frame]. A search makes several reads
-  /// in one frame, which is then fetched only once.
+  /// The range of the content that the last read left in [#frame]. A search makes several reads
+  /// within one frame, which then has to be fetched only once.
   private long heldFrom;
 
   private long heldTo;
 
-  /// @param ciphers makes the cipher of a chunk of this size
+  /// @param ciphers creates the cipher for a chunk, given its id and plaintext size
   SealedContentReader(
       ChunkReads reads,
       BufferPool pool,
@@ -171,10 +177,10 @@ final class SealedContentReader implements ContentReader {
     private final byte[] sealed;
     private final ReadAhead<MillraceException> outcome;
 
-    /// Takes the plaintext, when the fetching thread opens the piece.
+    /// Receives the plaintext if the fetching thread also decrypts the piece; otherwise null.
     private final byte @Nullable [] plain;
 
-    /// Whether `plain` has the whole piece, verified. Read after the outcome.
+    /// Whether `plain` holds the whole verified piece. Read it only after `outcome` has completed.
     private boolean opened;
 
     Fetch(Piece piece, byte[] sealed, boolean ahead) {
@@ -208,7 +214,7 @@ final class SealedContentReader implements ContentReader {
       }
     }
 
-    /// When the piece is not what was written, reads it once more from the beginning, with every
+    /// Writes the piece to the sink. If it fails authentication, it is read again, trying every
     /// member.
     void writeTo(OutputStream sink) {
       Optional<MillraceException> failure = outcome.await();
@@ -223,7 +229,8 @@ final class SealedContentReader implements ContentReader {
       }
     }
 
-    /// Waits until the buffers are free, and returns that of the sealed frames.
+    /// Waits until the fetch has stopped using its buffers, and returns the ciphertext buffer for
+    /// reuse.
     byte[] finish() {
       outcome.finish();
       if (plain != null) {
@@ -233,12 +240,14 @@ final class SealedContentReader implements ContentReader {
     }
   }
 
-  /// The pieces of one transfer that were asked for and are not written yet.
+  /// The read-ahead window of one transfer: the pieces that have been requested but not yet written
+  /// to the sink.
   private final class Window implements AutoCloseable {
     private final long end;
     private final Size size;
 
-    /// Serves as the reader's `frame` during the transfer, which saves making and clearing one.
+    /// A pooled buffer that serves as the reader's `frame` during the transfer, which saves
+    /// allocating and zeroing one.
     private final byte @Nullable [] lentFrame;
 
     private final Deque<Fetch> fetches = new ArrayDeque<>();
@@ -303,8 +312,8 @@ final class SealedContentReader implements ContentReader {
     }
   }
 
-  /// Reads a piece with every member if need be. What it fails with is for people, who know no
-  /// chunks.
+  /// Reads a piece, trying every member if necessary. Failures are reworded for users, who know
+  /// nothing about chunks.
   private void read(Piece piece, byte[] sealed, ChunkReads.FrameConsumer consumer) {
     try {
       reads.read(new ChunkReads.Wanted(piece.run(), sealed, consumer, tally));
@@ -328,15 +337,14 @@ final class SealedContentReader implements ContentReader {
     }
   }
 
-  /// Runs `opening`, and returns false when the frames that came ahead are not those that were
-  /// written.
+  /// Runs the decryption, and returns false if the prefetched frames fail authentication.
   private static boolean isGood(Runnable opening) {
     return Failures.tolerating(ErrorCode.CORRUPT_DATA, opening);
   }
 
-  /// What is read at once: some frames of one extent, and which of their bytes are wanted.
+  /// The unit of one fetch: a byte range within one extent, which determines the frames to read.
   ///
-  /// @param from first wanted byte in the extent
+  /// @param from the offset of the first wanted byte within the extent
   private record Piece(int index, Extent extent, int from, int length) {
     int firstFrame() {
       return from / Limits.FRAME_BYTES;
@@ -394,7 +402,7 @@ final class SealedContentReader implements ContentReader {
     return last;
   }
 
-  /// Returns [#frame] for other bytes.
+  /// Returns the [#frame] buffer for reuse, and invalidates the range that it held.
   private byte[] frame() {
     heldTo = heldFrom;
     byte[] there = frame;
@@ -405,7 +413,7 @@ final class SealedContentReader implements ContentReader {
     return there;
   }
 
-  /// Opens whole frames straight into the target, and parts of frames by way of [#frame].
+  /// Decrypts whole frames directly into the target, and partial frames by way of [#frame].
   private void openInto(Piece piece, byte[] sealed, byte[] target, int offset) {
     ChunkCipher opener = cipher(piece.extent());
     int end = piece.from() + piece.length();
@@ -429,8 +437,8 @@ final class SealedContentReader implements ContentReader {
     }
   }
 
-  /// A sink that knows how much of a piece it has, so that a second try goes on where the first one
-  /// failed.
+  /// Counts the frames of a piece that have been written to the sink, so that a retry continues
+  /// where the failed attempt stopped.
   private static final class Written {
     private final OutputStream sink;
     private int frames;

@@ -36,16 +36,19 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Content that is sealed by its writer, spread over volumes, and opened by its reader. All readers
-/// and writers share one budget of memory and a few threads for MD5. A caller that is interrupted
-/// while it waits gets INTERRUPTED.
+/// The standard `ContentStore`: writers encrypt content and spread it over volumes, and readers
+/// decrypt it. ("Sealed" in this package's class names means encrypted.) All readers and writers
+/// share one memory budget and a few MD5 threads. A caller that is interrupted while waiting gets
+/// INTERRUPTED.
 public final class SealedContentStore implements ContentStore {
-  /// The share of the heap that buffers may take when no budget is given, and their bound.
+  /// The share of the heap that buffers may use by default. The next constant is the usual upper
+  /// limit.
   private static final double HEAP_SHARE = 0.375;
 
   private static final long MAX_DEFAULT_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
-  /// With many slots the bound of the buffers is higher, so that each task can write whole chunks.
+  /// Raises the upper limit on a machine with many slots, so that every task can write full-size
+  /// chunks.
   private static final long BUDGET_BYTES_PER_SLOT = 32 * ByteUnits.MIB;
 
   private static final long IDLE_SECONDS = 10;
@@ -58,7 +61,8 @@ public final class SealedContentStore implements ContentStore {
 
   /// The access of a node that has the catalog and the master keys.
   ///
-  /// @param customerKey enters every data key, if it is present
+  /// @param customerKey a customer-provided key (SSE-C) that is mixed into every data key, if
+  ///   present
   private record FullAccess(
       Catalog catalog, MasterKeys keys, Transfers transfers, Optional<Bytes> customerKey)
       implements ContentAccess {
@@ -88,7 +92,8 @@ public final class SealedContentStore implements ContentStore {
     }
   }
 
-  /// @param pool the memory of all readers and writers, which the workers of the node may share
+  /// @param pool the buffers for all readers and writers, which may be shared with the node's
+  ///   workers
   public SealedContentStore(
       Catalog catalog,
       StorageNodes nodes,
@@ -112,13 +117,14 @@ public final class SealedContentStore implements ContentStore {
   }
 
   static SealedContentWriter.Parts parts(BufferPool pool, IdSource ids, ActiveWriters writers) {
-    // The members have about half as much memory, for the chunks of all writers.
+    // Limit early chunks, because each member has only about half this much memory for the chunks
+    // of all writers.
     int earlyFrames = (int) (pool.ceilingBytes(BufferPool.Size.SMALL) / 4 / Limits.FRAME_BYTES);
     ThreadPoolExecutor md5 = digesters(Runtime.getRuntime().availableProcessors());
     return new SealedContentWriter.Parts(pool, ids, md5, writers, new Semaphore(earlyFrames));
   }
 
-  /// Threads that end when they have been idle for a while.
+  /// Creates the MD5 thread pool, whose threads exit when idle.
   private static ThreadPoolExecutor digesters(int threads) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
@@ -132,7 +138,7 @@ public final class SealedContentStore implements ContentStore {
     return pool;
   }
 
-  /// Makes a pool for readers and writers whose size suits the heap.
+  /// Creates a buffer pool for readers and writers, sized to suit the heap.
   public static BufferPool newPool() {
     return new BufferPool(
         Math.clamp(
@@ -228,18 +234,18 @@ public final class SealedContentStore implements ContentStore {
     }
   }
 
-  /// How long the oldest writer has been at work; absent while there is none. Chunks that were
-  /// stored since then may belong to it.
+  /// Returns how long the oldest active writer has been running, or empty if there is none. Any
+  /// chunk stored since then may belong to it.
   public Optional<Duration> oldestWriterAge() {
     return transfers.oldestWriterAge();
   }
 
-  /// Memory that is lent to readers and writers now.
+  /// The buffer memory that readers and writers are currently using.
   public long buffersLentBytes() {
     return pool.lentBytes();
   }
 
-  /// The most memory that was ever lent at once.
+  /// The peak buffer memory in use so far.
   public long buffersMostLentBytes() {
     return pool.mostLentBytes();
   }

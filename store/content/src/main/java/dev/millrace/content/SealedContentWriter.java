@@ -22,30 +22,31 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Fills chunks and sends them off while the next is filled.
+/// Splits a stream into chunks, and encrypts and sends each chunk while the next is being filled.
 ///
 /// ```
 /// caller           write → buffer ──full, and more comes──▶ dispatch
 /// MD5 thread                └─ a MiB at a time ─▶ digested ─┐
-/// thread a chunk                                            └▶ seal in place → all members
+/// thread per chunk                                          └▶ encrypt in place → all members
 /// ```
 ///
-/// The last chunk is held back until [#finish], since its header says that it is the last. A buffer
-/// grows from small to large as bytes come; where memory is short the chunk is sent off as large as
-/// it has become, so that no writer waits for memory while it holds some.
+/// The last chunk is held back until [#finish], because its header must mark it as the last. A
+/// buffer is replaced by a larger one as data arrives. If memory is short, the chunk is sent at its
+/// current size instead, so that no writer waits for memory while holding some.
 ///
-/// In a cluster, a chunk whose length follows from [#expect] is *early*: its frames are sent while
-/// the later ones arrive, and only its last frame is held back.
+/// In a cluster, a chunk whose length is known from [#expect] can be sent *early*: its frames are
+/// sent while later frames are still arriving, and only its last frame is held back.
 final class SealedContentWriter implements ContentWriter {
   private static final int DIGEST_STEP_BYTES = 1 << 20;
 
-  /// A stream up to this length is cut into chunks of 1 MiB when it gets no room for a large early
-  /// one. Otherwise the lines would be idle for a large part of its time.
+  /// A stream up to this length is split into 1 MiB chunks if there is no capacity for a large
+  /// early chunk. Otherwise, the network would be idle for much of the transfer.
   private static final long SHORT_STREAM_BYTES = 2L * Limits.CHUNK_BYTES;
 
-  /// What a writer needs of its store.
+  /// The resources that all writers of a store share.
   ///
-  /// @param earlyFrames the room for early chunks of more than 1 MiB that are being filled
+  /// @param earlyFrames limits the total frames of the early chunks over 1 MiB that are being
+  ///   filled
   record Parts(
       BufferPool pool,
       IdSource ids,
@@ -55,8 +56,8 @@ final class SealedContentWriter implements ContentWriter {
 
   /// An early chunk that is being filled.
   ///
-  /// @param heldFrames of [Parts#earlyFrames]
-  /// @param release gives up the writer's share of the buffer
+  /// @param heldFrames the permits that it holds from [Parts#earlyFrames]
+  /// @param release releases the writer's reference to the buffer
   private record Early(ChunkSender.SizedChunk sized, int heldFrames, Runnable release) {}
 
   private final Parts parts;
@@ -116,13 +117,14 @@ final class SealedContentWriter implements ContentWriter {
     }
   }
 
-  /// Where a plaintext byte is in a buffer.
+  /// Converts a plaintext offset into a buffer offset, allowing for the tag after each frame.
   private static int sealedOffset(int plainOffset) {
     return plainOffset / Limits.FRAME_BYTES * SealedChunk.SEALED_FRAME_BYTES
         + plainOffset % Limits.FRAME_BYTES;
   }
 
-  /// The current buffer, with room for at least one byte.
+  /// Returns a buffer with space for at least one byte, growing or dispatching the current buffer
+  /// if it is full.
   private byte[] room(int wantedBytes) {
     byte[] current = buffer;
     if (current != null) {
@@ -160,7 +162,7 @@ final class SealedContentWriter implements ContentWriter {
     return fresh;
   }
 
-  /// Takes a buffer and begins to send it, if there is room for that now.
+  /// Starts an early chunk, if the memory for one is available without waiting.
   private void beginEarly(int restBytes) {
     Size size = Size.of(SealedChunk.frameCount(restBytes));
     int held = size.frames() > Size.MEDIUM.frames() ? size.frames() : 0;
@@ -193,10 +195,10 @@ final class SealedContentWriter implements ContentWriter {
     return new ChunkSender.SizedChunk(full, dataKey, position, fill, isEarly);
   }
 
-  /// Hands a chunk to its thread.
+  /// Starts a thread that sends the chunk.
   ///
-  /// @return to be run when the buffer is neither filled nor digested any more. It goes back to the
-  ///   pool when that thread has ended too
+  /// @return a callback to run once the buffer is no longer being filled or digested. The buffer
+  ///   returns to the pool when the sending thread has finished too
   private Runnable send(ChunkSender.SizedChunk sized) {
     AtomicInteger users = new AtomicInteger(2);
     Runnable release =
@@ -210,8 +212,8 @@ final class SealedContentWriter implements ContentWriter {
     return release;
   }
 
-  /// A large buffer, even if it has to wait for chunks of this stream to arrive; a smaller one when
-  /// others have the memory.
+  /// Acquires the next buffer. It waits for this stream's own chunks to be stored if that frees a
+  /// large buffer, and accepts a smaller one if other streams hold the memory.
   private byte[] nextBuffer() {
     while (true) {
       Optional<byte[]> large = parts.pool().tryAcquire(Size.LARGE);
@@ -224,8 +226,8 @@ final class SealedContentWriter implements ContentWriter {
     }
   }
 
-  /// Digests what came since the last step; only in buffers that will not be replaced by larger
-  /// ones.
+  /// Digests the bytes written since the last step, but only in a buffer that won't be replaced by
+  /// a larger one.
   private void digestAhead(byte[] target) {
     if (early != null) {
       ChunkFill fill = early.sized().fill();
@@ -255,8 +257,8 @@ final class SealedContentWriter implements ContentWriter {
     ChunkSender.SizedChunk sized = early == null ? sized(full, position, false) : early.sized();
     Check.that(position.equals(sized.position()), "%s was promised", sized.position());
     if (early == null && dispatched == 0 && digested == 0 && filled <= DIGEST_STEP_BYTES) {
-      // One step is not worth the way to the MD5 thread, and the sender then has nothing to wait
-      // for.
+      // Digest a single step here. It isn't worth a handoff to the MD5 thread, and the sender then
+      // needn't wait.
       if (md5 != null) {
         md5.update(full, 0, filled);
       }
@@ -341,7 +343,7 @@ final class SealedContentWriter implements ContentWriter {
     byte[] held = buffer;
     buffer = null;
     if (held != null && md5 != null) {
-      // The MD5 thread may still read it.
+      // Wait until the MD5 thread has finished reading the buffer.
       FutureTask<Boolean> passed = new FutureTask<>(() -> true);
       md5.add(held, filled, filled, passed);
       UninterruptibleWaits.forEnd(passed);

@@ -8,9 +8,10 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 
-/// The memory in which this process encodes and decodes shards. It is apart from the buffers of
-/// chunks, because a writer asks for it while it holds those. A caller takes all that it needs at
-/// once, so every wait ends. Not thread-safe; any number may exist.
+/// A set of buffers for encoding or decoding shards, taken from a process-wide budget. The budget
+/// is separate from that for chunk buffers, because a writer requests shard buffers while holding
+/// chunk buffers. A caller acquires everything it needs at once, so it can't deadlock. An instance
+/// isn't thread-safe, but any number may exist.
 final class ShardBuffers implements AutoCloseable {
   private static final int BUDGET_BYTES =
       Math.clamp(
@@ -23,7 +24,7 @@ final class ShardBuffers implements AutoCloseable {
   private final byte[][] arrays;
   private final int heldBytes;
 
-  /// Waits for `count` arrays of at least `length` bytes, with any contents.
+  /// Waits for `count` arrays of at least `length` bytes. Their initial contents are arbitrary.
   ShardBuffers(int count, int length) {
     int rounded =
         Math.ceilDiv(length, SealedChunk.SEALED_FRAME_BYTES) * SealedChunk.SEALED_FRAME_BYTES;

@@ -12,15 +12,15 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// One shard of a chunk that may still be arriving, with the same bytes as [StripeCoder#cut] gives.
-/// Data shards are parts of the chunk's buffer. Parity is computed a frame at a time, while the
-/// last data shard arrives.
+/// Streams one shard of a chunk that may still be arriving, producing the same bytes as
+/// [StripeCoder#cut]. Data shards are slices of the chunk's buffer. Parity is computed one frame at
+/// a time, as the last data shard arrives.
 final class ShardFeed extends OutgoingChunk.Part {
   private final Stripe stripe;
   private final int index;
   private final int dataShards;
 
-  /// One frame of each data shard, and one of parity. Made at the first use.
+  /// One frame for each data shard, and one for parity. Allocated on first use.
   private byte[][] scratch = {};
 
   ShardFeed(OutgoingChunk chunk, Stripe stripe, int index) {

@@ -12,20 +12,21 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// How the files of share links are read. It checks no rights. Thread-safe.
+/// Reads the files behind share links. It checks no permissions. Thread-safe.
 @FunctionalInterface
 public interface SharedReads {
   /// Opens the range of a version that `choice` selects. Writing its first byte counts as a
   /// request.
   OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> choice);
 
-  /// A plan for an exact version, from a position on. Its passes last
-  /// [dev.millrace.net.storage.Grants#VISITOR_LIFETIME].
+  /// Returns a plan for downloading an exact version, starting at byte `from`. Its access tokens
+  /// last for [dev.millrace.net.storage.Grants#VISITOR_LIFETIME].
   default LinkPlan plan(ObjectInfo version, String name, long from) {
     return LinkPlan.relayed(name, version.sizeBytes(), version.etag());
   }
 
-  /// The requests and the cached parts of an exact version; none when they are not known.
+  /// Returns the request count and the cached parts of an exact version, or `Spread.NONE` if they
+  /// aren't known.
   default PartCalls.Spread spread(ObjectRef version) {
     return PartCalls.Spread.NONE;
   }

@@ -11,10 +11,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// A part of a version whose content this process reads itself.
+/// A byte range of a version that this process reads from the content store itself.
 ///
-/// @param begun is run before the first byte is written
-/// @param broken is run when the sink has failed
+/// @param begun runs before the first byte is written
+/// @param broken runs if the sink fails
 record StoredObject(
     ObjectInfo info,
     ByteRange.Resolved part,
@@ -47,6 +47,6 @@ record StoredObject(
 
   @Override
   public void close() {
-    // Its content holds nothing open.
+    // A ContentReader needs no closing.
   }
 }

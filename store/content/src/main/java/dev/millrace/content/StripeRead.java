@@ -28,14 +28,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a run of frames from the shards of a striped volume. Frames come from the member that has
-/// them. Only when it fails are they decoded, from the same frames of k other shards. Not
-/// thread-safe.
+/// Reads a run of frames from an erasure-coded volume. Each frame is read from the member that
+/// holds its data shard. If that fails, the frame is reconstructed from the corresponding frames of
+/// k other shards. Not thread-safe.
 final class StripeRead {
   private static final Logger LOG = LoggerFactory.getLogger(StripeRead.class);
   private static final int NO_SHARD = -1;
 
-  /// The cause of a failure whose message is for people already.
+  /// Used as a failure's cause to show that its message is already worded for users.
   static final class TooFewShards extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -44,11 +44,11 @@ final class StripeRead {
     }
   }
 
-  /// Frames of one data shard.
+  /// A range of frames within one data shard.
   ///
-  /// @param first counted from the beginning of the shard
+  /// @param first the first frame, counted from the start of the shard
   private record Span(Volume row, Stripe stripe, int shard, int first, int count) {
-    /// How many sealed bytes any shard has at these frames.
+    /// Returns how many encrypted bytes the shard at `index` has within this range of frames.
     int bytesOf(int index) {
       long rest =
           SealedChunk.sealedLength(stripe.shardBytes(index))
@@ -68,7 +68,7 @@ final class StripeRead {
   private final long timeoutNanos;
   private final Map<VolumePart, MemberFailure> failures = new ConcurrentHashMap<>();
 
-  /// @param timeoutNanos the time that each member has
+  /// @param timeoutNanos the timeout for each member
   StripeRead(StorageNodes nodes, ReadOrder order, ChunkReads.Wanted wanted, long timeoutNanos) {
     this.nodes = nodes;
     this.order = order;
@@ -81,13 +81,15 @@ final class StripeRead {
     return List.copyOf(failures.values());
   }
 
-  /// Asks the members that have not failed yet. False when they have too few good shards.
+  /// Reads the run from the members that haven't failed yet. Returns false if they have too few
+  /// good shards.
   boolean from(Volume row) {
     if (!fetch(row, NO_SHARD)) {
       return false;
     }
     boolean taken = take();
-    // A shard has wrong bytes under good checksums, so each is left out in turn.
+    // If authentication failed, some shard is wrong despite valid checksums. Leave out each in
+    // turn.
     for (int suspect = 0; !taken && suspect < row.members().size(); suspect++) {
       taken = fetch(row, suspect) && take();
     }
@@ -107,7 +109,8 @@ final class StripeRead {
     }
   }
 
-  /// Fills the buffer from its end, because each read delivers to its beginning.
+  /// Fetches the run without using the shard at index `without`. The buffer is filled from back to
+  /// front, because each read writes to its start.
   private boolean fetch(Volume row, int without) {
     ChunkReads.Run run = wanted.run();
     Stripe stripe = new Stripe((StoragePolicy.Erasure) row.policy(), run.chunkBytes());
@@ -176,8 +179,8 @@ final class StripeRead {
     }
   }
 
-  /// The positions to decode from, the best first. A shard that ends before the span is all zeros
-  /// there, and needs no member.
+  /// Returns the indexes of the shards to decode from, best first. A shard that ends before the
+  /// span is all zeros there, and needs no read.
   private Deque<Integer> sources(Span span) {
     List<NodeId> members = span.row().members();
     return order.order(members, Clock.system().nanoTime()).stream()
@@ -193,7 +196,7 @@ final class StripeRead {
         .toList();
   }
 
-  /// Returns when no buffer is written to any more.
+  /// Runs the reads in parallel, and returns only when all have stopped writing to their buffers.
   private static void runAll(List<FutureTask<Boolean>> reads) {
     reads.forEach(read -> Thread.ofVirtual().name("millrace-read").start(read));
     List<Throwable> thrown =
@@ -203,7 +206,7 @@ final class StripeRead {
     }
   }
 
-  /// Reads what one shard has of a span. False when its member fails, or has failed before.
+  /// Reads one shard's part of a span. Returns false if its member fails, or has failed before.
   private boolean read(Span span, int index, byte[] target) {
     VolumePart part = span.part(index);
     if (failures.containsKey(part)) {
@@ -242,7 +245,7 @@ final class StripeRead {
     }
   }
 
-  /// The failure of a read that has found too few shards in this row.
+  /// Builds the exception for a read that found too few good shards in this volume.
   MillraceException failure(Volume row) {
     List<MemberFailure> failed =
         VolumePart.of(row).stream().flatMap(part -> Stream.ofNullable(failures.get(part))).toList();

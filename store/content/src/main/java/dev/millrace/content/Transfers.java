@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Moves content between this process and the volumes. It has no keys: each reader and writer
-/// brings its [ContentAccess]. Thread-safe.
+/// Creates the readers and writers that move content between this process and the volumes. It holds
+/// no keys: each caller supplies a [ContentAccess]. Thread-safe.
 public final class Transfers {
   private final Clock clock;
   private final ChunkReads reads;
@@ -27,8 +27,8 @@ public final class Transfers {
   private final LeasedPlaces.Parts placing;
   private final SealedContentWriter.Parts writing;
 
-  /// @param rows reads the row of a volume. Its answers are kept
-  /// @param pool the memory of all readers and writers
+  /// @param rows looks up a volume's row. Its results are cached
+  /// @param pool the buffers for all readers and writers
   public Transfers(
       Function<VolumeId, Optional<Volume>> rows,
       StorageNodes nodes,
@@ -44,7 +44,7 @@ public final class Transfers {
     this.writing = SealedContentStore.parts(pool, ids, new ActiveWriters(clock));
   }
 
-  /// Opens content for reading, with the given keys and rights.
+  /// Opens content for reading, with the given keys and permissions.
   public ContentReader open(Stored stored, ContentAccess access) {
     return open(stored, access, rows());
   }
@@ -62,12 +62,12 @@ public final class Transfers {
             stored.sizeBytes()));
   }
 
-  /// What the readers that were opened here still need.
+  /// Returns the tracker of the chunks that this object's readers still need.
   public ActiveReads activeReads() {
     return active;
   }
 
-  /// Begins to write one piece of a version, with the given keys and rights.
+  /// Begins to write one piece of a version, with the given keys and permissions.
   public ContentWriter write(WriteOrder order, ContentAccess access) {
     return write(order, access, order.md5() ? Optional.of(AsyncMd5.newDigest()) : Optional.empty());
   }
@@ -81,26 +81,27 @@ public final class Transfers {
         new InFlightChunks(places(order, access), placing.members()));
   }
 
-  /// What the members of their volumes know of chunks, in order. Waits for members that are busy.
+  /// Returns each chunk's size and header, in order, retrying while members are busy.
   ///
-  /// @throws dev.millrace.base.MillraceException CHUNK_GONE; CORRUPT_CATALOG for an unknown volume
+  /// @throws dev.millrace.base.MillraceException CHUNK_GONE if a chunk can't be found, or
+  ///   CORRUPT_CATALOG if its volume is unknown
   public List<ChunkInfo> require(List<ChunkId> chunks) {
     return new PresenceCheck(rows(), placing.nodes()).require(chunks);
   }
 
-  /// What the members know of chunks. It asks each member once, and leaves out the chunks that it
-  /// does not find.
+  /// Like `require`, but doesn't retry, and omits the chunks that aren't found.
   public List<ChunkInfo> find(List<ChunkId> chunks) {
     return new PresenceCheck(rows(), placing.nodes()).find(chunks);
   }
 
-  /// Whole chunks as they are stored, for backups.
+  /// Provides access to whole encrypted chunks, for backups.
   public SealedChunks sealedChunks() {
     return new SealedChunks(
         reads, new PresenceCheck(rows(), placing.nodes()), placing.members(), writing.pool());
   }
 
-  /// Deletes chunks at their members. Only masters and gateways get the tokens for that.
+  /// Deletes chunks from the members of their volumes. Only masters and gateways can get the
+  /// necessary tokens.
   public void delete(List<ChunkId> chunks) {
     placing.members().free(rows(), chunks);
   }

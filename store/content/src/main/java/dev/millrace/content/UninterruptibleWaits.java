@@ -5,20 +5,20 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/// Waits that an interrupt does not cut short: a buffer is lent until its user has ended. The
-/// interrupt stays pending.
+/// Waits for tasks without being interruptible, because a buffer can't be reused until the task
+/// that uses it has ended. The interrupt flag is preserved.
 final class UninterruptibleWaits {
   private UninterruptibleWaits() {}
 
-  /// Waits for the end of a task.
+  /// Waits for a task to end.
   ///
-  /// @return what it failed with, if it did
+  /// @return the task's exception, or empty if it didn't fail
   static Optional<Throwable> forEnd(Future<?> task) {
     Waits.uninterrupted(() -> {
       try {
         task.get();
       } catch (ExecutionException e) {
-        // Told below.
+        // The failure is returned below.
       }
     });
     return task.state() == Future.State.FAILED

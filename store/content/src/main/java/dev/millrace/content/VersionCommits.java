@@ -12,16 +12,16 @@ import dev.millrace.net.Catalog;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Turns the content that a [BodyCopy] or a plan has written into a version. Files, S3 objects and
-/// the parts of multipart uploads all take this step, each with its own catalog command.
+/// Commits the content that a [BodyCopy] or a plan has written as a version. Files, S3 objects and
+/// the parts of multipart uploads all use this step, each with its own catalog command.
 /// Thread-safe.
 record VersionCommits(Catalog catalog, ContentStore content) {
-  /// Checks the MD5 and executes the command. After a failure the chunks are freed, unless the
-  /// catalog may have executed the command.
+  /// Checks the MD5 and executes the command. On failure the chunks are freed, unless the catalog
+  /// may have executed the command.
   ///
-  /// @param command makes the command from the MD5 of the content, in hexadecimal. It may throw to
-  ///   refuse the content
-  /// @throws MillraceException DIGEST_MISMATCH, and the failures of the command
+  /// @param command builds the command from the content's hexadecimal MD5. It may throw to reject
+  ///   the content
+  /// @throws MillraceException DIGEST_MISMATCH, or any failure of the command
   StoredVersion commit(
       WriteOrder order,
       Written written,

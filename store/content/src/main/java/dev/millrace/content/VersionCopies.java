@@ -37,15 +37,16 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives the bytes of a version another name, with the copies that the target's bucket promises.
-/// That is done by reference where a put with as many copies would be acknowledged. Otherwise the
-/// bytes are written again. Thread-safe.
+/// Copies and moves versions while honouring the target bucket's storage policy. The new version
+/// shares the source's chunks if they have enough replicas that a put to the target bucket would be
+/// acknowledged. Otherwise, the bytes are rewritten. Thread-safe.
 final class VersionCopies {
   private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
 
   private static final int BLOCK_BYTES = 8 * Limits.FRAME_BYTES;
 
-  /// A transfer waits for a reader's buffer while it holds a writer's. Many at once could hold all.
+  /// The limit on concurrent transfers. A transfer waits for a read buffer while it holds a write
+  /// buffer, so too many transfers could hold all buffers and deadlock.
   private static final int TRANSFERS = 2;
 
   private final Semaphore transfers = new Semaphore(TRANSFERS, true);
@@ -61,8 +62,8 @@ final class VersionCopies {
     this.ids = ids;
   }
 
-  /// @param file absent to keep the attributes of the source
-  /// @param current the version that must be the newest of `key`; absent for no condition
+  /// @param file the copy's attributes, or empty to keep the source's
+  /// @param current the version that must be the newest version of `key`, or empty for no condition
   StoredVersion copy(
       StoredVersion source,
       BucketName bucket,
@@ -93,8 +94,8 @@ final class VersionCopies {
     return copy;
   }
 
-  /// Copies a current version and deletes its key, in one command. Absent when nothing was done,
-  /// because the bytes must be written again or the cluster lacks that command.
+  /// Copies a current version and deletes its key in one command. Returns empty, having done
+  /// nothing, if the bytes must be rewritten or the cluster doesn't support the command yet.
   Optional<ObjectInfo> move(StoredVersion source, BucketName bucket, ObjectKey key) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     Optional<Shortfall> shortfall =
@@ -119,8 +120,8 @@ final class VersionCopies {
             LocalFiles.requireStored(copy, catalog.query(new CatalogQuery.GetVersion(copy)))));
   }
 
-  /// The bytes of `from` for a version that the caller commits, on the condition that the source
-  /// still exists.
+  /// Returns the content for a copy of `from`, shared if possible and otherwise rewritten. The
+  /// caller must commit it on the condition that the source still exists.
   Stored share(StoredVersion from, BucketName bucket, ObjectKey key, VersionId id) {
     Stored source = from.stored();
     if (!(source.content() instanceof Content.Chunked(Manifest manifest))) {
@@ -140,11 +141,12 @@ final class VersionCopies {
     return source.with(shared).withMetadata(Map.of()).with(ObjectDetails.NONE);
   }
 
-  /// A part of some content, as the body of other content. It must be closed.
+  /// Opens a range of content as a stream, for use as the body of another write. The caller must
+  /// close it.
   InputStream stream(ContentReader reader, ByteRange.Resolved part) {
     transfers.acquireUninterruptibly();
     InputStream blocks = reader.stream(part.offset(), part.length(), transfers::release);
-    // It closes the inner stream only once.
+    // BufferedInputStream closes the inner stream only once, so the permit is released only once.
     return new BufferedInputStream(blocks, Math.clamp(part.length(), 1, BLOCK_BYTES));
   }
 
@@ -153,7 +155,8 @@ final class VersionCopies {
         && shortfall.copies() >= bucket.policy().minimum(shortfall.target());
   }
 
-  /// The chunks of a commit that fails are swept later.
+  /// Rewrites a version's bytes under a new data key. If the commit later fails, the orphan sweep
+  /// frees the new chunks.
   private Stored writeAgain(StoredVersion from, ContentReader reader, WriteOrder order) {
     Stored source = from.stored();
     LOG.info(

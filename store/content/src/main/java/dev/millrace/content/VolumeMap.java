@@ -15,15 +15,16 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which nodes hold a volume, as this process last read it. Rows change seldom, when repair moves a
-/// volume: a reader that finds no good copy asks again with [#refresh]. Thread-safe.
+/// Caches the catalog's volume rows, which list the nodes that hold each volume. Rows change
+/// rarely, such as when repair moves a volume, so a reader that finds no good copy calls
+/// [#refresh]. Thread-safe.
 final class VolumeMap implements VolumeRows {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMap.class);
 
   private static final int CACHED_VOLUMES = 8192;
 
-  /// An older row is still used, and is read again in the background. So readers learn of new
-  /// members, and never wait for an election.
+  /// A row older than this is still used, but is refreshed in the background. Readers thus learn of
+  /// new members without ever waiting for an election.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private record Row(Volume volume, long readNanos) {}
@@ -52,7 +53,7 @@ final class VolumeMap implements VolumeRows {
       return refresh(id);
     }
     if (!nodes.allHere(known.volume()) && clock.nanoTime() - known.readNanos() > FRESH_NANOS) {
-      remember(known.volume()); // One reader asks.
+      remember(known.volume()); // Reset its age, so that only one reader refreshes.
       background.execute(() -> tryRefresh(id));
     }
     return known.volume();
@@ -66,9 +67,9 @@ final class VolumeMap implements VolumeRows {
     }
   }
 
-  /// The row as the catalog has it now.
+  /// Reads the current row from the catalog.
   ///
-  /// @throws MillraceException CORRUPT_CATALOG when there is none
+  /// @throws MillraceException CORRUPT_CATALOG if the volume doesn't exist
   @Override
   public Volume refresh(VolumeId id) {
     ReadScope.expire(); // The volume may have moved since this request began.
@@ -85,8 +86,8 @@ final class VolumeMap implements VolumeRows {
     return row;
   }
 
-  /// A row that was known before the query began is older than the answer, whatever its epoch:
-  /// epochs go back when the catalog is restored.
+  /// Caches a query result. It always replaces the row that was cached before the query began, even
+  /// one with a higher epoch, because epochs go backwards when the catalog is restored.
   private synchronized void replace(Optional<Volume> before, Volume answer) {
     if (rows.get(answer.id()).map(Row::volume).equals(before)) {
       rows.put(answer.id(), new Row(answer, clock.nanoTime()));
@@ -95,8 +96,8 @@ final class VolumeMap implements VolumeRows {
     }
   }
 
-  /// Keeps a row that came with a lease, so that readers need no query for it. Answers can arrive
-  /// in any order, so it never replaces a row of a later epoch.
+  /// Caches a row that came with a lease, which saves readers a query. Responses can arrive in any
+  /// order, so it never replaces a row with a later epoch.
   synchronized void remember(Volume volume) {
     if (rows.get(volume.id()).filter(known -> known.volume().epoch() > volume.epoch()).isEmpty()) {
       rows.put(volume.id(), new Row(volume, clock.nanoTime()));

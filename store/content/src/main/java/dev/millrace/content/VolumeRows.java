@@ -5,15 +5,16 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import java.util.Optional;
 
-/// Which nodes hold a volume. Thread-safe.
+/// Looks up a volume's catalog row, which lists the nodes that hold it. Thread-safe.
 interface VolumeRows {
-  /// The row as it was last read, which may be out of date.
+  /// Returns the row, possibly from a cache and out of date.
   Volume volume(VolumeId id);
 
-  /// The row as it is now.
+  /// Returns the current row, bypassing any cache.
   Volume refresh(VolumeId id);
 
-  /// A node that is not a member, and has these frames in its cache of popular files.
+  /// Returns a node outside the volume that has these frames in its cache of popular files, if
+  /// there is one.
   default Optional<NodeId> cached(ChunkReads.Run run) {
     return Optional.empty();
   }

@@ -1,4 +1,17 @@
-/// Content in volumes: cut into chunks, sealed, sent to all members, read back and verified.
+/// Stores file content in volumes: splits it into chunks, encrypts them, sends them to all members,
+/// and reads them back with verification. In the class names here, "sealed" means encrypted.
+///
+/// Start with `ContentStore` and its implementation, `SealedContentStore`. `LocalFiles` and
+/// `LocalObjects` combine it with the catalog to implement the file and S3 operations.
+///
+/// In a write, `SealedContentWriter` fills the chunks, `LeasedPlaces` picks a volume for each, and
+/// `ChunkSender` encrypts it and stores it through `Members`. `VersionCommits` then commits the
+/// version. In a read, `SealedContentReader` requests frames from `ChunkReads`, which uses
+/// `HedgedRead` for replicas and `StripeRead` for shards. A client outside the cluster can bypass
+/// the gateway with `DirectFiles`, using a plan from `GatewayPlans`.
+///
+/// Two invariants must hold: unverified bytes never reach a reader, and a chunk id is never reused,
+/// because it determines the chunk's encryption key.
 @NullMarked
 package dev.millrace.content;
 

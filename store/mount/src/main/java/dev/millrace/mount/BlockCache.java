@@ -18,30 +18,32 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the small reads of the kernel into few ranged reads of stored files. Thread-safe.
+/// A read cache that turns the kernel's small reads into a few range reads of stored files.
+/// Thread-safe.
 ///
-/// A block is one frame, which is the least that the store reads. A read at a random place fetches
-/// only its blocks. When a file is read in order, further blocks are fetched in the background, up
-/// to twice as many as were read. A block is dropped when all of it was read, because the kernel
-/// keeps it then.
+/// A block is one frame, the smallest unit that the store reads. A random read fetches only the
+/// blocks that it needs. When a file is read sequentially, further blocks are prefetched in the
+/// background, up to twice as many as have been read. A block is dropped once it has been read
+/// completely, because the kernel's page cache then holds it.
 public final class BlockCache {
   static final int BLOCK_BYTES = Limits.FRAME_BYTES;
 
-  /// The most blocks ahead of one reader. They come in two requests.
+  /// The maximum number of blocks prefetched for one reader. They are fetched in two requests.
   private static final int MAX_AHEAD = 512;
 
-  /// The number of blocks that are read in order before any is fetched ahead.
+  /// The number of sequentially read blocks after which prefetching starts.
   private static final int AHEAD_AFTER = 2;
 
   private static final int RANGES_AHEAD_AFTER = 16;
 
-  /// The kernel sends several reads at once, so they arrive out of order by up to this many reads.
+  /// The kernel sends several reads at once, so sequential reads can arrive out of order by up to
+  /// this many requests.
   private static final int DISORDER = 4;
 
   /// The bytes of a file that never changes. Thread-safe.
   @FunctionalInterface
   public interface Source {
-    /// Writes exactly these bytes, or fails. Ends by a deadline.
+    /// Writes exactly the given range to `sink`, or fails. It must return within a deadline.
     void transferTo(long offset, long length, OutputStream sink);
   }
 
@@ -53,7 +55,7 @@ public final class BlockCache {
     final int length;
     final CountDownLatch settled = new CountDownLatch(1);
 
-    /// The bytes are null before the block has arrived, and after it was dropped.
+    /// The block's contents, or null before it has arrived and after it has been dropped.
     byte @Nullable [] bytes;
 
     @Nullable RuntimeException failure;
@@ -77,7 +79,7 @@ public final class BlockCache {
   @GuardedBy("this")
   private int awaited;
 
-  /// The readers that read in order. They share the capacity.
+  /// The number of sequential readers, which share the cache's capacity.
   @GuardedBy("this")
   private int streams;
 
@@ -90,8 +92,8 @@ public final class BlockCache {
     return new Reader(sizeBytes, source, AHEAD_AFTER);
   }
 
-  /// Opens a file for a program that picks ranges, such as the columns of a Parquet file. A few of
-  /// them that are close together don't count as reading in order.
+  /// Opens a file for a program that reads selected ranges, such as the columns of a Parquet file.
+  /// A few adjacent ranges don't trigger prefetching.
   public FileTree.Handle openForRanges(long sizeBytes, Source source) {
     return new Reader(sizeBytes, source, RANGES_AHEAD_AFTER);
   }
@@ -125,7 +127,8 @@ public final class BlockCache {
     return free.isEmpty() ? new byte[BLOCK_BYTES] : free.pop();
   }
 
-  /// Ends the wait for a block, with its bytes or with a failure. Only the first call counts.
+  /// Completes a pending block with either its bytes or a failure. Later calls for the same block
+  /// are ignored.
   private synchronized void settle(
       Block block, byte @Nullable [] bytes, @Nullable RuntimeException failure) {
     if (block.settled.getCount() == 0) {
@@ -141,7 +144,8 @@ public final class BlockCache {
     block.settled.countDown();
   }
 
-  /// Copies nothing when the block was dropped in the meantime.
+  /// Copies bytes from a block, and drops the block once it has been read completely. Copies
+  /// nothing if the block has already been dropped.
   private synchronized void copy(Block block, int from, ByteBuffer target) {
     if (block.failure != null) {
       throw block.failure;
@@ -157,18 +161,18 @@ public final class BlockCache {
     }
   }
 
-  /// A reader of one file. Its fields that change are guarded by the cache's lock.
+  /// A reader of one file. Its mutable fields are guarded by the cache's lock.
   private final class Reader implements FileTree.Handle {
     private final long sizeBytes;
     private final Source source;
     private final int aheadAfter;
 
-    /// The first and the highest block of the reads in order.
+    /// The first and highest blocks of the current sequential run.
     private long first;
 
     private long highest;
 
-    /// The block after those that were asked for ahead.
+    /// The index after the last block that has been prefetched.
     private long aheadEnd;
 
     private boolean streaming;
@@ -194,7 +198,8 @@ public final class BlockCache {
       }
     }
 
-    /// Fetches a missing block together with the missing ones after it, up to `last`.
+    /// Returns the block at `index`. If it is missing, it is fetched together with the missing
+    /// blocks that follow it, up to `last`.
     private Block find(long index, long last, int disorder) {
       Block block;
       List<Block> missing = new ArrayList<>();
@@ -234,7 +239,8 @@ public final class BlockCache {
       streaming = now;
     }
 
-    /// The next run of blocks to fetch. There is one when half of the window was read.
+    /// Returns the next run of blocks to prefetch, which is empty until half of the read-ahead
+    /// window has been consumed.
     @GuardedBy("BlockCache.this")
     private List<Block> ahead() {
       if (!streaming) {
@@ -292,7 +298,7 @@ public final class BlockCache {
         ErrorCode.IO_ERROR, "stored file: fewer bytes were received than requested: read it again");
   }
 
-  /// Cuts a stream into the blocks of a run. Not thread-safe.
+  /// Splits a fetched stream into the blocks of a run. Not thread-safe.
   private final class Filler extends BlockOutput {
     private final Deque<Block> left;
     private byte @Nullable [] bytes;

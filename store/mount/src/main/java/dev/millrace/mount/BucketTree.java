@@ -35,21 +35,23 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/// The objects under a prefix as files and folders, with the rights of the caller. Thread-safe.
-/// libfuse runs no other call on a path while that path, or a folder above it, is renamed or
-/// removed. See decision 52.
+/// Presents the objects under a prefix as files and folders, using the caller's permissions.
+/// Thread-safe. It relies on libfuse running no other call on a path while that path, or one of its
+/// parents, is being renamed or removed. See decision 52.
 public final class BucketTree implements FileTree, AutoCloseable {
-  /// A request fills at most a quarter of it, and larger requests cost the node less.
+  /// The size of the block cache. One request fills at most a quarter of it, and larger requests
+  /// are cheaper for the node.
   private static final long CACHE_BYTES =
       Math.min(Runtime.getRuntime().maxMemory() / 4, 128 * ByteUnits.MIB);
 
   private static final int FOLDER_MODE = 0755;
   private static final int MAX_LINK_BYTES = 4095;
 
-  /// A listing is in memory as a whole.
+  /// The maximum number of names in a folder, because a listing is held entirely in memory.
   private static final int MAX_NAMES = 500_000;
 
-  /// In a folder with more names than this, only the changes of this mount move the time.
+  /// In a folder with more names than this, only this mount's own changes update the modification
+  /// time.
   private static final int MAX_WATCHED_NAMES = 5000;
 
   private final Deadline deadline;
@@ -60,12 +62,12 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private final FolderTimes times;
   private volatile Consumer<String> creations = _ -> {};
 
-  /// Makes the tree, without a call to the store.
+  /// Creates the tree without calling the store.
   ///
-  /// @param prefix empty, or it ends with `/`
-  /// @param silence how long a call to the store may be without progress
+  /// @param prefix either empty or ending with `/`
+  /// @param silence how long a call to the store may go without progress
   /// @param scratch a local folder for files that are being written
-  /// @param copies is told each written file that may be a copy of one that was read
+  /// @param copies notified of each written file that may be a copy of a recently read file
   public BucketTree(
       Files files,
       BucketName bucket,
@@ -92,12 +94,12 @@ public final class BucketTree implements FileTree, AutoCloseable {
     creations = listener;
   }
 
-  /// Whether the store has no file here. Fails when the bucket can't be listed.
+  /// Returns whether the store has no file under the prefix. Fails if the bucket can't be listed.
   public boolean isEmpty() {
     return store.under("", 1).isEmpty();
   }
 
-  /// The names of the open files whose changes are not stored.
+  /// Returns the names of the open files that have unsaved changes.
   public List<String> unsaved() {
     return local.filesUnder("").entrySet().stream()
         .filter(open -> open.getValue().unsaved())
@@ -166,7 +168,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return found;
   }
 
-  /// The current version.
+  /// Returns the current version of the file at a path, bypassing the lookup cache.
   private Found.File file(String path) {
     return switch (find(path)) {
       case Found.Nothing _ -> throw ENOENT.refusal();
@@ -183,16 +185,16 @@ public final class BucketTree implements FileTree, AutoCloseable {
         .orElseThrow(EOVERFLOW::refusal);
   }
 
-  /// The names in a folder, or empty when it has more than `most`.
+  /// Returns the names in a folder, or empty if it has more than `most`.
   ///
-  /// @param stored is told the names that the store has
+  /// @param stored receives each name that exists in the store
   private Optional<Map<String, Entry.Kind>> names(
       String path, int most, BiConsumer<String, Found> stored) {
-    // Taken first, because a new file may be stored and closed during the listing.
+    // Collect local names first, because a new file may be stored and closed during the listing.
     Map<String, Entry.Kind> own = new LinkedHashMap<>();
     local.addTo(own, path);
     Map<String, Entry.Kind> names = new LinkedHashMap<>();
-    // A folder comes after the key with its name, and so replaces it.
+    // A folder is listed after a key with the same name, and so replaces it.
     boolean whole =
         store.list(
             path,
@@ -209,7 +211,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return whole ? Optional.of(names) : Optional.empty();
   }
 
-  /// Whether a part of a key can be the name of a file or a folder.
+  /// Returns whether a segment of a key is valid as a file or folder name.
   public static boolean isFileName(String name) {
     return !name.isEmpty()
         && !name.equals(".")
@@ -230,9 +232,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return target.toByteArray();
   }
 
-  /// Begins a use of the file at a path.
+  /// Acquires a reference to the file at a path, and creates a handle for it.
   ///
-  /// @param handle gets the file, and whether it was open already
+  /// @param handle creates the handle, given the file and whether it was already open
   private Handle open(String path, BiFunction<OpenFile, Boolean, Handle> handle) {
     Optional<OpenFile> open = local.acquire(path);
     OpenFile file =
@@ -308,7 +310,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
         path, old -> new FileAttributes(old.kind(), Optional.of(time), old.mode(), old.sparse()));
   }
 
-  /// Ignores a change of a folder, so that `cp -a` and `rsync -a` succeed.
+  /// Changes a file's attributes. Changes to folders are silently ignored, so that `cp -a` and
+  /// `rsync -a` succeed.
   private void change(String path, UnaryOperator<FileAttributes> change) {
     if (stat(path).kind() == Entry.Kind.FOLDER) {
       return;
@@ -371,14 +374,15 @@ public final class BucketTree implements FileTree, AutoCloseable {
     times.removed(path);
   }
 
-  /// Stores the folder of a name that is about to go, if nothing else keeps it.
+  /// Stores a marker for the parent folder of a path that is about to be removed, if the folder
+  /// would otherwise disappear.
   private void keepFolderOf(String path) {
     String folder = Names.parent(path);
     if (store.isLastInFolder(path)) {
       try {
         store.storeFolder(folder);
       } catch (MillraceException _) {
-        // Deleting must work on a full disk, and without the right to write.
+        // Deleting must work on a full disk, and without write permission.
         if (!folder.isEmpty()) {
           local.addFolder(folder);
         }
@@ -395,7 +399,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
     removed(path);
   }
 
-  /// @return the folder's marker, whose key is its name and a `/`
+  /// Fails with ENOTEMPTY unless a folder is empty.
+  ///
+  /// @return the folder's marker object, whose key is the folder's name followed by `/`
   private Optional<Found.File> requireEmpty(String path) {
     List<Found.File> inside = store.under(path, 2);
     if (local.hasNamesUnder(path)
@@ -450,7 +456,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     times.added(to);
   }
 
-  /// A larger folder is refused as if it lay on another disk. `mv` then moves it file by file.
+  /// Renames a folder by moving its files. A folder with a full page of files or more fails with
+  /// EXDEV, as if it were on another file system, which makes `mv` move it file by file.
   private void renameFolder(String from, String to) {
     requireEmpty(to);
     local.filesUnder(from).values().forEach(OpenFile::store);
@@ -467,7 +474,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     times.replaced(to);
   }
 
-  /// Checks all new names before it moves a file.
+  /// Moves files to a new path. All new names are validated before any file is moved.
   private void move(List<Found.File> files, String from, String to) {
     UnaryOperator<String> moved = path -> to + path.substring(from.length());
     files.forEach(file -> store.key(moved.apply(store.path(file))));
@@ -482,7 +489,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return parts.scratch().toFile().getUsableSpace();
   }
 
-  /// Fails all calls to the store, also those that are under way.
+  /// Fails all current and future calls to the store.
   @Override
   public void close() {
     deadline.close();

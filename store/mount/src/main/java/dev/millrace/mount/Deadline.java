@@ -15,18 +15,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Gives up calls that make no progress. A program that waits for a mount can't be killed, so no
-/// request of the kernel may wait without an end. Thread-safe.
+/// Times out calls to the store that make no progress. A program that is blocked on a mount can't
+/// be killed, so no kernel request may wait forever. Thread-safe.
 ///
-/// Each call runs on a thread of its own. That thread is left behind and not interrupted, because
-/// an interrupt would close the files of a node in this process.
+/// Each call runs on its own thread. After a timeout, that thread is abandoned rather than
+/// interrupted, because an interrupt would close the files of a node running in this process.
 public final class Deadline implements AutoCloseable {
-  /// Calls under way, including those that were given up and have not returned.
+  /// The maximum number of calls in progress, including abandoned calls that haven't returned.
   private static final int MAX_CALLS = 1024;
 
-  /// Lets a long call say that it goes on.
+  /// Lets a long call report that it is still making progress.
   public interface Progress {
-    /// Begins the time limit again. Fails when the call was given up.
+    /// Restarts the timeout. Fails if the call has been abandoned.
     void made() throws IOException;
 
     /// A stream that counts each write as progress.
@@ -47,7 +47,7 @@ public final class Deadline implements AutoCloseable {
   private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /// A call may be without progress for `silence`.
+  /// Creates a deadline that abandons a call once it has made no progress for `silence`.
   public Deadline(Duration silence, Clock clock) {
     this.silence = silence;
     this.clock = clock;
@@ -55,8 +55,9 @@ public final class Deadline implements AutoCloseable {
 
   /// Runs `work` and waits for its result.
   ///
-  /// @param what begins the message of a failure
-  /// @throws MillraceException TIMEOUT, BUSY, CANCELLED after [#close], and what `work` throws
+  /// @param what the subject with which failure messages begin
+  /// @throws MillraceException TIMEOUT, BUSY, CANCELLED after [#close], and any exception that
+  ///   `work` throws
   public <T> T call(String what, Function<Progress, T> work) {
     if (calls.size() >= MAX_CALLS) {
       throw new MillraceException(
@@ -73,7 +74,7 @@ public final class Deadline implements AutoCloseable {
     return call.await();
   }
 
-  /// Fails all calls, also later ones.
+  /// Fails all current and future calls.
   @Override
   public void close() {
     closed = true;

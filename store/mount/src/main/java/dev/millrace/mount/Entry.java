@@ -2,13 +2,13 @@ package dev.millrace.mount;
 
 import java.time.Instant;
 
-/// What `stat` shows of a name.
+/// The attributes that `stat` reports for a file or folder.
 ///
 /// @param mode the permission bits
-/// @param links how many names it has
+/// @param links the number of hard links
 public record Entry(Kind kind, long sizeBytes, Instant modified, int mode, int links) {
 
-  /// What a name stands for.
+  /// The type of a directory entry.
   public enum Kind {
     FILE,
     FOLDER,

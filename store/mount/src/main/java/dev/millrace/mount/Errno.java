@@ -2,7 +2,8 @@ package dev.millrace.mount;
 
 import dev.millrace.base.ErrorCode;
 
-/// The error numbers that a mount gives to programs, as Linux has them on x86-64 and AArch64.
+/// The error numbers that a mount returns to programs, with their Linux values on x86-64 and
+/// AArch64.
 public enum Errno {
   EPERM(1),
   ENOENT(2),
@@ -34,12 +35,12 @@ public enum Errno {
     return number;
   }
 
-  /// The exception that gives this number to the program.
+  /// Returns the exception that reports this error to the program.
   public Refusal refusal() {
     return new Refusal(this);
   }
 
-  /// The number for a failure of the store.
+  /// Maps a store error code to an error number.
   static Errno of(ErrorCode code) {
     return switch (code) {
       case ACCESS_DENIED, UNAUTHENTICATED, OBJECT_LOCKED -> EACCES;
@@ -54,7 +55,8 @@ public enum Errno {
     };
   }
 
-  /// An ordinary answer of a file system, such as "no such file". No person is told about it.
+  /// An ordinary file system error, such as "no such file". It is returned to the program, and not
+  /// reported to the mount's user.
   public static final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ import static dev.millrace.mount.Errno.ESTALE;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The handles of a [BucketTree]. Each ends one use of its [OpenFile] when it is closed.
+/// The file handles of a [BucketTree]. Closing a handle releases its reference to the [OpenFile].
 final class FileHandles {
   private FileHandles() {}
 
@@ -33,8 +33,8 @@ final class FileHandles {
     }
   }
 
-  /// A file that was opened for changes. It takes none after the file has moved on to someone
-  /// else's version. Thread-safe.
+  /// A handle opened for writing. It rejects changes with ESTALE once the file has switched to a
+  /// version that someone else stored. Thread-safe.
   static final class Writing implements FileTree.Handle {
     private final OpenFile file;
     private final LocalNames local;
@@ -102,7 +102,8 @@ final class FileHandles {
       save(file::store);
     }
 
-    /// Every writer learns of a conflict, also when the `close` of another process has found it.
+    /// Saves the file. Every handle that has written gets an error after a conflict, even if
+    /// another process's `close` detected it.
     private void save(Runnable save) {
       if (!file.runIn(generation, save) && wrote) {
         throw ESTALE.refusal();

@@ -8,11 +8,12 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Map;
 
-/// What a [Mount] shows. A path has no `/` at its ends, and that of the root is empty. The kernel
-/// has checked the folders of a path, and that a new name is free.
+/// The file system that a [Mount] exposes. Paths have no leading or trailing `/`, and the root's
+/// path is empty. The kernel has already checked a path's parent folders, and that a new name is
+/// unused.
 ///
-/// Thread-safe. Every call ends by a deadline. It fails with an [Errno.Refusal] or a
-/// `MillraceException`. The defaults are those of a tree that can't be changed.
+/// Thread-safe. Every call returns within a deadline, and reports failures with an [Errno.Refusal]
+/// or a `MillraceException`. The default methods implement a read-only tree.
 public interface FileTree {
   Entry stat(String path);
 
@@ -21,12 +22,12 @@ public interface FileTree {
 
   Handle openToRead(String path);
 
-  /// The path to which a symbolic link leads, as bytes.
+  /// Returns the target of a symbolic link, as bytes.
   default byte[] readLink(String path) {
     throw EINVAL.refusal();
   }
 
-  /// Opens a file for changes. With `emptied` it loses its bytes.
+  /// Opens a file for writing. If `emptied` is true, the file is truncated, as with `O_TRUNC`.
   default Handle openToWrite(String path, boolean emptied) {
     throw EROFS.refusal();
   }
@@ -51,12 +52,13 @@ public interface FileTree {
     throw EROFS.refusal();
   }
 
-  /// Makes what stands for a hard link: a second file with the same bytes and attributes.
+  /// Emulates a hard link by creating a second file with the same contents and attributes.
   default void duplicate(String from, String to) {
     throw EROFS.refusal();
   }
 
-  /// Makes a folder, a named pipe or a socket. By default there are only folders, without a mode.
+  /// Creates a folder, a named pipe or a socket. The default implementation supports only folders,
+  /// and ignores the mode.
   default void make(String path, Entry.Kind kind, int mode) {
     if (kind != Entry.Kind.FOLDER) {
       throw Errno.EPERM.refusal();
@@ -76,7 +78,7 @@ public interface FileTree {
     throw EROFS.refusal();
   }
 
-  /// Removes a file that is open. Until it is closed, calls name it by `hidden`.
+  /// Removes a file that is still open. Until it is closed, calls refer to it by the path `hidden`.
   default void removeOpen(String path, String hidden) {
     throw EROFS.refusal();
   }
@@ -85,14 +87,14 @@ public interface FileTree {
     throw EROFS.refusal();
   }
 
-  /// The room for files that are being written.
+  /// Returns the free space for files that are being written.
   default long freeBytes() {
     return 0;
   }
 
-  /// One `open` of a file.
+  /// An open file, corresponding to one `open` call.
   interface Handle extends AutoCloseable {
-    /// Fills `target`, unless the file ends before.
+    /// Reads from `offset` until `target` is full or the file ends.
     void read(ByteBuffer target, long offset);
 
     /// Whether reads bypass the kernel's page cache (`direct_io`). That saves a copy of bytes that
@@ -105,7 +107,8 @@ public interface FileTree {
       throw EBADF.refusal();
     }
 
-    /// Writes at the end. The kernel may know the size of an older version.
+    /// Writes at the end of the file. This ignores the kernel's offset, which may be the size of an
+    /// older version.
     default void append(ByteBuffer source) {
       throw EBADF.refusal();
     }
@@ -122,19 +125,20 @@ public interface FileTree {
       throw EBADF.refusal();
     }
 
-    /// Describes the file, also when it has no path any more. Only a tree that can be changed is
-    /// asked.
+    /// Returns the file's attributes, even if it no longer has a path. Only called for writable
+    /// trees.
     default Entry stat() {
       throw EBADF.refusal();
     }
 
-    /// A program closes one of its descriptors of this handle, and waits for the result.
+    /// Called whenever a program closes a descriptor of this handle. The program waits for the
+    /// result.
     default void flush() {}
 
     /// Makes the file durable.
     default void sync() {}
 
-    /// The last descriptor is gone. No program gets a failure of this call.
+    /// Called after the last descriptor has been closed. Failures can't be reported to any program.
     @Override
     void close();
   }

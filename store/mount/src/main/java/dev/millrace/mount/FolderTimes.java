@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The modification times of folders, which the store does not keep. Each is at first the time of
-/// mounting, and advances when the names in the folder change. Thread-safe.
+/// Synthesizes the modification times of folders, which the store doesn't keep. A folder's time
+/// starts as the time of mounting, and advances when the names in the folder change. Thread-safe.
 ///
-/// Changes by others are found by comparing the sum of the names' hashes with that of a listing.
-/// The mount's own changes update this sum, so that they don't move the time a second time. `tar`
-/// would report that as a change during its work.
+/// Changes by other clients are detected by comparing the sum of the names' hashes with the sum
+/// from a new listing. The mount's own changes update that sum, so that they don't advance the time
+/// twice, which `tar` would report as a change during archiving.
 ///
-/// Workflow engines compare a folder's time with the one that an earlier mount showed. For them,
-/// [#deriveFromContents] makes the time a function of what is stored in the folder.
+/// Workflow engines compare a folder's time with the time that an earlier mount showed. For them,
+/// [#deriveFromContents] makes the time a function of the folder's stored contents.
 final class FolderTimes {
   private static final int MAX_FOLDERS = 100_000;
 
@@ -39,8 +39,8 @@ final class FolderTimes {
   /// @param newestMillis when the newest file directly in the folder was stored, or 0
   record Contents(Set<String> names, long newestMillis) {}
 
-  /// @param sum absent when the names are not known
-  /// @param dueNanos when the folder is listed again
+  /// @param sum the sum of the names' hashes, or empty if the names aren't known
+  /// @param dueNanos when the folder must be listed again
   private record State(Instant time, Optional<Long> sum, long dueNanos) {}
 
   private final Clock clock;
@@ -80,14 +80,15 @@ final class FolderTimes {
     folders.put(folder, new State(old.time(), old.sum(), clock.nanoTime()));
   }
 
-  /// Makes the next calls list every folder again. Only derived times survive that.
+  /// Makes the next calls list every folder again. This only applies to derived times, because
+  /// other times couldn't be recomputed.
   synchronized void expireAll() {
     if (derived) {
       folders = new LruMap<>(MAX_FOLDERS);
     }
   }
 
-  /// @param listing gives the folder's contents, or nothing when it has too many names
+  /// @param listing returns the folder's contents, or empty if it has too many names
   Instant current(String folder, Supplier<Optional<Contents>> listing) {
     State before = state(folder);
     if (clock.nanoTime() - before.dueNanos() >= 0) {
@@ -102,7 +103,7 @@ final class FolderTimes {
 
   private synchronized void compare(String folder, State before, Optional<Contents> contents) {
     if (!lastKnown(folder).equals(before.time())) {
-      return; // The listing may be older than that change.
+      return; // The listing may predate a concurrent change.
     }
     Optional<Set<String>> names = contents.map(Contents::names);
     Optional<Long> sum = names.map(all -> all.stream().mapToLong(Names::hash).sum());
@@ -119,17 +120,17 @@ final class FolderTimes {
     folders.put(folder, new State(time, sum, clock.nanoTime() + kept.toNanos()));
   }
 
-  /// The mount has made this name.
+  /// Records that this mount created a name.
   void added(String path) {
     update(Names.parent(path), next(), Names.hash(Names.last(path)));
   }
 
-  /// The mount has removed this name.
+  /// Records that this mount removed a name.
   void removed(String path) {
     update(Names.parent(path), next(), -Names.hash(Names.last(path)));
   }
 
-  /// The mount has put another folder at this path.
+  /// Records that this mount put a different folder at a path.
   synchronized void replaced(String folder) {
     folders.put(folder, new State(next(), Optional.empty(), clock.nanoTime()));
   }
@@ -149,7 +150,8 @@ final class FolderTimes {
         .orElseGet(() -> new State(mounted, Optional.empty(), clock.nanoTime()));
   }
 
-  /// No two changes get the same time.
+  /// Returns a time that is later than any returned before, so that no two changes get the same
+  /// time.
   private synchronized Instant next() {
     Instant now = Instant.ofEpochMilli(clock.currentMillis());
     latest = now.isAfter(latest) ? now : latest.plus(1, ChronoUnit.MICROS);

@@ -33,19 +33,19 @@ import org.cryptomator.jfuse.api.Statvfs;
 import org.cryptomator.jfuse.api.TimeSpec;
 import org.jspecify.annotations.Nullable;
 
-/// Answers the calls of libfuse from a [FileTree]. No method throws, because an exception in a call
-/// from native code ends the process. Thread-safe.
+/// Implements the libfuse callbacks on top of a [FileTree]. No method throws, because an exception
+/// in a call from native code would terminate the process. Thread-safe.
 final class FuseAdapter implements FuseOperations {
   /// The longest name in a folder, in bytes.
   static final int NAME_BYTES = 255;
 
-  /// Stands for the path of an open file whose folder was removed.
+  /// A placeholder for the path of an open file whose folder was removed.
   static final String NO_PATH = "(removed)";
 
-  /// libfuse removes an open file by giving it such a name.
+  /// To remove an open file, libfuse renames it to a name that matches this pattern.
   private static final Pattern HIDDEN = Pattern.compile("(?s).*/\\.fuse_hidden[0-9a-f]{16}");
 
-  /// The flag of `renameat2` that the kernel has checked already.
+  /// A `renameat2` flag that the kernel has already enforced.
   private static final int RENAME_NOREPLACE = 1;
 
   private static final int UNCHANGED = -1;
@@ -105,7 +105,7 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public void init(FuseConnInfo connection, @Nullable FuseConfig config) {
-    // With the first, the kernel would ask for a file's attributes before every read.
+    // With AUTO_INVAL_DATA, the kernel would request a file's attributes before every read.
     int unwanted = FuseConnInfo.FUSE_CAP_AUTO_INVAL_DATA | FuseConnInfo.FUSE_CAP_READDIRPLUS;
     connection.setWant(connection.want() & ~unwanted);
     connection.setMaxBackground(FuseLibrary.THREADS / 2);
@@ -274,7 +274,7 @@ final class FuseAdapter implements FuseOperations {
     return run(path, () -> Allocation.apply(handle(handle), mode, offset, length, tree::freeBytes));
   }
 
-  /// Answers `copy_file_range` for a range that has the same offset in both files.
+  /// Implements `copy_file_range` for a range that has the same offset in both files.
   int copyRange(String path, long from, long to, long offset, long length) {
     return answer(
         path,
@@ -286,7 +286,7 @@ final class FuseAdapter implements FuseOperations {
     return run(path, () -> tree.setMode(inner(path), mode & FileAttributes.MODE_BITS));
   }
 
-  /// The store keeps no owners.
+  /// Accepts only calls that leave the owner unchanged, because the store doesn't record owners.
   @Override
   public int chown(String path, int user, int group, @Nullable FileInfo file) {
     boolean same =
@@ -320,7 +320,7 @@ final class FuseAdapter implements FuseOperations {
     return make(path, Entry.Kind.FOLDER, mode);
   }
 
-  /// libfuse makes regular files with [#create].
+  /// Creates a named pipe or a socket. For regular files, libfuse calls [#create] instead.
   int mknod(String path, int mode) {
     return switch (mode & Stat.S_IFMT) {
       case Stat.S_IFIFO -> make(path, Entry.Kind.PIPE, mode);
@@ -401,7 +401,7 @@ final class FuseAdapter implements FuseOperations {
         });
   }
 
-  /// The result of `call`, or a negative error number.
+  /// Returns the result of `call`, or a negative error number if it throws.
   private int answer(String path, IntSupplier call) {
     try {
       return call.getAsInt();

@@ -15,7 +15,8 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.Set;
 
-/// The open `/dev/fuse` of one mount. libfuse only mounts it. Thread-safe.
+/// The open `/dev/fuse` descriptor of one mount. libfuse is used only to perform the mount.
+/// Thread-safe.
 @SuppressWarnings("restricted") // the launcher allows native access
 final class FuseDevice implements AutoCloseable {
   /// The layout of the memory in which [#receive] gets `errno`.
@@ -103,7 +104,7 @@ final class FuseDevice implements AutoCloseable {
     }
   }
 
-  /// No thread may use the device any more.
+  /// Closes the device. No thread may be using it.
   @Override
   public void close() {
     try {

@@ -16,12 +16,13 @@ import java.util.stream.Stream;
 import org.cryptomator.jfuse.api.Fuse;
 import org.cryptomator.jfuse.api.FuseBuilder;
 
-/// Finds libfuse 3 on this machine, and says what is missing for a mount.
+/// Finds libfuse 3 on this machine, and reports any missing prerequisite for mounting.
 final class FuseLibrary {
-  /// The requests that a mount serves at once. Further ones wait without a deadline of their own.
+  /// The number of requests that a mount serves concurrently. Further requests wait, with no
+  /// deadline of their own.
   static final int THREADS = 128;
 
-  /// From libfuse 3.12 on, the threads are limited, by default to 10.
+  /// The first libfuse version (3.12) that limits the number of threads, by default to 10.
   private static final int LIMITS_THREADS = 312;
 
   private static final Path DEVICE = Path.of("/dev/fuse");
@@ -78,7 +79,7 @@ final class FuseLibrary {
         .orElseThrow(() -> missing("libfuse3 is not installed", INSTALL));
   }
 
-  /// The options that give a mount its threads. The library must be loaded.
+  /// Returns the mount options that set the number of threads. The library must already be loaded.
   @SuppressWarnings("restricted") // the launcher allows native access
   static List<String> threadOptions() {
     var version =

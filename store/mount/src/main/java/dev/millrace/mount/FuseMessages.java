@@ -11,7 +11,8 @@ import java.time.Instant;
 final class FuseMessages {
   static final int TYPE_BITS = 0170000;
 
-  /// Only the kernel changes a tree, so its cache never becomes stale.
+  /// How long the kernel may cache names and attributes. A tree changes only through the kernel, so
+  /// that cache never becomes stale.
   private static final long CACHE_SECONDS = 86_400;
 
   /// Many programs size their buffers by `st_blksize`, and each write is a request.

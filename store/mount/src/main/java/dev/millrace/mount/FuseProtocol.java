@@ -120,8 +120,8 @@ final class FuseProtocol {
     Optional.ofNullable(numbers.remove(name)).ifPresent(trees::remove);
   }
 
-  /// Replaces the request in `buffer` with its response, and returns the length of the response. It
-  /// is 0 for requests that have none.
+  /// Replaces the request in `buffer` with its response, and returns the response's length, or 0 if
+  /// the request needs no response.
   int handle(ByteBuffer buffer) {
     int opcode = buffer.getInt(4);
     var request = new Request(buffer);

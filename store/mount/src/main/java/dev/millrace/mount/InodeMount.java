@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A FUSE mount that shows any number of [InodeTree]s, each as one folder. Its root lists nothing,
-/// so a sandbox that gets one folder can't reach another. Thread-safe.
+/// A FUSE mount that exposes any number of [InodeTree]s, each as one folder. Its root lists
+/// nothing, so a sandbox that is given one folder can't discover the others. Thread-safe.
 ///
-/// Unlike [Mount], it speaks the kernel's protocol itself, so that the kernel can cache names and
-/// attributes. See decision 256. As with [Mount], the process must not touch its own mount.
+/// Unlike [Mount], it implements the kernel's protocol itself, so that the kernel can cache names
+/// and attributes. See decision 256. As with [Mount], the process must not access its own mount.
 public final class InodeMount implements AutoCloseable {
   /// Each thread has a buffer of a little over 1 MiB outside the heap.
   private static final int MAX_THREADS = 64;
@@ -36,13 +36,13 @@ public final class InodeMount implements AutoCloseable {
     this.guard = guard;
   }
 
-  /// Mounts, and creates the folder if it is missing. Under root, programs run as another user, so
-  /// the folder above the mount must keep all other users out.
+  /// Mounts the file system, creating the folder if it is missing. When the node runs as root,
+  /// programs run as another user, so the mount's parent folder must keep all other users out.
   ///
-  /// @param owner the owner of all files, which is asked for only where FUSE exists
-  /// @param bugs receives unexpected exceptions of the trees, on any thread
-  /// @throws MillraceException UNSUPPORTED when FUSE does not work here; PRECONDITION_FAILED and
-  ///   IO_ERROR for the folder
+  /// @param owner supplies the owner of all files; called only if FUSE is available
+  /// @param bugs receives unexpected exceptions from the trees, on any thread
+  /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
+  ///   IO_ERROR if the folder is unusable
   public static InodeMount start(
       MountPoint point, Supplier<Owner> owner, Consumer<Throwable> bugs) {
     Path library = FuseLibrary.usableLibrary();
@@ -91,7 +91,8 @@ public final class InodeMount implements AutoCloseable {
         .start(this::serve);
   }
 
-  /// A request may wait for the store, so a thread that takes one makes sure that another listens.
+  /// Serves requests on one thread. A request may block on the store, so a thread that accepts one
+  /// first makes sure that another thread is listening.
   private void serve() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment callState = arena.allocate(FuseDevice.CALL_STATE);

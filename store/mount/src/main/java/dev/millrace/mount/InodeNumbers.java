@@ -4,12 +4,12 @@ import dev.millrace.base.LruMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The inode numbers of a mount that can be changed. Those of libfuse differ for the two names of a
-/// hard link, and `git clone` refuses that. Thread-safe.
+/// Assigns inode numbers in a writable mount. libfuse's own numbers differ between the two names of
+/// a hard link, which `git clone` rejects. Thread-safe.
 ///
-/// A name's *slot* is a hash of the name and of its folder's number. The slot is also its number,
-/// unless the name was renamed or removed. So only changes need memory, and the files in a renamed
-/// folder keep their numbers.
+/// A name's *slot* is a hash of the name and its folder's inode number. The slot is also the name's
+/// inode number, unless the name was renamed or removed. Only changes therefore need memory, and
+/// the files in a renamed folder keep their numbers.
 final class InodeNumbers {
   private static final int MAX_CHANGES = 100_000;
   private static final long ROOT = 1;
@@ -18,14 +18,15 @@ final class InodeNumbers {
   private final AtomicLong lastFresh = new AtomicLong(ROOT);
   private final LruMap<Long, Long> bySlot = new LruMap<>(MAX_CHANGES);
 
-  /// The path from which a hard link was made, by the link's own number.
+  /// The source path of each hard link, keyed by the link's own inode number.
   private final LruMap<Long, String> linkSources = new LruMap<>(MAX_CHANGES);
 
   InodeNumbers(FileTree tree) {
     this.tree = tree;
   }
 
-  /// A hard link has the number of its source until one of the two changes.
+  /// Returns a path's inode number. A hard link shares its source's number until either of them
+  /// changes.
   long of(String path) {
     long own = own(path);
     Optional<String> source = linkSources.get(own);
@@ -53,7 +54,7 @@ final class InodeNumbers {
     removed(from);
   }
 
-  /// The next file with this name gets another number.
+  /// Records a removal, so that the next file with this name gets a different number.
   void removed(String path) {
     bySlot.put(slot(path), lastFresh.incrementAndGet());
   }

@@ -41,7 +41,7 @@ public interface InodeTree {
   /// Fails unless the owner has these permissions, which combine [#READ], [#WRITE] and [#EXECUTE].
   void requireAccess(int inode, int permissions);
 
-  /// Opens a file. With `emptied` it loses its contents, as with `O_TRUNC`.
+  /// Opens a file. If `emptied` is true, the file is truncated, as with `O_TRUNC`.
   FileTree.Handle open(int file, boolean emptied);
 
   /// Creates a file, folder, named pipe or socket.

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// The names that a mount has whatever the store says: its open files, and the folders that its
-/// user could not store or may not list. Thread-safe.
+/// The names that exist in a mount regardless of the store's contents: open files, and folders that
+/// the user couldn't store or may not list. Thread-safe.
 final class LocalNames {
   private static final int MAX_FOLDERS = 200_000;
 
@@ -40,19 +40,20 @@ final class LocalNames {
     return Map.copyOf(under(folder));
   }
 
-  /// Begins a use of the file at a path, if it is open.
+  /// Acquires a reference to the file at a path, if it is open.
   synchronized Optional<OpenFile> acquire(String path) {
     return file(path).map(open -> acquire(path, () -> open));
   }
 
-  /// Begins a use of the file at a path. `opener` makes it unless it is open, and must not block.
+  /// Acquires a reference to the file at a path. If the file isn't open yet, `opener` creates it,
+  /// and must not block.
   synchronized OpenFile acquire(String path, Supplier<OpenFile> opener) {
     OpenFile file = files.computeIfAbsent(path, _ -> opener.get());
     uses.merge(file, new Use(path, 1), (use, _) -> new Use(path, use.count() + 1));
     return file;
   }
 
-  /// Ends a use. The last one closes the file.
+  /// Releases a reference. Releasing the last one closes the file.
   synchronized void release(OpenFile file) {
     Use use = uses.remove(file);
     if (use != null && use.count() > 1) {
@@ -63,7 +64,7 @@ final class LocalNames {
     }
   }
 
-  /// Gives the open file at `from`, if there is one, another name.
+  /// Renames the open file at `from`, if there is one.
   synchronized Optional<OpenFile> moveFile(String from, String to) {
     OpenFile file = files.remove(from);
     if (file != null) {

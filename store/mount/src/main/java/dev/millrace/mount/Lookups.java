@@ -7,8 +7,8 @@ import dev.millrace.mount.StoredFolder.Found;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The names that were found in the last second. It saves `ls -l` a call for each name, and every
-/// path a call for each of its folders. That a name is missing is not kept. Thread-safe.
+/// Caches successful name lookups for one second. This saves `ls -l` one call per name, and path
+/// resolution one call per folder. Missing names aren't cached. Thread-safe.
 final class Lookups {
   private static final Duration KEPT_FOR = Duration.ofSeconds(1);
   private static final int MAX_NAMES = 20_000;
@@ -34,12 +34,12 @@ final class Lookups {
         .map(Kept::found);
   }
 
-  /// Returns the stamp that [#put] needs. Take it before the store is asked.
+  /// Returns the stamp that [#put] needs. Take it before querying the store.
   synchronized long stamp() {
     return changes;
   }
 
-  /// Keeps an answer, unless this mount has changed something since it was asked for.
+  /// Caches a lookup result, unless this mount has changed anything since `stamp` was taken.
   synchronized void put(String path, Found found, long stamp) {
     if (stamp == changes && !(found instanceof Found.Nothing)) {
       names.put(path, new Kept(found, clock.nanoTime()));
@@ -48,7 +48,7 @@ final class Lookups {
     }
   }
 
-  /// This mount has changed what the path stands for.
+  /// Invalidates a path after this mount has changed it.
   synchronized void forget(String path) {
     changes++;
     names.remove(path);

@@ -15,20 +15,20 @@ import org.cryptomator.jfuse.api.FuseMountFailedException;
 
 /// A [FileTree] that is mounted on a folder. Thread-safe.
 ///
-/// The process must not touch its own mount. If it were killed during such a call, the call would
-/// wait for an answer from the killed process, and the process could never end.
+/// The process must not access its own mount. If it were killed during such a call, the call would
+/// wait for a response from the killed process, which could then never exit.
 public final class Mount implements AutoCloseable {
-  /// libfuse ends only when no program uses the mount any more. [#close] does not wait for that.
+  /// How long [#close] waits for libfuse, which stops only once no program is using the mount.
   private static final Duration END_WAIT = Duration.ofMillis(500);
 
-  /// What a mount is for.
+  /// The purpose of a mount, which determines its caching options.
   public enum Use {
-    /// A person reads files that may change. The kernel asks again at every `stat` and `open`.
+    /// A user reads files that may change. The kernel revalidates on every `stat` and `open`.
     READING("ro,attr_timeout=0,entry_timeout=0"),
-    /// A person reads and changes files. The kernel asks again at every `stat` and `open`.
+    /// A user reads and writes files. The kernel revalidates on every `stat` and `open`.
     WRITING("rw,attr_timeout=0,entry_timeout=0"),
-    /// Commands of jobs read files that never change. Under root they run as another user, so the
-    /// folder above the mount must keep all others out.
+    /// Job commands read files that never change. When the node runs as root, commands run as
+    /// another user, so the mount's parent folder must keep all other users out.
     COMMANDS("ro,kernel_cache,attr_timeout=60,entry_timeout=60"),
     /// Like [#COMMANDS], for folders whose files are replaced between two commands. The kernel must
     /// not serve one command the names or contents that it cached for another.
@@ -53,17 +53,18 @@ public final class Mount implements AutoCloseable {
     this.guard = guard;
   }
 
-  /// Mounts, and returns when programs can use the folder. Creates the folder when it is missing.
+  /// Mounts a tree, and returns once programs can use the folder. Creates the folder if it is
+  /// missing.
   ///
-  /// @param failures is told, on any thread, why a program got an error from the store
-  /// @throws MillraceException UNSUPPORTED when FUSE does not work here; PRECONDITION_FAILED and
-  ///   IO_ERROR for the folder
+  /// @param failures receives, on any thread, the store errors that programs encounter
+  /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
+  ///   IO_ERROR if the folder is unusable
   public static Mount start(
       FileTree tree, MountPoint point, Use use, Consumer<MillraceException> failures) {
     return start(tree, point, use, Owner::ofThisProcess, failures);
   }
 
-  /// Mounts a tree whose files belong to `owner`, which is asked only where FUSE exists.
+  /// Mounts a tree whose files belong to `owner`. The supplier is called only if FUSE is available.
   public static Mount start(
       FileTree tree,
       MountPoint point,
@@ -109,8 +110,8 @@ public final class Mount implements AutoCloseable {
     return adapter.hasOpenFiles();
   }
 
-  /// Unmounts, also while programs use the folder. The calls of the tree must have ended before, or
-  /// end at once.
+  /// Unmounts the folder, even while programs are using it. Calls to the tree must already have
+  /// finished, or must finish immediately.
   @Override
   public void close() {
     if (mounted()) {

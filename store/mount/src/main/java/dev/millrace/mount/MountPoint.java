@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A folder on which Millrace mounts.
+/// A folder on which Millrace mounts a FUSE file system.
 public final class MountPoint {
   static final String SUBTYPE = "millrace";
 
@@ -27,8 +27,8 @@ public final class MountPoint {
   /// The largest read that FUSE sends.
   private static final int READ_AHEAD_KIB = 1024;
 
-  /// Waits for the end of standard input, and then unmounts. It outlives the signals that end its
-  /// parent.
+  /// A shell script that waits for its standard input to close, and then unmounts. It ignores the
+  /// signals that stop its parent.
   private static final String UNMOUNT =
       "trap '' HUP INT TERM; read -r _; fusermount3 -uzq -- \"$1\" || umount -l -- \"$1\"";
 
@@ -39,7 +39,8 @@ public final class MountPoint {
     this.path = real(folder.toAbsolutePath());
   }
 
-  /// The kernel names a mount by its path without links. A dead mount can't be looked at.
+  /// Resolves symbolic links, because the kernel lists mounts by their real paths. A dead mount
+  /// can't be accessed, so its parent is resolved instead.
   private static Path real(Path folder) {
     try {
       return folder.toRealPath();
@@ -53,12 +54,13 @@ public final class MountPoint {
     return path;
   }
 
-  /// Whether Millrace is mounted here, dead or alive. Does not touch the folder.
+  /// Returns whether Millrace is mounted here, even if the mount is dead. Doesn't access the
+  /// folder.
   public boolean mounted() {
     return device().isPresent();
   }
 
-  /// Lets the kernel read this mount in larger requests than its usual 128 KiB, if the user is
+  /// Raises the kernel's read-ahead for this mount above the default 128 KiB. This works only for
   /// root.
   public void widenReadAhead() {
     device()
@@ -67,7 +69,7 @@ public final class MountPoint {
             Files.writeString(
                 Path.of("/sys/class/bdi", device, "read_ahead_kb"), READ_AHEAD_KIB + "\n");
           } catch (IOException _) {
-            // Reading is only slower.
+            // The only consequence is slower reading.
           }
         });
   }
@@ -99,7 +101,7 @@ public final class MountPoint {
     }
   }
 
-  /// Makes sure that there is an empty folder.
+  /// Ensures that the mount point is an empty folder.
   ///
   /// @throws MillraceException PRECONDITION_FAILED, IO_ERROR
   void prepare() {
@@ -119,8 +121,9 @@ public final class MountPoint {
     }
   }
 
-  /// Starts a process that unmounts the folder when this process ends, also by `kill -9`. libfuse's
-  /// `auto_unmount` does that too, but its process keeps all pipes and sockets of this one open.
+  /// Starts a guard process that unmounts the folder when this process exits, even through `kill
+  /// -9`. libfuse's `auto_unmount` does the same, but its process keeps all of this process's pipes
+  /// and sockets open.
   Process startGuard() {
     try {
       return new ProcessBuilder("/bin/sh", "-c", UNMOUNT, "millrace-unmount", path.toString())
@@ -133,7 +136,7 @@ public final class MountPoint {
     }
   }
 
-  /// Lets a guard unmount at once, and waits for it.
+  /// Tells a guard process to unmount now, and waits for it.
   void unmount(Process guard) {
     try {
       guard.getOutputStream().close();

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.UUID;
 
-/// The parts of the paths of a [FileTree].
+/// Splits, joins and hashes the paths of a [FileTree].
 final class Names {
   private Names() {}
 

@@ -30,7 +30,8 @@ final class NativeFields {
 
   private NativeFields() {}
 
-  /// With 0 blocks, `du` shows nothing, and `tar --sparse` takes a file for one hole.
+  /// Sets the block count. With 0 blocks, `du` would show nothing, and `tar --sparse` would treat
+  /// the whole file as a hole.
   static void setBlocks(Stat stat, long sizeBytes) {
     structure(stat).set(ValueLayout.JAVA_LONG, BLOCKS_OFFSET, Math.ceilDiv(sizeBytes, UNIT_BYTES));
   }
@@ -39,7 +40,7 @@ final class NativeFields {
     structure(stat).set(ValueLayout.JAVA_LONG, INODE_OFFSET, number);
   }
 
-  /// Makes libfuse pass on the numbers of [#setInode].
+  /// Makes libfuse report the inode numbers set by [#setInode].
   static void useInodes(FuseConfig config) {
     structure(config).set(ValueLayout.JAVA_INT, USE_INO_OFFSET, 1);
   }

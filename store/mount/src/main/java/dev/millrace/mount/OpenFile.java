@@ -17,16 +17,19 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A file that programs have open. All its handles share it, as they share the kernel's pages. It
-/// shows the version that the first of them found. The first change copies that version into a
-/// [Spool], and storing the spool makes a new version. Thread-safe.
+/// A file that programs have open. All its handles share this object, just as they share the
+/// kernel's pages. It shows the version that was current when the first handle was opened. The
+/// first change copies that version into a [Spool], and storing the spool creates a new version.
+/// Thread-safe.
 ///
-/// The file moves on to someone else's version when a writer opens it, and after a conflict. That
-/// begins a new *generation*, in which earlier writers can change nothing.
+/// The file switches to a version that someone else stored when a writer opens it, and after a
+/// conflict. This starts a new *generation*, and writers from earlier generations can no longer
+/// change the file.
 final class OpenFile {
   private static final int USUAL_MODE = 0644;
 
-  /// A smaller file is copied byte by byte, because only a put can detect a conflict reliably.
+  /// The minimum size for copying by reference. Smaller files are copied byte by byte, because only
+  /// a put can reliably detect a conflict.
   private static final long MIN_SHARED_BYTES = 256 * ByteUnits.KIB;
 
   /// What all open files of a mount use.
@@ -38,14 +41,15 @@ final class OpenFile {
   private enum State {
     /// The file equals the stored version.
     STORED,
-    /// The file was created or emptied, and nothing was written yet.
+    /// The file was created or truncated, and nothing has been written yet.
     BEGUN,
     WRITTEN,
     /// The file was written, and a program was told that storing it failed.
     FAILED
   }
 
-  /// What `stat` needs. It has no lock, because a put holds that for long.
+  /// The attributes that `stat` needs. They are read without the file's lock, which a put holds for
+  /// a long time.
   private record Facts(long sizeBytes, long createdMillis, FileAttributes attributes) {
     static Facts of(Found.File file) {
       return new Facts(file.sizeBytes(), file.createdMillis(), file.attributes());
@@ -66,14 +70,15 @@ final class OpenFile {
   /// The bytes, as [StoredBytes] or a [Spool], or null while there is neither.
   private volatile FileTree.@Nullable Handle content;
 
-  /// Keeps `content` open for the reads that are under way.
+  /// Keeps `content` open while reads are in progress.
   private final ReadWriteLock contentLock = new ReentrantReadWriteLock();
 
-  /// A program has opened the file when the store had a newer version. What replaces the file may
-  /// be made from the old bytes, as with `sed -i`.
+  /// Whether a program opened this file after the store already had a newer version. Whatever
+  /// replaces the file may then be derived from outdated contents, as with `sed -i`.
   private volatile boolean readOutdated;
 
-  /// The version whose first bytes this file holds, while `copy_file_range` fills it.
+  /// The version that `copy_file_range` is copying into this file, which so far holds a prefix of
+  /// it.
   @GuardedBy("this")
   private Found.@Nullable File copySource;
 
@@ -95,7 +100,8 @@ final class OpenFile {
     return new OpenFile(parts, path, Facts.of(file), file);
   }
 
-  /// A file that the store does not have yet. The caller adds a writer that empties it.
+  /// Returns a new file that isn't in the store yet. The caller must add a writer that truncates
+  /// it.
   static OpenFile created(Parts parts, String path, int mode) {
     FileAttributes attributes =
         new FileAttributes(FileAttributes.Kind.FILE, Optional.empty(), Optional.of(mode), false);
@@ -125,7 +131,7 @@ final class OpenFile {
     return state != State.STORED && !removed();
   }
 
-  /// Builds on `copy` from now on, if that has the same bytes.
+  /// Makes `copy` the file's base version, if it has the same contents.
   synchronized void copied(Found.File copy) {
     if (isBasedOn(copy)) {
       base = Optional.of(copy);
@@ -141,7 +147,8 @@ final class OpenFile {
         : base.isEmpty();
   }
 
-  /// Another program opens the file to read it.
+  /// Called when another program opens the file for reading. Records whether that program will see
+  /// an outdated version.
   void addReader() {
     String at = path;
     Optional<Found.File> before = base;
@@ -159,7 +166,8 @@ final class OpenFile {
     path = other;
   }
 
-  /// From now on the file is not stored any more. Programs can still read and write it.
+  /// Deletes the file from the store. Programs can still read and write it, but it is never stored
+  /// again.
   synchronized void remove() {
     String at = path;
     if (at != null && parts.store().find(at) instanceof Found.File stored) {
@@ -207,7 +215,8 @@ final class OpenFile {
     }
   }
 
-  /// Runs a writer's action, and returns true, unless the writer's generation has ended.
+  /// Runs a writer's action and returns true, or returns false if the writer's generation has
+  /// ended.
   synchronized boolean runIn(long writersGeneration, Runnable action) {
     if (writersGeneration != generation) {
       return false;
@@ -227,8 +236,9 @@ final class OpenFile {
     return state == State.STORED ? base : Optional.empty();
   }
 
-  /// Appends a range of a stored version by reference. That works only for copying a whole file in
-  /// order into an empty one. If the copy stays incomplete, [#store] transfers its bytes after all.
+  /// Appends a range of a stored version by reference. This works only when a whole file is copied
+  /// sequentially into an empty one. If the copy remains incomplete, [#store] falls back to
+  /// transferring the bytes.
   ///
   /// @param offset the position in both files
   /// @return how many bytes were appended, or empty if the caller has to read and write them
@@ -287,7 +297,7 @@ final class OpenFile {
     }
   }
 
-  /// @param keptBytes how much of the version a new spool gets
+  /// @param keptBytes how many bytes of the current version to copy into a new spool
   @GuardedBy("this")
   private Spool spool(long keptBytes) {
     if (content instanceof Spool known) {
@@ -322,9 +332,10 @@ final class OpenFile {
     state = now;
   }
 
-  /// Changes the time or the mode.
+  /// Changes the file's modification time or mode.
   ///
-  /// @param inStore does the same to the stored file. It runs unless a put is still to come
+  /// @param inStore makes the same change to the stored file. It is skipped if a pending put will
+  ///   store the change
   synchronized void change(UnaryOperator<FileAttributes> change, Runnable inStore) {
     if (state == State.STORED && !removed()) {
       inStore.run();
@@ -332,18 +343,19 @@ final class OpenFile {
     facts = new Facts(facts.sizeBytes(), facts.createdMillis(), change.apply(facts.attributes()));
   }
 
-  /// Stores what was written. A file that is only begun waits, because a shell closes a descriptor
-  /// between opening `> file` and the first write. That must not publish an empty version.
+  /// Stores the file's changes, unless it has only been created or truncated. A shell closes a
+  /// descriptor between opening `> file` and the first write, and that must not publish an empty
+  /// version.
   synchronized void flush() {
     if (state != State.BEGUN) {
       store();
     }
   }
 
-  /// Lets a writer start from the newest version, or from the unsaved changes of other writers.
+  /// Adds a writer, which starts from the newest version or from other writers' unsaved changes.
   ///
-  /// @param emptied whether the file loses its bytes
-  /// @param wasOpen false when the file has just been looked up
+  /// @param emptied whether to truncate the file
+  /// @param wasOpen false if the file has just been looked up
   /// @return the writer's generation
   synchronized long addWriter(boolean emptied, boolean wasOpen) {
     String at = path;
@@ -380,8 +392,8 @@ final class OpenFile {
     generation++;
   }
 
-  /// After the last writer, stores what no program has flushed. What a program saw fail is not
-  /// tried again.
+  /// Removes a writer. After the last one, any unflushed changes are stored, unless a program was
+  /// already told that storing them failed.
   synchronized void removeWriter() {
     writers--;
     if (writers == 0) {

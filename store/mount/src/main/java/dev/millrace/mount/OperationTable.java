@@ -15,14 +15,14 @@ import java.lang.invoke.MethodType;
 import java.util.List;
 import org.cryptomator.jfuse.api.Fuse;
 
-/// Completes the `struct fuse_operations` that jFUSE has filled, before it is mounted.
+/// Completes the `struct fuse_operations` that jFUSE has filled in, before mounting.
 ///
 /// jFUSE has no `mknod`, `link`, `fallocate` or `copy_file_range`. It also crashes on a null path,
 /// which libfuse passes for an open file whose folder was removed. Such calls get
 /// [FuseAdapter#NO_PATH] instead.
 @SuppressWarnings("restricted") // the launcher allows native access
 final class OperationTable {
-  /// A function of the structure, whose order is a part of libfuse's binary interface.
+  /// A function pointer in the structure. Its index is part of libfuse's binary interface.
   private record Slot(int index, FunctionDescriptor signature) {
     /// @param further the parameters after the path
     static Slot of(int index, MemoryLayout... further) {

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The numbers of the user and the group that own all files of a mount.
+/// The user and group IDs that own all files in a mount.
 public record Owner(int user, int group) {
   public static Owner ofThisProcess() {
     Path self = Path.of("/proc/self");

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/// The files that were opened last. A program copies a file by reading it and writing another, so
-/// one of these may be the source of a new file. Thread-safe.
+/// Remembers the most recently opened files. A program copies a file by reading it and writing
+/// another, so one of them may be the source of a new file. Thread-safe.
 final class RecentReads {
   private static final int MAX_ENTRIES = 256;
   private static final int CANDIDATES = 16;
@@ -24,7 +24,8 @@ final class RecentReads {
     }
   }
 
-  /// The recently read files of this size, the latest first. An empty file is a copy of nothing.
+  /// Returns the recently read files of a given size, most recent first. Empty files never count as
+  /// copies.
   synchronized List<ObjectRef> ofSize(long sizeBytes) {
     return sizes.reversed().entrySet().stream()
         .filter(read -> sizeBytes > 0 && read.getValue() == sizeBytes)

@@ -41,7 +41,7 @@ final class Spool implements FileTree.Handle {
     }
   }
 
-  /// Cuts the bytes off, or adds zeros.
+  /// Truncates the contents, or extends them with zeros.
   @Override
   public void resize(long sizeBytes) {
     try {
@@ -51,7 +51,7 @@ final class Spool implements FileTree.Handle {
     }
   }
 
-  /// All bytes. The stream need not be closed.
+  /// Returns a stream of the whole contents. It doesn't have to be closed.
   InputStream stream() {
     return file.input();
   }

@@ -16,8 +16,8 @@ final class StoredBytes implements FileTree.Handle {
             (offset, length, sink) -> store.read(source, offset, length, sink));
   }
 
-  /// Reads from another version with the same bytes. In an unversioned bucket, a rename or a change
-  /// of attributes destroys the original.
+  /// Switches to another version with the same contents. This is needed because, in an unversioned
+  /// bucket, a rename or a change of attributes destroys the original version.
   void follow(Found.File copy) {
     source = copy;
   }

@@ -43,21 +43,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The objects under a prefix, by their paths. Every call has a deadline. Thread-safe.
+/// Reads and writes the stored objects under a prefix by their relative paths. Every call has a
+/// deadline. Thread-safe.
 final class StoredFolder {
-  /// The keys that one look-up lists. Few other keys lie between `a` and `a/`.
+  /// The number of keys that one lookup lists. Few other keys sort between `a` and `a/`.
   private static final int LOOKUP_ENTRIES = 8;
 
   /// A put is repeated when its gateway fails.
   private static final int PUT_ATTEMPTS = 2;
 
-  /// An MD5 that no bytes have.
+  /// A deliberately wrong MD5, with which `requireWritable` makes a put fail.
   private static final Bytes WRONG_MD5 = Bytes.copyOf(new byte[16]);
 
-  /// What jFUSE makes of bytes that are not UTF-8.
+  /// The replacement character that jFUSE substitutes for bytes that aren't valid UTF-8.
   static final char UNDECODED = 0xFFFD;
 
-  /// What a path stands for. When it is both a key and a folder, it is the folder.
+  /// The result of looking up a path. If a path is both a key and a folder, the folder wins.
   sealed interface Found {
     record Nothing() implements Found {}
 
@@ -77,7 +78,7 @@ final class StoredFolder {
   private final Consumer<MoveOperations.Copied> copies;
   private final RecentReads reads = new RecentReads();
 
-  /// @param prefix empty, or it ends with `/`
+  /// @param prefix either empty or ending with `/`
   StoredFolder(
       Files files,
       BucketName bucket,
@@ -93,7 +94,8 @@ final class StoredFolder {
     this.ids = ids;
   }
 
-  /// Lists instead of asking for the key, so that a name is found exactly when a listing has it.
+  /// Looks up a path. It uses a listing rather than a request for the key, so that lookups always
+  /// agree with folder listings.
   Found find(String path) {
     String key = prefix + path;
     if (key.getBytes(UTF_8).length > Limits.KEY_BYTES) {
@@ -111,9 +113,10 @@ final class StoredFolder {
         .orElseGet(Found.Nothing::new);
   }
 
-  /// Tells `each` the files and folders in a folder, also those whose names no file can have.
+  /// Passes each file and subfolder in a folder to `each`, including those whose names aren't valid
+  /// file names.
   ///
-  /// @return false when it stopped because there are more than `most`
+  /// @return false if the listing stopped because there are more than `most`
   boolean list(String folder, int most, BiConsumer<String, Found> each) {
     String head = head(folder);
     ListRequest first = request(head, "/");
@@ -135,7 +138,8 @@ final class StoredFolder {
     return true;
   }
 
-  /// Whether the folder of a path would vanish with that name.
+  /// Returns whether a path is the only entry in its folder, so that removing it would make the
+  /// folder disappear.
   boolean isLastInFolder(String path) {
     String head = head(Names.parent(path));
     if (head.isEmpty()) {
@@ -178,7 +182,8 @@ final class StoredFolder {
         });
   }
 
-  /// Makes the node keep a version for this reader, which an unversioned bucket would destroy.
+  /// Reads one byte, which makes the node retain the version for this reader even after an
+  /// unversioned bucket has deleted it.
   void retain(Found.File file) {
     try {
       read(file, 0, 1, OutputStream.nullOutputStream());
@@ -187,7 +192,8 @@ final class StoredFolder {
     }
   }
 
-  /// Fails when a put of this path would be refused. Stores nothing: the put has a wrong digest.
+  /// Fails if a put to this path would be rejected. It sends a put with a wrong digest, so nothing
+  /// is stored.
   void requireWritable(String path) {
     PutRequest request = put(path, 0, new Precondition.None(), Optional.of(WRONG_MD5));
     Failures.tolerating(
@@ -195,11 +201,11 @@ final class StoredFolder {
         () -> call(path, _ -> files.put(request, InputStream.nullInputStream())));
   }
 
-  /// Stores a file, unless someone else has changed it. A user who may write but not read can set
-  /// no condition, and has seen no version. Such a put always replaces the file.
+  /// Stores a file, unless someone else has changed it. A user who may write but not read can't set
+  /// a precondition and has seen no version, so that user's put always replaces the file.
   ///
-  /// @param base the version that it replaces; absent for a new file
-  /// @param body opens the bytes from their beginning
+  /// @param base the version to replace, or empty for a new file
+  /// @param body opens the contents from the beginning
   /// @throws MillraceException PRECONDITION_FAILED
   Found.File store(
       String path,
@@ -220,7 +226,7 @@ final class StoredFolder {
           && find(path) instanceof Found.File there
           && there.attributes().equals(attributes)
           && hasBytes(there, body.get())) {
-        return there; // An earlier attempt has stored it, and its answer was lost.
+        return there; // An earlier attempt succeeded, but its response was lost.
       }
       if (e.code() != ErrorCode.ACCESS_DENIED || find(path) instanceof Found.File) {
         throw e;
@@ -239,7 +245,8 @@ final class StoredFolder {
     }
   }
 
-  /// A new path beside a file, for changes that lost against another version. A long name is cut.
+  /// Returns a new path next to a file, for saving changes that conflict with another version. Long
+  /// names are truncated.
   String conflictPath(String path) {
     String suffix = ".conflict-" + HexFormat.of().toHexDigits((int) ids.random64());
     String stem = path;
@@ -278,7 +285,8 @@ final class StoredFolder {
             return copied;
           });
     } catch (MillraceException _) {
-      // The file is stored. Without the note, an erasure lists it as one with the same bytes.
+      // The file itself is stored. Without the record of its source, an erasure lists it as a file
+      // with the same contents.
     }
   }
 
@@ -287,7 +295,7 @@ final class StoredFolder {
       @Override
       public int read(byte[] target, int offset, int length) throws IOException {
         int count = body.read(target, offset, length);
-        progress.made(); // afterwards, because the file may change once the put is given up
+        progress.made(); // check after reading: an abandoned put's file may change
         return count;
       }
     };
@@ -314,7 +322,7 @@ final class StoredFolder {
     call(path(file), _ -> files.delete(bucket, file.ref().key(), file.ref().version()));
   }
 
-  /// The key for a new name.
+  /// Returns the key for a new name, after checking that the name is valid.
   ObjectKey key(String path) {
     if (path.indexOf(UNDECODED) >= 0) {
       throw EILSEQ.refusal();
@@ -330,7 +338,7 @@ final class StoredFolder {
         || (prefix + path).getBytes(UTF_8).length > Limits.KEY_BYTES;
   }
 
-  /// How messages name a path.
+  /// Returns a path's full name for use in messages.
   String name(String path) {
     return Text.printable(bucket + "/" + prefix + path);
   }

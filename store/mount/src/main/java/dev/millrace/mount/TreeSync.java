@@ -34,9 +34,11 @@ public final class TreeSync {
         });
   }
 
-  /// Makes changes in the store visible at once, also in open files without unsaved changes.
+  /// Makes changes in the store visible immediately, including in open files that have no unsaved
+  /// changes.
   ///
-  /// @param changed paths. One that is empty or ends with `/` stands for everything below it
+  /// @param changed the changed paths. A path that is empty or ends with `/` stands for everything
+  ///   below it
   public void refresh(List<String> changed) {
     if (changed.stream().anyMatch(TreeSync::isFolder)) {
       lookups.forgetAll();

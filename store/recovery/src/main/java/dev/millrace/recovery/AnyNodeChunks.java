@@ -19,15 +19,16 @@ import dev.millrace.wire.restore.RestoreCalls;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Reads chunks at a master from whichever storage node has them, also when the catalog knows
-/// neither them nor their volumes. Thread-safe.
+/// Lets a master read chunks from whichever storage node has them, even if the catalog knows
+/// neither the chunks nor their volumes. Thread-safe.
 public final class AnyNodeChunks implements ChunkService {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final ClusterView view;
   private final Peers peers;
 
-  /// A reader asks for a few frames at a time, and reads ahead into the next chunk.
+  /// Caches two whole chunks, because a reader requests a few frames at a time, and reads ahead
+  /// into the next chunk.
   private final LruMap<ChunkId, SealedChunk> fetched = new LruMap<>(2);
 
   public AnyNodeChunks(ClusterView view, Peers peers) {

@@ -49,42 +49,44 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies the catalog into volumes, like any file: a checkpoint from time to time, and all log
-/// entries between checkpoints. The commits of the copies also change the catalog, but they alone
-/// cause no further copy. Call [#step] from only one thread at a time.
+/// Backs the catalog up into the volumes, where the copies are stored like any other file: an
+/// occasional checkpoint, and all log entries between checkpoints. Committing a copy also changes
+/// the catalog, but that alone doesn't trigger another copy. Only one thread at a time may call
+/// [#step].
 ///
-/// The copies of the log form a chain. Each begins after the previous one, and one ends at each
-/// checkpoint. So a restore detects a gap, and can restore every moment between two checkpoints. A
-/// new lineage of the catalog begins with a checkpoint.
+/// The copies of the log form a chain: each starts right after the previous one, and one ends at
+/// each checkpoint. A restore can therefore detect a gap, and can reach any moment between two
+/// checkpoints. Each new lineage of the catalog starts with a checkpoint.
 ///
 /// Copies older than [#RETENTION] are deleted. The newest checkpoint before that time and
-/// everything after it are kept ([CopyAges]), so that every later moment can be restored.
+/// everything after it are kept (see [CopyAges]), so that every later moment can be restored.
 public final class CatalogCopier {
   /// How far back in time a restore can go.
   static final Duration RETENTION = Duration.ofDays(7);
 
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCopier.class);
 
-  /// The next checkpoint is taken after at least this many log bytes, and not before there are as
-  /// many as the last checkpoint has. So the copies have at most twice the size of the log, for a
-  /// catalog of any size.
+  /// A new checkpoint is copied once the log copied since the last checkpoint exceeds both this
+  /// size and that checkpoint's size. The copies therefore total at most twice the size of the log,
+  /// for a catalog of any size.
   private static final long LOG_BYTES = 64 * ByteUnits.MIB;
 
-  /// The next checkpoint is also taken after this many copies of the log, because only a checkpoint
-  /// lets old ones go. A trickle of changes makes them in 28 hours.
+  /// A new checkpoint is also copied after this many log copies, because old copies can be deleted
+  /// only after a checkpoint. A steady trickle of changes reaches this number in 28 hours.
   static final int LOG_COPIES = 10_000;
 
   private static final int REMOVALS_AT_ONCE = 32;
 
-  /// This many log bytes are copied at once, without waiting for the interval. The log deletes old
-  /// entries only after far more bytes. Otherwise each copy would have to contain the whole
-  /// catalog.
+  /// Once this many log bytes have accumulated, they are copied without waiting for the interval.
+  /// It is far less than the amount at which the log purges old entries; otherwise, each copy would
+  /// have to be a full checkpoint.
   private static final long EXPEDITE_BYTES = 16 * ByteUnits.MIB;
 
-  /// Far less than the minute for which chunks stay that the catalog has stopped naming.
+  /// The interval for an expedited copy. It is far shorter than the minute for which chunks are
+  /// kept after the catalog stops referencing them.
   private static final Duration EXPEDITED_INTERVAL = Duration.ofSeconds(10);
 
-  /// The pause between two checks that no copy is lost.
+  /// The interval between checks that no copy has been lost.
   private static final Duration CHECK_PAUSE = Duration.ofMinutes(10);
 
   /// The most log bytes in one copy.
@@ -110,15 +112,16 @@ public final class CatalogCopier {
   private long steppedBytes;
   private long checkedNanos;
 
-  /// The source and the target of the copies.
+  /// The catalog to back up, and the store that receives the copies.
   ///
-  /// @param catalog the same catalog as `backup`; the copies are committed to it
+  /// @param catalog the same catalog as `backup`. The copies are committed to it
   public record Places(CatalogBackup backup, Catalog catalog, ContentStore content, IdSource ids) {}
 
-  /// @param settled decides when copies expire. It does not follow a clock that is ahead for only a
-  ///   short time
-  /// @param changes counts the changes that other parts made
-  /// @param scratch a folder for a checkpoint while it is copied; it is created and deleted
+  /// @param settled the clock that decides when copies expire. It ignores a system clock that is
+  ///   only briefly ahead
+  /// @param changes counts the catalog changes made by anything other than this copier
+  /// @param scratch a folder that holds a checkpoint while it is being copied. It is created and
+  ///   deleted as needed
   public CatalogCopier(
       Places places, Clock clock, Clock settled, LongSupplier changes, Path scratch) {
     this.backup = places.backup();
@@ -133,13 +136,14 @@ public final class CatalogCopier {
     this.checkedNanos = steppedNanos;
   }
 
-  /// Asks for the next copy within [#EXPEDITED_INTERVAL], whatever the interval is. Any thread may
-  /// call this.
+  /// Requests the next copy within [#EXPEDITED_INTERVAL], regardless of the normal interval. Any
+  /// thread may call this.
   public void expedite() {
     hurried.set(true);
   }
 
-  /// Runs [#step] when the last one was at least `every` ago, or when much has changed since.
+  /// Runs [#step] if the last step was at least `every` ago, a copy has been expedited, or many
+  /// changes have accumulated.
   public void stepWhenDue(Duration every) {
     long idleNanos = clock.nanoTime() - steppedNanos;
     if (idleNanos >= every.toNanos()
@@ -182,8 +186,9 @@ public final class CatalogCopier {
     changesCopied = now;
   }
 
-  /// Finds the last copy of an earlier process, to continue after it. Copies of earlier lives don't
-  /// count. After a lost copy, only a new checkpoint lets a restore reach the present.
+  /// Finds the last copy that an earlier process made in the current lineage, in order to continue
+  /// after it. If a copy has been lost, a checkpoint becomes due, because a restore couldn't
+  /// otherwise reach the present.
   private void findLastCopy() {
     String life = new CopyName.Log(backup.lineage(), 0, 0).life();
     Optional<Copy> last =
@@ -210,7 +215,8 @@ public final class CatalogCopier {
             copies(ListRequest.all(BucketName.CATALOG, life + "/log/").from(after)).iterator();
         logs.hasNext(); ) {
       Copy log = logs.next();
-      // A process can end between a gap in the log and the end of the checkpoint that closes it.
+      // A process may have died after leaving a gap in the log, but before finishing the checkpoint
+      // that bridges it.
       due = due || log.name().firstIndex() > end + 1 || lost.test(log);
       end = Math.max(end, log.name().lastIndex());
       logBytes += log.sizeBytes();
@@ -220,8 +226,8 @@ public final class CatalogCopier {
     copiedIndex = end;
   }
 
-  /// Whether a checkpoint is due because copies from before an erasure are kept. Only a checkpoint
-  /// lets them go, so there is one each day until they are gone.
+  /// Whether a checkpoint is due because copies from before an erasure still exist. Old copies are
+  /// deleted only after a checkpoint, so one is taken each day until they are gone.
   private boolean holdsErased() {
     List<Listed> lists = new ErasedListFile(catalog, content, ids).versions();
     if (lists.isEmpty()) {
@@ -235,7 +241,7 @@ public final class CatalogCopier {
             .flatMap(life -> copies(ListRequest.all(BucketName.CATALOG, life + "checkpoint/")))
             .mapToLong(copy -> ((CopyName.Checkpoint) copy.name()).madeMillis())
             .summaryStatistics();
-    // The list is written before the files are destroyed.
+    // Allow an hour, because the list is written before the files are destroyed.
     long endedMillis = lists.getFirst().createdMillis() + Duration.ofHours(1).toMillis();
     return made.getMin() <= endedMillis
         && clock.currentMillis() - made.getMax() >= Duration.ofDays(1).toMillis();
@@ -247,10 +253,10 @@ public final class CatalogCopier {
         && manifest.extents().stream().map(Extent::chunk).allMatch(CatalogTag::isOn);
   }
 
-  /// Copies the entries after the last copy.
+  /// Copies the log entries that follow the last copy.
   ///
-  /// @param last the last entry to copy
-  /// @return false when the log has already deleted some of them
+  /// @param last the index of the last entry to copy
+  /// @return false if some of the entries have already been purged from the log
   private boolean copyLog(long last) {
     while (copiedIndex < last) {
       if (!(backup.entriesSince(copiedIndex, COPY_BYTES)
@@ -298,7 +304,7 @@ public final class CatalogCopier {
           checkpoint.index(),
           checkpoint.sizeBytes());
     } catch (MillraceException e) {
-      copyLogOrWarn(); // There may be room for the log, but not for a checkpoint.
+      copyLogOrWarn(); // There may still be space for the log.
       throw e;
     } finally {
       FolderTree.remove(scratch);
@@ -306,8 +312,8 @@ public final class CatalogCopier {
     removeOldCopies();
   }
 
-  /// Keeps up with the log during long work. Otherwise the log would delete entries before they are
-  /// copied, and the gap would need the next checkpoint at once.
+  /// Keeps copying the log during a long operation. Otherwise, entries could be purged before they
+  /// are copied, and the gap would immediately require another checkpoint.
   private void copyLogMeanwhile() {
     if (clock.nanoTime() - steppedNanos >= EXPEDITED_INTERVAL.toNanos()
         || backup.executedBytes() - steppedBytes >= EXPEDITE_BYTES) {
@@ -320,7 +326,7 @@ public final class CatalogCopier {
     steppedBytes = backup.executedBytes();
     try {
       if (copiedIndex >= 0) {
-        var _ = copyLog(Long.MAX_VALUE); // The next step finds a gap, too.
+        var _ = copyLog(Long.MAX_VALUE); // The next step will notice any gap.
       }
     } catch (MillraceException e) {
       LOG.warn("event=catalog-log-not-copied reason=\"{}\"", e.getMessage());
@@ -361,14 +367,14 @@ public final class CatalogCopier {
     }
   }
 
-  /// An MD5 of the copies would take as much processor time as storing small objects. The seal
-  /// already shows whether a copy is complete. So the ETag only has to be unique, and its `-` shows
-  /// that it is not an MD5.
+  /// Returns an ETag that is unique but isn't an MD5, as its `-` indicates. Computing the MD5 of
+  /// the copies would use as much CPU time as storing small objects, and authenticated encryption
+  /// already shows whether a copy is intact.
   private static String etag(VersionId version) {
     return version + "-1";
   }
 
-  /// A copy in the bucket.
+  /// A checkpoint or log copy stored in the `.catalog` bucket.
   private record Copy(CopyName name, VersionId version, long sizeBytes) {
     ObjectRef ref() {
       return new ObjectRef(BucketName.CATALOG, name.key(), Optional.of(version));

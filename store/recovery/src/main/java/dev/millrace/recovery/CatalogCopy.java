@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A copy of the catalog, or of a part of its log, that was found in the chunks.
+/// A checkpoint or a range of log entries, reassembled from the chunks in the volumes.
 record CatalogCopy(CopyName name, Salvaged content) {
-  /// Orders copies by their contents: by life, and then by the last entry. A checkpoint comes after
-  /// the copy of the log that ends with the same entry.
+  /// Orders copies by lineage, and then by their last entry. A checkpoint sorts after the log copy
+  /// that ends with the same entry.
   static final Comparator<CatalogCopy> ORDER =
       Comparator.comparing((CatalogCopy copy) -> copy.name().lineage())
           .thenComparingLong(copy -> copy.name().lastIndex())
@@ -72,7 +72,7 @@ record CatalogCopy(CopyName name, Salvaged content) {
     return new CatalogCopy(name.in(lineage), content);
   }
 
-  /// The position of its last entry.
+  /// Returns the position of the copy's last entry.
   CopyHistory.Place end() {
     return new CopyHistory.Place(name.lineage(), name.lastIndex());
   }

@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Rebuilds a catalog from the recovery headers of the chunks. This is the last resort, because
-/// they lack much of a catalog's data.
+/// Rebuilds a catalog from the recovery headers of the chunks. This is the last resort, because the
+/// headers lack much of what a catalog contains.
 public final class CatalogFromChunks {
   private final RecoveryParts parts;
   private final CatalogLocation location;
@@ -45,8 +45,8 @@ public final class CatalogFromChunks {
   /// @param versions the number of restored versions
   /// @param incomplete the number of versions with missing chunks
   /// @param unreadable the number of versions with damaged bytes
-  /// @param left the contents of the replaced catalog that the new one lacks; empty when it could
-  ///   not be read
+  /// @param left counts what the replaced catalog had and the new catalog lacks, or empty if the
+  ///   replaced catalog couldn't be read
   public record Rebuilt(
       long buckets,
       long versions,
@@ -54,11 +54,11 @@ public final class CatalogFromChunks {
       long unreadable,
       Optional<CatalogOnlyCounts> left) {}
 
-  /// Creates a catalog from only the chunks. Every file is read completely once, for its MD5.
+  /// Creates a catalog from the chunks alone. Every file is read in full to compute its MD5.
   ///
-  /// @param forced whether to rebuild even if the catalog is complete or there is a copy of it
-  /// @throws MillraceException INVALID_ARGUMENT when it is not forced and there is a better way.
-  ///   Nothing is changed then
+  /// @param forced whether to rebuild even if the catalog is intact or a copy of it exists
+  /// @throws MillraceException INVALID_ARGUMENT, without changing anything, if the rebuild isn't
+  ///   forced and there is a better option
   public Rebuilt rebuild(boolean forced) {
     Optional<IntactCatalog> present = IntactCatalog.find(parts.config(location.catalog()));
     if (!forced) {
@@ -94,7 +94,8 @@ public final class CatalogFromChunks {
         present.map(IntactCatalog::holdings));
   }
 
-  /// The chunks of erased files may not have been freed yet.
+  /// Applies the recorded erasures to the rebuilt catalog, because the chunks of erased files may
+  /// not have been freed yet.
   private void repeatErasures(Path rebuilt, Progress found) {
     ErasedCopies erased = ErasedCopies.find(parts);
     found.unreadable += erased.damaged() ? 1 : 0;
@@ -150,7 +151,7 @@ public final class CatalogFromChunks {
     }
   }
 
-  /// Describes for a person what a rebuilt catalog lacks.
+  /// Describes for the user what a rebuilt catalog lacks.
   public static String describe(CatalogOnlyCounts left) {
     return "versions of files of up to 4 KiB (%s), deletions (%s), metadata of other versions (%s), job records (%s)"
         .formatted(left.smallVersions(), left.deleteMarkers(), left.withMetadata(), left.jobs());

@@ -16,8 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The folders of a home's catalogs: the one in use, and the replaced ones,
-/// `catalog.replaced-NUMBER`. Newer ones have larger numbers.
+/// Manages a home's catalog folders: the catalog in use, and the catalogs that it replaced, which
+/// are named `catalog.replaced-NUMBER`. Newer ones have larger numbers.
 final class CatalogLocation {
   private static final String REPLACED = ".replaced-";
 
@@ -34,7 +34,8 @@ final class CatalogLocation {
     return catalog;
   }
 
-  /// A new folder next to the catalog. It is not created.
+  /// Returns the path for a new folder next to the catalog, after deleting anything already there.
+  /// The folder isn't created.
   Path fresh(String suffix) {
     Path folder = catalog.resolveSibling(catalog.getFileName() + suffix);
     FolderTree.remove(folder);
@@ -61,9 +62,10 @@ final class CatalogLocation {
     return Long.parseLong(name.substring(name.lastIndexOf('-') + 1));
   }
 
-  /// A number for a new life. It is larger than those of all catalogs here and of all copies.
+  /// Returns the number for a new life, which is higher than that of every catalog in this home and
+  /// of every copy.
   ///
-  /// @param copied the lives of all copies
+  /// @param copied the lineages of all copies
   long nextLife(Stream<Lineage> copied) {
     List<Path> folders = new ArrayList<>(replaced());
     folders.add(catalog);
@@ -75,11 +77,12 @@ final class CatalogLocation {
             .orElse(0);
   }
 
-  /// Replaces the catalog in use, which is kept under another name. That one also gets a new life,
-  /// after that of the new catalog. So a person can move it back by hand.
+  /// Installs a new catalog, and keeps the old catalog under another name. The old catalog also
+  /// gets a new life, later than the new catalog's, so that an operator can safely move it back by
+  /// hand.
   ///
   /// @param target the folder of the new catalog
-  /// @param life of the new catalog
+  /// @param life the new catalog's life number
   void take(Path target, long life) throws IOException {
     if (Files.exists(catalog)) {
       CatalogFolder.beginLife(catalog, life + 1);

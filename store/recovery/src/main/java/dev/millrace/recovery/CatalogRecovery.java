@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 /// It first reads only the chunks with the [CatalogTag]. It reads the headers of all chunks when a
 /// copy without the tag may matter.
 public final class CatalogRecovery {
-  /// The most copies after a gap that a restore names.
+  /// The maximum number of copies after a gap that a restore lists in its result.
   private static final int NAMED_COPIES = 100;
 
   private final RecoveryParts parts;
@@ -54,8 +54,9 @@ public final class CatalogRecovery {
   private final ContentStore content;
   private final Map<CatalogCopy, String> damaged = new LinkedHashMap<>();
 
-  /// @param clusterLineage the highest that a node of the cluster knows; 0 outside a cluster
-  /// @param collectAll adds the copies without the tag to the disks of `parts`
+  /// @param clusterLineage the highest lineage that any node of the cluster knows, or 0 outside a
+  ///   cluster
+  /// @param collectAll fetches the untagged copies onto the disks of `parts`
   public CatalogRecovery(RecoveryParts parts, long clusterLineage, Runnable collectAll) {
     this.collectAll = collectAll;
     this.clusterLineage = clusterLineage;
@@ -66,14 +67,15 @@ public final class CatalogRecovery {
 
   /// The result of a restore.
   ///
-  /// @param lastIndex the last log entry in the restored catalog
-  /// @param lastMillis the clock's time of this entry
-  /// @param entries the number of entries after the checkpoint
-  /// @param disagreeing the number of entries whose time is on the other side of the requested
-  ///   moment, because the clock was set or wrong
-  /// @param passedOver damaged copies that were not needed, each with the reason
-  /// @param lacking requested copies that could not be restored, each with the reason
-  /// @param access what became of accounts, credentials and links, if there are any
+  /// @param lastIndex the index of the last log entry in the restored catalog
+  /// @param lastMillis that entry's timestamp
+  /// @param entries the number of entries applied after the checkpoint
+  /// @param disagreeing the number of entries whose timestamps are on the wrong side of the
+  ///   requested moment, because the clock was changed or wrong
+  /// @param passedOver the damaged copies that weren't needed, each with the reason
+  /// @param lacking the requested copies that couldn't be restored, each with the reason
+  /// @param access a message about what happened to accounts, credentials and links, if there are
+  ///   any
   public record Restored(
       long lastIndex,
       long lastMillis,
@@ -88,7 +90,7 @@ public final class CatalogRecovery {
     }
   }
 
-  /// A copy can't be read to its end.
+  /// Thrown when a copy can't be read in full.
   private static final class DamagedCopy extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final transient CatalogCopy copy;
@@ -101,10 +103,10 @@ public final class CatalogRecovery {
 
   /// Restores the catalog from its newest readable copies.
   ///
-  /// @param upTo restores the state at this moment; absent for the newest state
-  /// @throws MillraceException CORRUPT_CATALOG when there is no copy; INVALID_ARGUMENT when no copy
-  ///   is from before this moment, or when the catalog is complete and newer than its copies;
-  ///   HOME_VERSION when a newer version wrote the catalog or its copies. Nothing is changed then
+  /// @param upTo the moment whose state to restore, or empty for the newest state
+  /// @throws MillraceException CORRUPT_CATALOG if there is no copy; INVALID_ARGUMENT if no copy
+  ///   predates the moment, or if the catalog is intact and newer than its copies; HOME_VERSION if
+  ///   a newer release wrote the catalog or its copies. In these cases, nothing is changed
   public Restored restore(Optional<Instant> upTo) {
     Optional<IntactCatalog> present = IntactCatalog.find(parts.config(location.catalog()));
     for (ChunkScan.Scope scope : ChunkScan.Scope.values()) {
@@ -159,8 +161,9 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Whether a plan from the tagged copies is the one that all copies would give. Once format 9 is
-  /// in force, no release runs that writes copies without the tag. An earlier one shows as a gap.
+  /// Whether a plan based on only the tagged copies is the same as one based on all copies. Once
+  /// format 9 is in force, no release that writes untagged copies can run, and an earlier untagged
+  /// copy shows up as a gap.
   private boolean needsNoOthers(CopyHistory tagged, Plan plan) {
     Place end = new Place(plan.base().name().lineage(), Math.min(plan.end(), plan.throughIndex()));
     return tagged.copies().noneMatch(plan::lacks)
@@ -181,7 +184,8 @@ public final class CatalogRecovery {
                         .anyMatch(this::readable)));
   }
 
-  /// A number for a new life, above those of all copies and of all catalogs here.
+  /// Returns the number for a new life, which is higher than that of every copy and of every
+  /// catalog in this home.
   long nextLife() {
     return withHistory(
             ChunkScan.Scope.TAGGED,
@@ -239,8 +243,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Refuses to restore when the existing catalog has changes after its last copy. It always has
-  /// one more change, the commit of this copy.
+  /// Refuses to restore if the existing catalog is intact and in the same lineage as the last copy.
+  /// Such a catalog is always newer, if only by the commit of that copy.
   private void refuseNewer(CopyHistory history, Optional<IntactCatalog> found) {
     Optional<CatalogCopy> last = history.last(_ -> true);
     if (last.isEmpty() || found.isEmpty()) {
@@ -319,8 +323,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Repeats the replacements of chunks that came after the restored state. Its versions would
-  /// otherwise name chunks that were freed.
+  /// Replays the chunk replacements that happened after the restored state. Otherwise, restored
+  /// versions would reference chunks that have been freed.
   private void followChunks(CopyHistory history, Place restored, Catalog catalog) {
     history
         .copies()
@@ -338,11 +342,13 @@ public final class CatalogRecovery {
   }
 
   private static void replace(CatalogCommand<?> command, Catalog catalog) {
-    // The ledger names a version whose chunks are gone. All others are still worth restoring.
+    // The ledger will report a version whose chunks are gone. The other versions are still worth
+    // restoring.
     Failures.tolerating(ErrorCode.CHUNK_GONE, () -> catalog.execute(command));
   }
 
-  /// The catalog of one master of a cluster may lack changes, and so may one of an earlier life.
+  /// Whether the catalog in use has every acknowledged change. That isn't certain for one master of
+  /// a cluster, or for a catalog from an earlier life.
   private boolean inUseIsNewest(CopyHistory history) {
     Lineage newest = history.last(_ -> true).orElseThrow().name().lineage();
     return clusterLineage == 0
@@ -390,7 +396,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// The entries after the checkpoint, each once. One copy at a time is decoded.
+  /// Iterates over the entries after the checkpoint, without duplicates. Only one copy is decoded
+  /// at a time.
   private Iterator<CatalogBackup.Entry> entries(CopyHistory history, Plan plan) {
     AtomicLong last = new AtomicLong(plan.base().name().lastIndex());
     return history
@@ -412,7 +419,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Blames a copy for a failure that says that its bytes can't be read.
+  /// Converts a failure into a `DamagedCopy` if it means that the copy's bytes are missing or
+  /// damaged.
   private static RuntimeException failureOf(CatalogCopy copy, MillraceException failure) {
     return RecoveryParts.unreadable(failure) ? new DamagedCopy(copy, failure) : failure;
   }

@@ -11,35 +11,36 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Puts back a catalog that a restore or a rebuild replaced. The catalog that it replaces is kept
-/// in the same way.
+/// Undoes a restore or a rebuild by reinstating the catalog that it replaced. The catalog that was
+/// in use is kept in the same way.
 public final class CatalogRollback {
   private final RecoveryParts parts;
   private final CatalogLocation location;
   private final Clock settled;
 
-  /// @param settled decides when copies of the catalog expire
+  /// @param settled the clock that decides when copies of the catalog expire
   public CatalogRollback(RecoveryParts parts, Clock settled) {
     this.parts = parts;
     this.location = parts.location();
     this.settled = settled;
   }
 
-  /// The catalog that was put back.
+  /// Describes the catalog that was reinstated.
   ///
-  /// @param name its former folder
-  /// @param versions the number of versions with their bytes
-  /// @param withoutBytes the number of versions whose bytes were freed in the meantime
-  /// @param access what became of accounts, credentials and links, if there are any
+  /// @param name its former folder name
+  /// @param versions the number of versions whose bytes still exist
+  /// @param withoutBytes the number of versions whose bytes have been freed in the meantime
+  /// @param access a message about what happened to accounts, credentials and links, if there are
+  ///   any
   public record Returned(String name, long versions, long withoutBytes, Optional<String> access) {}
 
-  /// Verifies a replaced catalog, copies it into the volumes as the newest one, and puts it back.
+  /// Verifies a replaced catalog, copies it into the volumes as the newest copy, and reinstates it.
   ///
-  /// @param name of its folder; absent for the catalog that was replaced last
-  /// @throws MillraceException NO_SUCH_FILE when there is none, CORRUPT_CATALOG or CORRUPT_LOG when
-  ///   it is damaged. The catalog in use stays then
+  /// @param name the name of its folder, or empty for the most recently replaced catalog
+  /// @throws MillraceException NO_SUCH_FILE if there is no such catalog, or CORRUPT_CATALOG or
+  ///   CORRUPT_LOG if it is damaged. The catalog in use is then kept
   public Returned putBack(Optional<String> name) {
-    var _ = IntactCatalog.find(parts.config(location.catalog())); // refuses one of a newer version
+    var _ = IntactCatalog.find(parts.config(location.catalog())); // rejects a newer release's
     Path folder = find(name);
     long life = new CatalogRecovery(parts, 0, () -> {}).nextLife();
     if (CatalogFolder.lineage(folder).isEmpty()) {

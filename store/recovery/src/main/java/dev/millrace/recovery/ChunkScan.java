@@ -45,7 +45,7 @@ final class ChunkScan {
     this.scratch = scratch;
   }
 
-  /// Collects the chunks of some buckets. The caller closes the result.
+  /// Collects the chunks of the buckets that match `wanted`. The caller must close the result.
   Salvage salvage(Scope scope, Predicate<BucketName> wanted) {
     Salvage salvage = new Salvage(scratch);
     try {
@@ -62,7 +62,7 @@ final class ChunkScan {
     }
   }
 
-  /// Gives each complete copy of the catalog to `action`.
+  /// Passes each complete copy of the catalog to `action`.
   void copies(Scope scope, Consumer<CatalogCopy> action) {
     try (Salvage salvage = salvage(scope, BucketName.CATALOG::equals)) {
       salvage.assemble(found -> CatalogCopy.of(found).ifPresent(action), _ -> {});
@@ -73,7 +73,7 @@ final class ChunkScan {
     return disks.volumes().stream().map(VolumeUsage::id).sorted();
   }
 
-  /// The tagged chunks after this one in its volume.
+  /// Lists the tagged chunks that follow `after` in its volume.
   static Stream<ChunkId> tagged(Disks disks, ChunkId after) {
     return chunks(disks, after.volume(), after).takeWhile(CatalogTag::isOn);
   }

@@ -40,8 +40,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Collects the copies of a cluster's catalog from its nodes onto one disk. From there the catalog
-/// is restored as on one machine. Used once, by one thread.
+/// Collects the copies of a cluster's catalog from its nodes onto one disk, from which the catalog
+/// is then restored as on a standalone node. An instance is used once, by one thread.
 public final class ClusterCopies {
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(15);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -55,10 +55,11 @@ public final class ClusterCopies {
 
   private final Set<NodeId> findingTagged = new HashSet<>();
 
-  /// The chunks that could not be read so far, each with the key of its copy.
+  /// The chunks that haven't been read successfully yet, each with the key of the catalog copy that
+  /// it belongs to.
   private final Map<ChunkId, ObjectKey> unread = new HashMap<>();
 
-  /// Where a shard of a striped chunk of a copy is.
+  /// The location of one shard of an erasure-coded chunk of a catalog copy.
   private record FoundShard(ChunkId chunk, VolumePart part, ObjectKey copy) {}
 
   private static final ExternalSort.Codec<FoundShard> SHARDS =
@@ -82,10 +83,11 @@ public final class ClusterCopies {
 
   private long lineage;
 
-  /// Asks the masters and the storage nodes what they know.
+  /// Queries the masters and the storage nodes for their state.
   ///
-  /// @param forced whether to go on without those that do not answer, and without absent disks
-  /// @throws MillraceException PRECONDITION_FAILED when a master has a catalog; UNAVAILABLE
+  /// @param forced whether to continue despite unresponsive nodes and absent disks
+  /// @throws MillraceException PRECONDITION_FAILED if a master still has a catalog, or UNAVAILABLE
+  ///   if a node or disk is missing and `forced` is false
   public ClusterCopies(ClusterMap map, Peers peers, RecoveryCodec codec, boolean forced) {
     this.peers = peers;
     this.codec = codec;
@@ -130,7 +132,7 @@ public final class ClusterCopies {
     if (known.findsTagged()) {
       findingTagged.add(node);
     }
-    // This master's map may be too old to have them all.
+    // This master's map may be too old to list all storage nodes.
     missing.addAll(known.storageNodes());
     lineage = Math.max(lineage, known.lineage());
   }
@@ -139,13 +141,13 @@ public final class ClusterCopies {
     return missing.stream().map(NodeId::brief).collect(Collectors.joining(", "));
   }
 
-  /// The highest lineage that a node knows.
+  /// The highest lineage that any node knows.
   public long lineage() {
     return lineage;
   }
 
-  /// Stores each chunk of a copy with the [dev.millrace.model.CatalogTag] once. A damaged one is
-  /// taken from the next node that has it.
+  /// Stores in `target` one instance of each catalog chunk that has the
+  /// [dev.millrace.model.CatalogTag]. A damaged chunk is taken from the next node that has it.
   ///
   /// @param scratch a folder for temporary files
   public void collectTagged(Disks target, Path scratch) {
@@ -231,7 +233,7 @@ public final class ClusterCopies {
     unread.remove(chunk.id());
   }
 
-  /// Names the nodes that did not answer and the absent disks, if there are any.
+  /// Returns a message that lists the unresponsive nodes and the absent disks, if there are any.
   public Optional<String> leftOut() {
     List<String> parts = new ArrayList<>();
     if (!missing.isEmpty()) {
@@ -245,7 +247,7 @@ public final class ClusterCopies {
         : Optional.of("restored without " + String.join(" and ", parts));
   }
 
-  /// Names each copy of which a chunk could be read nowhere.
+  /// Returns a message for each copy that has a chunk which no node could supply.
   public List<String> damaged() {
     return unread.values().stream()
         .map(copy -> "copy " + copy + " is damaged on all its nodes")
@@ -254,8 +256,8 @@ public final class ClusterCopies {
         .toList();
   }
 
-  /// Adds the volumes that were made after the restored state. Otherwise their numbers would be
-  /// given out again, and their chunks would not be kept for a day.
+  /// Adds the volumes that were created after the restored state. Otherwise their numbers would be
+  /// reused, and their chunks wouldn't be kept for a day.
   public void addLaterVolumes(Catalog restored) {
     volumes.addTo(restored, present.getFirst());
   }

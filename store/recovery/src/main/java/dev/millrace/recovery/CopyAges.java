@@ -6,17 +6,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which copies of the catalog have expired. Their order is that of the log. The clock only
-/// tells the age of a checkpoint, and when it contradicts the order, the copy counts as younger. A
-/// pure function.
+/// Decides which copies of the catalog have expired. Copies are ordered by their position in the
+/// log. Timestamps determine only a checkpoint's age, and if they contradict the log order, the
+/// copy is treated as the younger.
 final class CopyAges {
   private CopyAges() {}
 
-  /// Tells the copies before the newest old checkpoint. When no checkpoint is old, none has
-  /// expired.
+  /// Returns a test for the copies that precede the newest old checkpoint. If no checkpoint is old,
+  /// no copy has expired.
   ///
-  /// @param horizonMillis a checkpoint up to this time is old
-  /// @param nowMillis the clock's time; later times are wrong
+  /// @param horizonMillis a checkpoint made at or before this time is old
+  /// @param nowMillis the current time. Later timestamps are known to be wrong
   static Predicate<CopyName> expired(Stream<CopyName> copies, long horizonMillis, long nowMillis) {
     List<CopyName.Checkpoint> checkpoints =
         copies
@@ -37,8 +37,9 @@ final class CopyAges {
     return copy -> oldest != null && before(copy, oldest);
   }
 
-  /// A plausible time for each checkpoint. A checkpoint with a time in the future was made before
-  /// the ones after it, and no checkpoint was made before earlier ones.
+  /// Corrects the checkpoints' timestamps to match the log order. A timestamp in the future is
+  /// lowered to that of a later checkpoint, and then each timestamp is raised to at least that of
+  /// its predecessor.
   private static long[] plausible(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
     long[] made = new long[checkpoints.size()];
     long next = Long.MAX_VALUE;

@@ -7,10 +7,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// All copies of the catalog that were found, in the order of their contents. It tells what can be
-/// restored from them. It uses no clock, and keeps no list of them.
+/// All copies of the catalog that were found, in log order, with methods that work out what can be
+/// restored from them. It doesn't use timestamps, and streams the copies instead of keeping them in
+/// memory.
 ///
-/// @param source gives the copies in [CatalogCopy#ORDER], as often as it is asked
+/// @param source supplies the copies in [CatalogCopy#ORDER], and may be called repeatedly
 record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
   /// The position of an entry in one life of the log.
   record Place(Lineage lineage, long index) implements Comparable<Place> {
@@ -23,10 +24,10 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
 
   /// A plan for a restore.
   ///
-  /// @param base the first checkpoint
-  /// @param throughIndex the last entry to restore; [Long#MAX_VALUE] for all
-  /// @param end the last entry in the copies without a gap
-  /// @param wanted nothing after this position was requested; empty for no limit
+  /// @param base the checkpoint to start from
+  /// @param throughIndex the last entry to restore, or [Long#MAX_VALUE] for all
+  /// @param end the last entry that the copies reach without a gap
+  /// @param wanted the last position that was requested, or empty for no limit
   record Plan(CatalogCopy base, long throughIndex, long end, Optional<Place> wanted) {
 
     /// Whether a copy contains requested entries that this plan does not restore.
@@ -54,15 +55,15 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
     return new CopyHistory(() -> copies().filter(copy -> !copy.equals(damaged)));
   }
 
-  /// The first state that can be restored; empty when there is no checkpoint.
+  /// Returns the earliest checkpoint, which is the earliest state that can be restored.
   Optional<CatalogCopy> firstCheckpoint() {
     return copies().filter(CatalogCopy::isCheckpoint).findFirst();
   }
 
-  /// The newest state that can be restored.
+  /// Plans the restore of the newest possible state.
   ///
-  /// @param wanted restores nothing after this position
-  /// @return empty when there is no checkpoint before this position
+  /// @param wanted the last position to restore, or empty for no limit
+  /// @return the plan, or empty if there is no checkpoint at or before that position
   Optional<Plan> plan(Optional<Place> wanted) {
     return last(copy ->
             copy.isCheckpoint() && (wanted.isEmpty() || copy.end().compareTo(wanted.get()) <= 0))
@@ -80,7 +81,8 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
     return new Plan(base, through, end, wanted);
   }
 
-  /// The copies that follow a checkpoint without a gap, up to the one with the entry `through`.
+  /// Returns the log copies that follow a checkpoint without a gap, up to the copy that contains
+  /// the entry `through`.
   Stream<CatalogCopy> log(CatalogCopy base, long through) {
     AtomicLong end = new AtomicLong(base.name().lastIndex());
     return copies()

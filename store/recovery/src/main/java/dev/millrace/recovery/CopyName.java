@@ -10,24 +10,25 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The keys of the catalog's copies in the bucket `.catalog`. Numbers are padded with zeros, so
-/// keys sort by them:
+/// The key of a catalog copy in the bucket `.catalog`. Numbers are padded with zeros, so that keys
+/// sort numerically:
 ///
 /// ```
 /// life/LIFE-LOG/checkpoint/INDEX-MILLIS   the state after that log entry
-/// life/LIFE-LOG/log/FIRST-LAST            the entries between
+/// life/LIFE-LOG/log/FIRST-LAST            the log entries in that range
 /// ```
 ///
-/// LIFE and LOG come from the [Lineage]. MILLIS is the clock's time when the checkpoint was copied.
-/// Older versions of Millrace did not count lives. Their copies have neither `life/LIFE-LOG/` nor
-/// `-MILLIS`, and belong to life 0, before all others. [UnmarkedCopies] separates their logs.
+/// LIFE and LOG come from the [Lineage], and MILLIS is the time at which the checkpoint was copied.
+/// Older releases didn't count lives. Their copies are called *unmarked*: they have neither
+/// `life/LIFE-LOG/` nor `-MILLIS`, and belong to life 0, before all others. [UnmarkedCopies]
+/// separates their logs.
 sealed interface CopyName {
-  /// The life of copies without a life in their names.
+  /// The life number assigned to copies whose keys don't include one.
   long UNMARKED = 0;
 
-  /// The state after an entry.
+  /// The name of a checkpoint, which holds the state after the entry at `index`.
   ///
-  /// @param madeMillis the clock's time when it was copied
+  /// @param madeMillis the time at which it was copied
   record Checkpoint(Lineage lineage, long index, long madeMillis) implements CopyName {
     @Override
     public ObjectKey key() {
@@ -53,8 +54,8 @@ sealed interface CopyName {
     }
   }
 
-  /// All entries from one index to another, both included. Some indices in between belong to
-  /// entries of Raft itself.
+  /// The name of a copy of the log entries in an inclusive range of indexes. Some of those indexes
+  /// belong to Raft's own entries, which aren't copied.
   record Log(Lineage lineage, long firstIndex, long lastIndex) implements CopyName {
     @Override
     public ObjectKey key() {
@@ -81,7 +82,7 @@ sealed interface CopyName {
   /// The last entry in the copy.
   long lastIndex();
 
-  /// Returns this name in another log.
+  /// Returns this name with a different lineage.
   CopyName in(Lineage other);
 
   default boolean unmarked() {
@@ -92,9 +93,10 @@ sealed interface CopyName {
     return String.format(Locale.ROOT, "life/%010d-%s", lineage().life(), lineage().log());
   }
 
-  /// Parses a key of the bucket. Empty for a key that is not a copy of the catalog.
+  /// Parses a key, and returns empty if it isn't the key of a catalog copy.
   ///
-  /// @param version of the object. Its id has the time of a checkpoint whose key has none
+  /// @param version the object's version id, which provides the time for a checkpoint whose key has
+  ///   none
   static Optional<CopyName> of(ObjectKey key, VersionId version) {
     Matcher marked = MARKED.matcher(key.value());
     boolean says = marked.matches();

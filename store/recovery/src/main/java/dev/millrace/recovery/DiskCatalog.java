@@ -12,8 +12,8 @@ import dev.millrace.net.Catalog;
 import java.util.List;
 import java.util.Optional;
 
-/// A substitute for the catalog while it is missing. It only knows that every volume on this node's
-/// disks is on this node, which is enough for reading. Everything else is UNAVAILABLE.
+/// A stand-in for the catalog while the real catalog is missing. It reports every volume as being
+/// on this node, which is enough for reading chunks. All other requests fail with UNAVAILABLE.
 public final class DiskCatalog implements Catalog {
   private final NodeId node;
 
@@ -27,7 +27,7 @@ public final class DiskCatalog implements Catalog {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // GetVolume has this type of answer
+  @SuppressWarnings("unchecked") // this is GetVolume's result type
   public <R> R query(CatalogQuery<R> query) {
     if (query instanceof CatalogQuery.GetVolume(VolumeId id)) {
       return (R) Optional.of(volume(id));

@@ -10,9 +10,9 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The list of erased files, from its copies in the volumes.
+/// The list of erased files, merged from its copies in the volumes.
 ///
-/// @param damaged whether a copy could not be read
+/// @param damaged whether any copy couldn't be read
 record ErasedCopies(ErasedList list, boolean damaged) {
   static final String DAMAGED =
       "a list of erased files is damaged, so some may be back: erase them again";

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Makes the rows of volumes that a restored catalog does not know, from what the nodes hold. Not
-/// thread-safe.
+/// Recreates the rows of volumes that a restored catalog doesn't know, based on what the nodes
+/// hold. Not thread-safe.
 final class LaterVolumes {
   private final TreeMap<Long, Set<VolumePart>> parts = new TreeMap<>();
 
@@ -26,7 +26,7 @@ final class LaterVolumes {
     parts.computeIfAbsent(Shard.owner(part.stored()).value(), _ -> new LinkedHashSet<>()).add(part);
   }
 
-  /// @param anyNode becomes the member of a volume of which nothing was found
+  /// @param anyNode the member to use for a volume of which nothing was found
   void addTo(Catalog restored, NodeId anyNode) {
     long last = parts.isEmpty() ? 0 : parts.lastKey();
     for (long number = 1; number <= last; number++) {
@@ -41,7 +41,8 @@ final class LaterVolumes {
     }
   }
 
-  /// Whole copies go first. Repair fills the members from any other parts before it deletes those.
+  /// Builds the command that creates a volume's row, preferring full copies to shards. Repair fills
+  /// the members from any other parts before it deletes them.
   private static CatalogCommand.CreateVolume row(VolumeId id, Set<VolumePart> found) {
     List<NodeId> copies = holders(found, id).toList();
     if (!copies.isEmpty()) {

@@ -11,8 +11,8 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The format of log entries in a copy. They follow one another, in big-endian order. The seal of
-/// the copy protects them:
+/// Encodes and decodes the log entries in a copy. Entries follow one another, with big-endian
+/// numbers. There is no checksum, because the copy's authenticated encryption protects it.
 ///
 /// ```
 /// 0    index (8 bytes)

@@ -13,13 +13,13 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.Precondition;
 import java.util.Optional;
 
-/// Stores the bytes of versions again that the cluster's catalog has lost. They get new chunks,
-/// because the numbers of their volumes may have been given out again.
+/// Stores again the content of versions that the cluster's catalog has lost. The content gets new
+/// chunks, because its old volume numbers may have been reused.
 ///
-/// @param lost reads content without the catalog
+/// @param lost a content store that reads without using the catalog
 public record LostFiles(ContentStore lost, Files files) {
-  /// Stores a version as `BUCKET/KEY` in `target`, which is created when it is missing. Where that
-  /// is too long for a key, the version's id stands for `KEY`.
+  /// Stores a version as `BUCKET/KEY` in `target`, creating that bucket if necessary. If the
+  /// resulting key is too long, the version's id is used instead of `KEY`.
   public void store(StoredVersion version, BucketName target) {
     Failures.tolerating(
         ErrorCode.BUCKET_EXISTS, () -> files.createBucket(target, Optional.empty()));

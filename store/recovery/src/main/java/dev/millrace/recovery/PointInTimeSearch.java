@@ -3,12 +3,14 @@ package dev.millrace.recovery;
 import dev.millrace.recovery.CopyHistory.Place;
 import java.util.Optional;
 
-/// Finds the place in the log that belongs to a moment of the clock. Each entry and each checkpoint
-/// has the clock's time at which it was made. Clocks are set, or are wrong for a while, so no
-/// single time is reliable. The result is the place that contradicts the fewest entries. An entry
-/// contradicts a place when it comes before the place but has a later time than the moment, or the
-/// other way round. Of several such places the last one is taken. Times in the future are wrong and
-/// are not counted. Needs one pass. Not thread-safe.
+/// Finds the position in the log that corresponds to a point in time, in a single pass. Not
+/// thread-safe.
+///
+/// Each entry and checkpoint has a timestamp, but clocks get changed or are wrong for a while, so
+/// no single timestamp is reliable. The result is therefore the position that the fewest entries
+/// contradict, and the last such position in a tie. An entry contradicts a position if it is at or
+/// before the position but is later than the requested time, or vice versa. Timestamps in the
+/// future are ignored.
 final class PointInTimeSearch {
   private final long wantedMillis;
   private final long nowMillis;
@@ -20,8 +22,8 @@ final class PointInTimeSearch {
   private long earlierAtBest;
   private long laterAtBest;
 
-  /// @param wantedMillis the moment
-  /// @param nowMillis the clock's current time
+  /// @param wantedMillis the point in time to find
+  /// @param nowMillis the current time
   PointInTimeSearch(long wantedMillis, long nowMillis) {
     this.wantedMillis = wantedMillis;
     this.nowMillis = Math.max(nowMillis, wantedMillis);
@@ -44,12 +46,12 @@ final class PointInTimeSearch {
     }
   }
 
-  /// The last place that belongs to the moment. Empty when the moment is before all entries.
+  /// Returns the best position, or empty if the requested time is before all entries.
   Optional<Place> place() {
     return best;
   }
 
-  /// The number of entries that contradict this place.
+  /// Returns the number of entries that contradict the best position.
   long disagreeing() {
     return laterAtBest + earlier - earlierAtBest;
   }

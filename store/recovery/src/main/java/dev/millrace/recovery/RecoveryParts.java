@@ -23,12 +23,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
 
-/// The parts of a home without its catalog, which are needed to restore the catalog.
+/// The components of a home that are needed to restore its catalog, and that work without one.
 ///
-/// @param codec opens the recovery headers of chunks
-/// @param contents returns the content that a catalog names
-/// @param inUse the home's catalog; its folder may be missing
-/// @param erasures repeats erasures in a catalog, and returns how many versions it has destroyed
+/// @param codec decrypts the recovery headers of chunks
+/// @param contents creates a content store that uses the given catalog
+/// @param inUse the configuration of the home's catalog, whose folder may be missing
+/// @param erasures applies the recorded erasures to a catalog, and returns how many versions it
+///   destroyed
 public record RecoveryParts(
     Disks disks,
     RecoveryCodec codec,
@@ -69,11 +70,11 @@ public record RecoveryParts(
     return CatalogConfig.embedded(folder, node(), clock(), ids());
   }
 
-  /// Keeps a catalog that is about to replace the one in use from reviving erased files and revoked
-  /// access.
+  /// Updates a catalog that is about to replace the catalog in use, so that it doesn't bring back
+  /// erased files or revoked access.
   ///
-  /// @param inUseIsNewest false when the catalog in use may lack changes that were acknowledged
-  /// @return what a person has to know
+  /// @param inUseIsNewest false if the catalog in use may lack acknowledged changes
+  /// @return a message for the operator, if there is anything to report
   Optional<String> keepRevocations(Catalog next, boolean inUseIsNewest) {
     if (!inUseIsNewest || IntactCatalog.find(inUse).isEmpty()) {
       return keep(next, Optional.empty());
@@ -98,7 +99,7 @@ public record RecoveryParts(
     return notes.stream().reduce((first, second) -> first + "; " + second);
   }
 
-  /// The content of chunks, while no catalog names them.
+  /// Returns a content store that reads chunks from the local disks without a catalog.
   ContentStore unnamedContent() {
     return contents.apply(new DiskCatalog(node()));
   }

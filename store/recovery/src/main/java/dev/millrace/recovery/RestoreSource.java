@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's answers to a master that restores the catalog. Thread-safe.
+/// Serves a node's chunks and their headers to a master that is restoring the catalog. Thread-safe.
 ///
-/// @param catalog the folder of this node's catalog; it may be missing
+/// @param catalog the folder of this node's catalog, which may be missing
 public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSource.class);
 
-  /// Answers until the registration is closed.
+  /// Serves requests until the returned registration is closed.
   public Registration serve(Procedures procedures) {
     return Registration.of(
         procedures.serve(RestoreCalls.CLUSTER_INFO, (_, _) -> clusterInfo()),
@@ -54,7 +54,7 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
         map.lineage(),
         map.with(Role.STORAGE).stream().map(Member::id).toList(),
         true,
-        // A node that stores nothing has no use for its disk.
+        // Absent disks don't matter on a node without the storage role.
         map.member(view.self()).filter(self -> !self.has(Role.STORAGE)).isPresent()
             ? List.of()
             : absentDisks());
@@ -86,7 +86,8 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
         Limits.PAGE_ENTRIES);
   }
 
-  /// The caller must learn of every volume, so one without a tagged chunk gives any other.
+  /// Returns the headers of a volume's tagged chunks. If there are none, it returns one untagged
+  /// header instead, because the caller must learn of every volume.
   private Stream<ChunkInfo> taggedHeaders(VolumeId volume, ChunkId after) {
     ChunkId before = CatalogTag.before(volume);
     List<ChunkInfo> tagged =
@@ -112,7 +113,8 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
   }
 
   private SealedChunk chunk(ChunkId id) {
-    // The caller may not know whether the chunk is striped, and then gets a shard of it.
+    // The caller may not know that the chunk is erasure-coded, so return this node's shard in that
+    // case.
     ChunkId stored =
         disks.contains(id)
             ? id

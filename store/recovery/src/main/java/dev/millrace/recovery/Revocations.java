@@ -3,12 +3,14 @@ package dev.millrace.recovery;
 import dev.millrace.net.Catalog;
 import java.util.Optional;
 
-/// Keeps a catalog that is about to replace the one in use from reviving access that was revoked.
+/// Prevents a catalog that is about to replace the catalog in use from bringing back revoked
+/// access.
 @FunctionalInterface
 public interface Revocations {
-  /// Changes `next`, and returns what a person has to know about it.
+  /// Applies the revocations to `next`, and returns a message for the operator if there is anything
+  /// to report.
   ///
-  /// @param newest a catalog with every change that was acknowledged; absent when there is none, so
-  ///   that the last revocations are not known
+  /// @param newest a catalog that has every acknowledged change. If it is empty, the most recent
+  ///   revocations are unknown
   Optional<String> keep(Catalog next, Optional<Catalog> newest);
 }

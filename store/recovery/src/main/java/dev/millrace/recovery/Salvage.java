@@ -22,14 +22,15 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Assembles versions from the recovery headers of their chunks. The chunks can come in any order.
-/// They are sorted in temporary files, and only the extents of one version are in memory.
+/// Reassembles versions from the recovery headers of their chunks. Chunks may be added in any
+/// order. They are sorted in temporary files, and only one version's extents are in memory at a
+/// time.
 ///
-/// A version is complete when its pieces are numbered from 0 to the last piece without a gap. The
-/// same must hold for the extents of each piece, and their offsets must match their lengths. When a
-/// task ran twice, or a part of an upload was sent twice, two chunks have the same place. They must
-/// have the same length, and both or neither must end the piece. Then they have the same bytes, and
-/// the first one is used.
+/// A version is complete if its pieces are numbered from 0 to the last piece without a gap. The
+/// same must hold for the extents of each piece, and their offsets must match their lengths. If a
+/// task ran twice, or an upload's part was sent twice, two chunks claim the same position. They
+/// must have the same length, and both or neither must end the piece. They are then taken to have
+/// the same bytes, and the first is used.
 final class Salvage implements AutoCloseable {
   /// A version that can be restored.
   record Salvaged(
@@ -90,10 +91,10 @@ final class Salvage implements AutoCloseable {
     claims.add(new Claim(chunk, plainBytes, recovery));
   }
 
-  /// Passes on all versions, oldest first.
+  /// Passes each complete version to `complete`, oldest first.
   ///
-  /// @param incomplete gets the first header of each version with missing chunks, because a writer
-  ///   died or chunks were lost
+  /// @param incomplete receives the first header of each version that has missing chunks, because
+  ///   its writer died or chunks were lost
   void assemble(Consumer<Salvaged> complete, Consumer<RecoveryHeader> incomplete) {
     Iterator<Claim> sorted = claims.sorted().iterator();
     Claim next = sorted.hasNext() ? sorted.next() : null;
@@ -118,7 +119,7 @@ final class Salvage implements AutoCloseable {
     }
   }
 
-  /// Takes the chunks of one version in the order of their positions.
+  /// Collects one version's chunks in position order, and checks that they are complete.
   private static final class Candidate {
     private final List<Extent> extents = new ArrayList<>();
     private @Nullable Claim last;

@@ -9,13 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Separates the logs of copies whose names have no life, because an older version of Millrace made
-/// them.
+/// Separates the logs of *unmarked* copies, which an older release wrote without a lineage in their
+/// names.
 ///
-/// Most homes had only one log, and its index gives the order of the copies. A restore to an
-/// earlier moment began a second log, which used the same indices again. This shows when two copies
-/// have different entries with the same index. Only then the clock's time of the copies decides the
-/// order of the logs. A log ends at a checkpoint that does not continue it.
+/// Most homes only ever had one log, so the index orders their copies. However, restoring to an
+/// earlier moment started a second log that reused the same indexes. This is detected when two
+/// copies have different entries at the same index, and only then are the copies' timestamps used
+/// to order the logs. A new log starts at each checkpoint that doesn't continue the previous log.
 final class UnmarkedCopies {
   private UnmarkedCopies() {}
 
@@ -24,7 +24,7 @@ final class UnmarkedCopies {
     List<Entry> entries(CatalogCopy log);
   }
 
-  /// The copies, each with its log.
+  /// Returns the copies, each assigned to the log that it belongs to.
   static List<CatalogCopy> sorted(List<CatalogCopy> copies, Reader reader) {
     return contradict(copies, reader) ? byTime(copies) : copies;
   }
@@ -35,7 +35,7 @@ final class UnmarkedCopies {
             .filter(copy -> !copy.isCheckpoint())
             .sorted(Comparator.comparingLong(copy -> copy.name().firstIndex()))
             .toList();
-    // The entries of all logs that overlap with the longest one so far.
+    // The entries of the current group of overlapping log copies.
     Map<Long, Entry> known = new HashMap<>();
     long reached = -1;
     for (int i = 0; i < logs.size(); i++) {

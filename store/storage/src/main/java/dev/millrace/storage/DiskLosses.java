@@ -26,13 +26,13 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The lost chunks of a machine without a cluster: those that its disks lack, or know to be
-/// damaged. Thread-safe.
+/// Tracks the lost chunks of a standalone node, meaning those that are missing from its disks or
+/// known to be damaged. Thread-safe.
 ///
-/// Such a machine often runs for one command only. So the damage that one process has found is kept
-/// for the next, in a folder with one file for each damaged volume. A file has the local numbers of
-/// the chunks, one on each line, in hexadecimal. An empty file with the suffix `.more` says that
-/// the list is not complete.
+/// A standalone node often runs for just one command, so the damage that one process finds is saved
+/// for the next. The folder has one file for each damaged volume, which lists the local ids of the
+/// damaged chunks in hexadecimal, one per line. An empty file with the suffix `.more` means that
+/// the list is incomplete.
 public final class DiskLosses implements LostChunks {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLosses.class);
 
@@ -41,9 +41,9 @@ public final class DiskLosses implements LostChunks {
   private final BooleanSupplier complete;
   private final Map<VolumeId, ChunkSet> saved = new ConcurrentHashMap<>();
 
-  /// Tells the disks of the damage that was saved.
+  /// Loads the saved damage, and marks those chunks as damaged on the disks.
   ///
-  /// @param complete whether a census has found every chunk; does not block
+  /// @param complete tells whether a census has found every chunk. It must not block
   public DiskLosses(Disks disks, Path folder, BooleanSupplier complete) {
     this.disks = disks;
     this.folder = folder;
@@ -69,13 +69,14 @@ public final class DiskLosses implements LostChunks {
     }
   }
 
-  /// Whether the damage of a volume is saved, so that the volume need not be read again to know it.
+  /// Whether a volume's damage has been saved, so that the volume doesn't have to be read again to
+  /// find it.
   public boolean remembers(VolumeId volume) {
     return saved.containsKey(volume);
   }
 
-  /// Writes what has changed. A failure is logged and returned: the next scrub finds the damage
-  /// again.
+  /// Saves any changes to the known damage. A failure is logged and returned rather than thrown,
+  /// because the next scrub will find the damage again.
   public synchronized Optional<IOException> save() {
     Optional<IOException> failure = Optional.empty();
     for (VolumeUsage usage : disks.volumes()) {

@@ -6,7 +6,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 
-/// The storage nodes of a home that is alone: the node of this process.
+/// The `StorageNodes` of a standalone node, which consist only of this process's own node.
 public record LocalStorageNodes(ChunkService node) implements StorageNodes {
   @Override
   public ChunkService chunks(NodeId id) {

@@ -24,24 +24,24 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/// What a storage node of a cluster does besides serving chunks: it obeys the leading master,
-/// scrubs and compacts. It never deletes a chunk by its own judgement. Thread-safe.
+/// Runs the background work of a storage node in a cluster: it executes the leader's orders, scrubs
+/// and compacts. The node never decides on its own to delete a chunk. Thread-safe.
 public final class StorageDuty implements Registration {
 
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
-  /// How the node scrubs.
+  /// The node's scrub settings.
   ///
-  /// @param scrubTimes the file with the times of the last scrubs
+  /// @param scrubTimes the file that records when each volume was last scrubbed
   public record Settings(Scrubber.Schedule schedule, Path scrubTimes) {}
 
   private final Scrubber scrubber;
   private final Registration running;
 
-  /// Starts to take orders and to maintain the disks.
+  /// Starts serving the leader's orders and maintaining the disks.
   ///
-  /// @param disks stay the caller's
-  /// @throws MillraceException ACCESS_DENIED when a disk belongs to another cluster
+  /// @param disks the node's disks, which the caller must close
+  /// @throws MillraceException ACCESS_DENIED if a disk belongs to another cluster
   public StorageDuty(
       Disks disks,
       ClusterView view,
@@ -67,8 +67,8 @@ public final class StorageDuty implements Registration {
             duties.start(Duty.SUSPECT_VOLUMES, () -> scrubber.check(disks.takeSuspect())));
   }
 
-  /// Fetches a good copy on a virtual thread, because only there an interrupt ends a call to
-  /// another node. Otherwise a stop would wait for a member that does not answer.
+  /// Fetches a good copy on a virtual thread, because only there does an interrupt abort a call to
+  /// another node. Otherwise, shutdown would have to wait for an unresponsive member.
   private static Optional<SealedChunk> fetch(MemberRepair repair, Damage damage) {
     FutureTask<Optional<SealedChunk>> copy = new FutureTask<>(() -> repair.repair(damage));
     Thread.ofVirtual().name("millrace-repair").start(copy);
@@ -89,7 +89,7 @@ public final class StorageDuty implements Registration {
     try {
       return peers.callLeader(VolumeCalls.ROW, volume, LEADER_TIMEOUT);
     } catch (MillraceException _) {
-      return Optional.empty(); // The next leader finds the damage in its census.
+      return Optional.empty(); // The next leader's census will find the damage.
     }
   }
 
@@ -97,7 +97,7 @@ public final class StorageDuty implements Registration {
     return scrubber;
   }
 
-  /// Stops, and waits for the maintenance that is under way.
+  /// Stops the background work, and waits for any maintenance in progress.
   @Override
   public void close() {
     running.close();

@@ -10,12 +10,12 @@ import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
 
-/// The chunks of this node, on its own disks. Thread-safe.
+/// A `ChunkService` that serves chunks from this node's own disks. Thread-safe.
 public final class StorageNode implements ChunkService {
   private final NodeId node;
   private final ChunkStore store;
 
-  /// @param store of the node; stays the caller's
+  /// @param store the node's chunk store, which the caller must close
   public StorageNode(NodeId node, ChunkStore store) {
     this.node = node;
     this.store = store;

@@ -42,20 +42,24 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The volumes of this node, on its own disks. Thread-safe.
+/// Implements the volume operations that the leader orders, such as opening, sealing, copying and
+/// listing, on this node's own disks. Thread-safe.
 public final class StorageVolumes implements VolumeService {
   private static final Logger LOG = LoggerFactory.getLogger(StorageVolumes.class);
 
-  /// Chunks that one order works on at a time: they share the disk's flushes.
+  /// The number of chunks that one order processes concurrently, so that they share the disk's
+  /// syncs.
   private static final int AT_A_TIME = 8;
 
-  /// One batch travels while another is written.
+  /// Two, so that one batch can be transferred while the other is being written.
   private static final int BATCHES_AT_A_TIME = 2;
 
-  /// The bytes of all chunks that are being pulled: two of the largest.
+  /// The memory limit for all chunks that are being pulled, enough for two chunks of the maximum
+  /// size.
   private static final int PULL_BYTES = 2 * Limits.CHUNK_BYTES;
 
-  /// The chunks of all volumes that are listed at a time. Each takes 16 bytes meanwhile.
+  /// The maximum number of chunks, across all volumes, that are being listed at once. Each uses 16
+  /// bytes during the listing.
   private static final int LISTED_CHUNKS = 2_000_000;
 
   private final NodeId node;
@@ -65,12 +69,13 @@ public final class StorageVolumes implements VolumeService {
   private final Semaphore pullBytes = new Semaphore(PULL_BYTES, true);
   private final Semaphore listedChunks = new Semaphore(LISTED_CHUNKS);
 
-  /// The revision begins with a number that no earlier process had.
+  /// The inventory's revision, which increases when files vanish. It starts from the clock, so that
+  /// it differs from the revisions of earlier processes.
   private final AtomicLong revision = new AtomicLong(Clock.system().nanoTime());
 
-  /// @param store of the node; stays the caller's
-  /// @param others from which chunks are pulled
-  /// @param overdue whether the last scrub of a volume is too long ago
+  /// @param store the node's disks, which the caller must close
+  /// @param others the nodes from which chunks are pulled
+  /// @param overdue tells whether a volume's scrub is overdue
   public StorageVolumes(
       NodeId node, Disks store, StorageNodes others, Predicate<VolumeId> overdue) {
     this.node = node;
@@ -99,7 +104,7 @@ public final class StorageVolumes implements VolumeService {
     store.volumes().forEach(volume -> checkFiles(volume.id()));
     for (DiskStore disk : store.disks()) {
       disk.checkPresence();
-      if (disk.info().absent()) { // Its last volume may have shown that.
+      if (disk.info().absent()) { // Checking a later volume may have revealed this.
         disk.volumes().forEach(volume -> checkFiles(volume.id()));
       }
     }
@@ -164,9 +169,10 @@ public final class StorageVolumes implements VolumeService {
     return ChunkSet.of(missing);
   }
 
-  /// Copies small chunks that are not here by one request and one sync, and returns their ids.
+  /// Copies small chunks that are missing on this node with a single request and a single sync, and
+  /// returns the ids of those that were copied.
   private List<ChunkId> pullBatch(ChunkService source, List<ChunkId> ids, long epoch) {
-    int bytes = 2 * ChunkBatch.MAX_BYTES; // the answer, and its chunks
+    int bytes = 2 * ChunkBatch.MAX_BYTES; // the response, plus the decoded chunks
     List<ChunkId> absent =
         DiskThreads.call(() -> ids.stream().filter(id -> !store.contains(id)).toList());
     if (absent.size() < 2) {
@@ -181,7 +187,7 @@ public final class StorageVolumes implements VolumeService {
       if (e.code() != ErrorCode.TIMEOUT) {
         throw e;
       }
-      return List.of(); // A slow disk may still give single chunks in time.
+      return List.of(); // A slow disk may still deliver single chunks in time.
     } finally {
       pullBytes.release(bytes);
     }
@@ -202,7 +208,8 @@ public final class StorageVolumes implements VolumeService {
     return ChunkSet.of(missing);
   }
 
-  /// One chunk at a time, because the chunk and all its shards are in memory.
+  /// Reconstructs a chunk or shard from other nodes and stores it. Only one runs at a time, because
+  /// the chunk and all its shards are held in memory.
   private boolean rebuild(ChunkId id, long epoch, List<VolumePart> sources) {
     pullBytes.acquireUninterruptibly(PULL_BYTES);
     try {
@@ -214,9 +221,9 @@ public final class StorageVolumes implements VolumeService {
     }
   }
 
-  /// Reads a chunk, verifies it and passes it on.
+  /// Reads and verifies a chunk, and passes it to `consumer`.
   ///
-  /// @return false when the node doesn't have it whole
+  /// @return false if the chunk is missing or damaged on that node
   private boolean read(ChunkService from, ChunkId id, long epoch, Consumer<SealedChunk> consumer) {
     ChunkContext context = ChunkContext.ofRepair(epoch);
     Optional<ChunkInfo> info = unlessDamaged(from, id, () -> from.stat(context, id));
@@ -295,7 +302,7 @@ public final class StorageVolumes implements VolumeService {
     LOG.info("event=volume-dropped volume={} epoch={}", volume, epoch);
   }
 
-  /// Works on a few items at a time. Stops at the first failure, and throws it.
+  /// Processes the items with bounded concurrency. Stops at the first failure, and throws it.
   private static <T> void forEach(List<T> items, int atATime, Consumer<T> action) {
     Queue<T> left = new ConcurrentLinkedQueue<>(items);
     Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();

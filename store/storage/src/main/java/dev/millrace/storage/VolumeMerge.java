@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Merges the volumes that are on two disks of a node. That happens when a repair has copied a
+/// Merges volumes that exist on two disks of the same node. This happens when a repair copied a
 /// volume to one disk while the other was absent. Either copy may have chunks that the other lacks.
 public final class VolumeMerge {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMerge.class);
@@ -30,11 +30,12 @@ public final class VolumeMerge {
         && one.volumes().stream().anyMatch(volume -> other.holds(volume.id()));
   }
 
-  /// Completes the copy with the later epoch from the other one, and then deletes the other one. It
-  /// can be repeated after a crash. No one else may use the disks meanwhile.
+  /// Merges each shared volume by adding the missing chunks to the copy with the later epoch, and
+  /// then deleting the other copy. It is safe to repeat after a crash. Nothing else may use the
+  /// disks during the merge.
   ///
-  /// @return the disk that can't be used beside the other, because a copy could not be completed
-  ///   from it. Both copies then stay
+  /// @return empty on success. Otherwise, the source disk of the failed merge, which can't be used
+  ///   alongside the other disk. Both copies of the volume are then kept
   public static Optional<DiskStore> run(NodeId node, DiskStore one, DiskStore other) {
     if (!overlap(one, other)) {
       return Optional.empty();
@@ -66,7 +67,8 @@ public final class VolumeMerge {
       NodeId node, VolumeId volume, VolumeEpoch epoch, DiskStore from, DiskStore to) {
     var source = new LocalStorageNodes(new StorageNode(node, from));
     var target = new StorageVolumes(node, new Disks(List.of(to)), source, _ -> false);
-    // An index does not show damage. A pull reads the target's own copy of each chunk first.
+    // Pull every chunk, because an index doesn't reveal damage. The pull verifies the target's own
+    // copy first, and skips the chunk if that is intact.
     ChunkSet chunks =
         ChunkSet.listed(after -> from.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES));
     long unreadable = 0;

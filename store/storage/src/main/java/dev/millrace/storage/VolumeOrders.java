@@ -30,14 +30,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Carries out the leading master's orders on this node's disks, and refuses those of a master that
-/// was replaced. Thread-safe.
+/// Serves the leader's volume commands (*orders*) on this node's disks. A fencing token is used to
+/// reject orders from a leader that has been replaced. Thread-safe.
 final class VolumeOrders implements Registration {
-  /// More orders at once are answered with BUSY. A peer may have 64 unanswered requests, so orders
-  /// that wait for a hung disk leave room for the leader's other messages.
+  /// The maximum number of concurrent orders; further orders fail with BUSY. A peer may have 64
+  /// outstanding requests, so orders that are stuck on a hung disk still leave capacity for the
+  /// leader's other messages.
   private static final int MAX_ORDERS = 48;
 
-  /// One of several disks gets no more, so that it can't take all places when it hangs.
+  /// The limit for each disk on a node with several disks, so that a hung disk can't use up all the
+  /// permits.
   private static final int MAX_ORDERS_OF_A_DISK = 32;
 
   private final Semaphore places = new Semaphore(MAX_ORDERS);
@@ -50,7 +52,7 @@ final class VolumeOrders implements Registration {
   @GuardedBy("this")
   private FencingToken newest = FencingToken.NONE;
 
-  /// @throws MillraceException ACCESS_DENIED when a disk belongs to another cluster
+  /// @throws MillraceException ACCESS_DENIED if a disk belongs to another cluster
   VolumeOrders(VolumeService volumes, Disks disks, ClusterView view, Procedures procedures) {
     this.disks = disks;
     this.view = view;
@@ -150,7 +152,7 @@ final class VolumeOrders implements Registration {
     }
   }
 
-  /// Notes a fencing token on all disks, and returns the newest that any of them knows.
+  /// Records a fencing token on all disks, and returns the newest token that any of them has seen.
   private synchronized FencingToken raise(FencingToken fencingToken) {
     newest = newest.isOlderThan(fencingToken) ? fencingToken : newest;
     for (DiskStore disk : disks.disks()) {

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Which writes a volume takes: those that name its epoch, while it is open. Kept in a file.
-/// Thread-safe.
+/// Decides which writes a volume accepts: the volume must be open, and the write must carry its
+/// current epoch. The epoch is stored in a file in the volume's folder. Thread-safe.
 final class Admission {
   private static final String NAME = "epoch";
 
@@ -21,7 +21,7 @@ final class Admission {
   @GuardedBy("volume.lock")
   private VolumeEpoch epoch = VolumeEpoch.UNCOUNTED;
 
-  /// Changes of the epoch under way. No write is admitted meanwhile.
+  /// The number of epoch changes in progress. No write is admitted while there are any.
   @GuardedBy("volume.lock")
   private int changes;
 
@@ -30,9 +30,10 @@ final class Admission {
     this.file = volume.folder.resolve(NAME);
   }
 
-  /// Reads the file. With a damaged one the volume takes no writes until it is opened again.
+  /// Loads the epoch from its file. If the file is damaged, the volume accepts no writes until it
+  /// enters an open epoch again.
   ///
-  /// @return what is damaged
+  /// @return the damage, or null if the file is intact or doesn't exist
   @Nullable Damage load() throws IOException {
     if (!volume.context.io().exists(file)) {
       return null;
@@ -57,10 +58,11 @@ final class Admission {
     }
   }
 
-  /// Admits a write, or refuses it.
+  /// Checks that the volume accepts a write.
   ///
-  /// @param number the epoch that the write names
-  /// @throws MillraceException STALE_EPOCH when the volume doesn't take it
+  /// @param number the epoch that the write carries
+  /// @throws MillraceException STALE_EPOCH if the volume is closed to writes, has a different
+  ///   epoch, or is changing its epoch
   void check(long number) {
     volume.lock.lock();
     try {
@@ -72,9 +74,10 @@ final class Admission {
     }
   }
 
-  /// Enters an epoch, durably. The writes that were admitted before it end first.
+  /// Durably moves the volume to a new epoch, after waiting for the writes that were already
+  /// admitted.
   ///
-  /// @throws MillraceException STALE_EPOCH when the volume has a later one
+  /// @throws MillraceException STALE_EPOCH if the volume already has a later epoch
   void enter(VolumeEpoch next) {
     volume.lock.lock();
     try {

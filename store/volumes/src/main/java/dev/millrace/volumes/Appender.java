@@ -10,9 +10,11 @@ import dev.millrace.wire.volume.RecordShape;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Takes new chunks through the life of a record that [DiskVolume] describes. Thread-safe.
+/// Appends new chunks to a volume: reserves space for each record, writes it, syncs it and
+/// publishes it in the index. [DiskVolume] describes these steps. Thread-safe.
 final class Appender {
-  /// Bounds a census of the volume, and the passes of a scrub over its index.
+  /// The maximum number of chunks in a volume. It limits the size of the volume's census, and the
+  /// number of passes that a scrub makes over its index.
   static final int MAX_CHUNKS = 2_000_000;
 
   private final DiskVolume volume;
@@ -21,14 +23,15 @@ final class Appender {
     this.volume = volume;
   }
 
-  /// A chunk that is written and not published.
+  /// A chunk that has been written to a segment, but is not in the index yet.
   private record PendingChunk(long local, Segment segment, Location at) {}
 
-  /// Writes chunks one after another, and syncs once. Those before a failure are stored.
+  /// Writes the chunks in order, and syncs them together. If a chunk fails, the chunks before it
+  /// are still stored.
   ///
-  /// @param epoch under which the writer has the volume
-  /// @param fullBytes the size from which on the volume takes no chunk; the largest value for no
-  ///   limit at all
+  /// @param epoch the epoch under which the writer leased the volume
+  /// @param fullBytes the volume's size limit, or `Long.MAX_VALUE` for no limit on either its size
+  ///   or its number of chunks
   void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
     List<PendingChunk> written = new ArrayList<>();
     try {
@@ -42,10 +45,11 @@ final class Appender {
     }
   }
 
-  /// Adds a chunk to `written`, unless it is stored already.
+  /// Writes a chunk and adds it to `written`, unless it is already stored.
   ///
-  /// @return false when it would have to wait for a chunk with its id while others may wait for
-  ///   those in `written`
+  /// @return false if a chunk with the same id is pending and `written` isn't empty. Waiting could
+  ///   deadlock, because other threads may be waiting for the chunks in `written`, so the caller
+  ///   must finish those first
   private boolean receive(
       SealedChunk chunk, long epoch, long fullBytes, List<PendingChunk> written) {
     RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
@@ -95,7 +99,7 @@ final class Appender {
     }
   }
 
-  /// Takes a place for a chunk that isn't there yet.
+  /// Reserves space for a chunk that isn't stored yet, unless the volume or the disk is full.
   @GuardedBy("volume.lock")
   private Reservation admit(long local, RecordShape shape, long fullBytes) {
     if (volume.index.liveBytes() + shape.extentBytes() > fullBytes) {

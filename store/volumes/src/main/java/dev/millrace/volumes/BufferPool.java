@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
 
-/// Direct buffers between heap arrays and files: reused, and bounded in number, so that no
-/// operation allocates memory of the size of a chunk. (The JDK would, per carrier thread, as large
-/// as the largest write ever.)
+/// A bounded pool of direct buffers for copying between heap arrays and files, so that no operation
+/// allocates a chunk's worth of memory. Otherwise the JDK would keep a direct buffer for each
+/// carrier thread, as large as the largest write so far.
 final class BufferPool {
-  /// Holds a sealed frame and the header of its record.
+  /// Large enough for an encrypted frame and its record header.
   static final int BUFFER_BYTES = (int) ByteUnits.MIB;
 
   static final int MAX_BUFFERS = 16;
@@ -26,7 +26,7 @@ final class BufferPool {
     this.allocator = allocator;
   }
 
-  /// An empty buffer of [#BUFFER_BYTES] that begins at a page; waits while all are taken.
+  /// Returns an empty, page-aligned buffer of [#BUFFER_BYTES]. Blocks while all buffers are in use.
   ByteBuffer take() {
     permits.acquireUninterruptibly();
     ByteBuffer buffer = free.pollFirst();

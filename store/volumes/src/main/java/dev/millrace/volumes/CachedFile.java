@@ -7,16 +7,16 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-/// A numbered file of a volume that has a handle only while [OpenFiles] keeps one. It is small,
-/// because a node has one for each segment.
+/// A segment or index run file that is opened on demand, and stays open only while [OpenFiles]
+/// caches its handle. Instances are kept small, because a node has one for each segment.
 final class CachedFile implements SegmentFile {
   private final DiskVolume volume;
   private final int number;
   private final String suffix;
   private volatile boolean closed;
 
-  /// The [DiskIo#key] of a segment, from its first opening. The pages of a run have a nonce
-  /// instead.
+  /// The segment's [DiskIo#key] when it was first opened, used to detect a replaced file. Index
+  /// runs detect this with a nonce in their pages instead.
   private volatile int key = DiskIo.NO_FILE;
 
   @FunctionalInterface
@@ -51,7 +51,7 @@ final class CachedFile implements SegmentFile {
     return volume.context.io().open(path());
   }
 
-  /// Makes the disk absent when another file has this one's name.
+  /// Marks the disk as absent, and throws, if a different file now exists at this file's path.
   void checkNotReplaced() throws IOException {
     var _ = isInPlace();
   }
@@ -68,8 +68,9 @@ final class CachedFile implements SegmentFile {
     return found == key;
   }
 
-  /// Comes before a change, which may open the file by its name again, and after a sync, because a
-  /// file without a name keeps nothing.
+  /// Fails if the file has been deleted, moved or replaced. Called before each change, which may
+  /// reopen the file by its path, and after each sync, because data in an unlinked file isn't
+  /// durable.
   private void requireInPlace() throws IOException {
     if (!isInPlace()) {
       volume.context.io().check(volume.folder);
@@ -94,7 +95,8 @@ final class CachedFile implements SegmentFile {
     }
   }
 
-  /// Keeps the file open during `writes`. So a lack of handles fails before the first of them.
+  /// Keeps the file open while `writes` runs, so that running out of file handles fails before
+  /// anything is written.
   void whileOpen(DiskVolume.Write writes) throws IOException {
     run(_ -> {
       writes.run();
@@ -112,8 +114,8 @@ final class CachedFile implements SegmentFile {
     });
   }
 
-  /// @throws MillraceException BUSY when the process has no handle left, and UNAVAILABLE when the
-  ///   disk is absent. Neither is damage
+  /// @throws MillraceException BUSY if the process has run out of file handles, or UNAVAILABLE if
+  ///   the disk is absent. Neither means that the data is damaged
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
     try {
@@ -133,7 +135,8 @@ final class CachedFile implements SegmentFile {
     try {
       syncHandle();
     } catch (IOException e) {
-      // A file that has lost its handle has no write that waits for a sync.
+      // A file whose handle was evicted has no unsynced writes, so failing to reopen it is
+      // harmless.
       if (IoFailure.of(e) != IoFailure.NO_HANDLE) {
         throw e;
       }

@@ -6,12 +6,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// How long the calls of one kind to a disk take. Thread-safe; never waits for the disk.
+/// Tracks the latency of one kind of disk operation, such as reads, to detect a slow or hung disk.
+/// Thread-safe, and reading the figures never waits for the disk.
 final class CallTimes {
-  /// A disk is slow when a call takes longer.
+  /// A disk counts as slow if an operation takes longer than this.
   static final Duration SLOW = Duration.ofSeconds(10);
 
-  /// A finished call says nothing about the disk after this time.
+  /// How long the duration of the last finished operation counts toward `delay()`.
   private static final Duration RECENT = Duration.ofMinutes(1);
 
   private static final class Running {
@@ -61,12 +62,13 @@ final class CallTimes {
     return delay.compareTo(SLOW) > 0;
   }
 
-  /// Whether an unfinished call is slow.
+  /// Whether an operation in progress has been running for longer than `SLOW`.
   boolean hangs() {
     return isSlow(oldest());
   }
 
-  /// The longer of [#oldest] and the duration of the last call.
+  /// Returns the disk's current latency: the longer of [#oldest] and the duration of the last
+  /// operation, if it finished recently.
   Duration delay() {
     Finished known = last;
     boolean recent = clock.nanoTime() - known.endNanos() < RECENT.toNanos();

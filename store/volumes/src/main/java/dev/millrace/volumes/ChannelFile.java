@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A file of the machine's own file system.
+/// A [SegmentFile] on the real file system.
 ///
-/// An interrupt of a thread that is inside a [FileChannel] closes the channel for everyone. Reads
-/// and writes are repeated on a new channel when that happens. A sync must not be repeated (the
-/// kernel tells an error once), so it has a channel of its own, opened before the first write, and
-/// is called only by threads that no one interrupts ([GroupCommit]).
+/// Interrupting a thread that is using a [FileChannel] closes the channel for all threads. When
+/// that happens, reads and writes are retried on a new channel. A sync must not be retried, because
+/// the kernel reports a write error only once. Syncs therefore use a separate channel, opened
+/// before the first write, and run only on threads that are never interrupted (see [GroupCommit]).
 final class ChannelFile implements SegmentFile {
   private static final String READ_ONLY = "Read-only file system";
 
@@ -63,7 +63,7 @@ final class ChannelFile implements SegmentFile {
         true);
   }
 
-  /// Opens for reading alone where writing isn't allowed.
+  /// Opens an existing file, falling back to read-only access if it can't be opened for writing.
   static ChannelFile open(Path path) throws IOException {
     try {
       return new ChannelFile(path, openChannel(path, true), true);
@@ -86,8 +86,8 @@ final class ChannelFile implements SegmentFile {
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
     prepareToWrite();
-    // The kernel lets one thread at a time write to a file and has the others spin for it: 12 % of
-    // a put's CPU with four writers. Here they sleep.
+    // The kernel lets only one thread at a time write to a file, and the others spin. With four
+    // writers, that cost 12% of an upload's CPU time. Waiting on this lock lets them sleep instead.
     writing.lock();
     try {
       int start = source.position();
@@ -95,7 +95,8 @@ final class ChannelFile implements SegmentFile {
       int left = source.position();
       writeAll(source, left, position + left - start);
     } catch (IOException e) {
-      // Callers take a lack of handles to mean that nothing was written.
+      // Callers assume that nothing was written if a write fails for lack of file handles. That may
+      // not be true here, so report a different error.
       throw IoFailure.of(e) == IoFailure.NO_HANDLE
           ? new IOException("interrupted, and the file can't be opened again", e)
           : e;
@@ -124,7 +125,7 @@ final class ChannelFile implements SegmentFile {
       target.position(start);
       while (target.hasRemaining()
           && file.read(target, position + target.position() - start) >= 0) {
-        // until it is full or the file ends
+        // Keep reading until the buffer is full or the file ends.
       }
       return target.position() - start;
     });

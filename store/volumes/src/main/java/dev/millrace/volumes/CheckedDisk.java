@@ -10,24 +10,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The files of an open disk, as long as they are those that the store knows. When the disk has
-/// vanished, or a folder or segment was replaced, the disk is *absent* until it is opened again.
-/// Nothing is then opened or changed, because the store's state describes other files. Thread-safe.
+/// A [DiskIo] wrapper that checks that a disk's files are still the ones that the store opened. If
+/// the disk vanishes, or a folder or segment is replaced, the disk is *absent* until the store is
+/// reopened. No file on an absent disk is opened or changed, because the store's in-memory state
+/// describes different files. Thread-safe.
 final class CheckedDisk implements DiskIo {
   private static final Logger LOG = LoggerFactory.getLogger(CheckedDisk.class);
 
   private final DiskIo disk;
   private final Path root;
 
-  /// The lock file stands for the disk's folder. It stays open, so no new file can get its key.
+  /// The key (inode hash) of the lock file, which identifies the disk's folder. The file stays
+  /// open, so no new file can reuse its inode.
   private final int lockKey;
 
-  /// The keys of the folders in use. One that has vanished has [DiskIo#NO_FILE].
+  /// The key (inode hash) of each folder in use, or [DiskIo#NO_FILE] if the folder has vanished.
   private final Map<Path, Integer> folders = new ConcurrentHashMap<>();
 
   private final AtomicBoolean absent = new AtomicBoolean();
 
-  /// A call was refused because the disk is absent. That says nothing about its data.
+  /// Thrown when an operation is refused because the disk is absent. It doesn't mean that any data
+  /// is damaged.
   static final class AbsentException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -48,7 +51,8 @@ final class CheckedDisk implements DiskIo {
     return absent.get();
   }
 
-  /// Makes the disk absent, because `file` is not the one that the store knows.
+  /// Marks the disk as absent because `file` has vanished or been replaced, and returns the
+  /// exception to throw.
   AbsentException markAbsent(Path file) {
     if (!absent.getAndSet(true)) {
       LOG.error("event=disk-vanished path={} file={}", root, file);
@@ -56,7 +60,7 @@ final class CheckedDisk implements DiskIo {
     return new AbsentException(root);
   }
 
-  /// Fails when the disk is absent, or the folder was replaced. The folder may be missing.
+  /// Fails if the disk is absent or the folder has been replaced. A missing folder is not an error.
   void check(Path folder) throws IOException {
     Path lock = root.resolve(LOCK_FILE);
     if (isAbsent() || disk.key(lock) != lockKey) {

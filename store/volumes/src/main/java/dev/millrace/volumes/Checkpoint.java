@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves the index of a volume: writes its changes as a run, merged with the small runs, and then
-/// the manifest.
+/// Saves a volume's index. The in-memory changes are merged with the newest small runs into a new
+/// run, and then the index manifest is written.
 ///
-/// The state is taken while no change is under way, and all records are durable. So the saved index
-/// is exactly what a scan of the segments up to their saved lengths would give. Writers wait only
-/// for that moment, and not for the files.
+/// The state is captured while no change is in progress and all records are durable. The saved
+/// index therefore matches a scan of the segments up to their saved lengths. Writers are blocked
+/// only while the state is captured, not while the files are written.
 final class Checkpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
 
-  /// Each run is more than this many times as large as the next newer one. So a volume of a million
-  /// chunks has about three.
+  /// Each run is more than this many times as large as the next newer run, so a volume with a
+  /// million chunks has about three runs.
   private static final int RUN_RATIO = 4;
 
   private final DiskVolume volume;
@@ -28,11 +28,11 @@ final class Checkpoint {
     this.volume = volume;
   }
 
-  /// @param manifest without its runs
+  /// @param manifest the manifest to write, with its list of runs still empty
   private record State(VolumeIndex.View view, IndexManifest manifest, boolean sync) {}
 
-  /// Saves the index, if it has changed and the volume is in order. A failure is logged, and leaves
-  /// the changes on the heap. The caller holds none of the volume's locks but `maintenance`.
+  /// Saves the index if it has changed and the volume is healthy. A failure is logged, and the
+  /// changes stay in memory. The caller must hold none of the volume's locks except `maintenance`.
   void save() {
     volume.runLock.lock();
     try {
@@ -54,7 +54,8 @@ final class Checkpoint {
     }
   }
 
-  /// Saves the index, unless the volume is being changed. Its writers save it in time.
+  /// Saves the index unless a change is in progress, in which case the volume's writers will save
+  /// it later.
   void saveIfIdle() {
     if (volume.changing.getReadLockCount() == 0) {
       save();
@@ -66,7 +67,8 @@ final class Checkpoint {
     volume.context.unsaved().add(volume, 0);
   }
 
-  /// Moves the changes from the heap to a run while the volume is opened. Writes no manifest.
+  /// Moves the in-memory changes to a run while the volume is being opened, without writing a
+  /// manifest.
   void spill() throws IOException {
     write(state(), false);
   }
@@ -135,7 +137,7 @@ final class Checkpoint {
     List<Entries> sources = new ArrayList<>(List.of(Entries.of(state.view().changes())));
     merged.forEach(run -> sources.add(run.all()));
     List<IndexRun> runs = new ArrayList<>(old.subList(merged.size(), old.size()));
-    // A deletion is needed only while an older run may have the chunk.
+    // Keep deletion entries only if an older run remains that may still list the chunk.
     IndexRun made = IndexRun.write(volume, Entries.newest(sources, !runs.isEmpty()), state.sync());
     if (made != null) {
       runs.addFirst(made);

@@ -3,10 +3,10 @@ package dev.millrace.volumes;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
 
-/// Hears of damaged chunks, and may have a good copy.
+/// A callback that is told about each damaged chunk, and may supply a good copy.
 @FunctionalInterface
 public interface ChunkRepair {
-  /// A repair that knows no other copies.
+  /// Never supplies a copy.
   ChunkRepair NONE = damage -> Optional.empty();
 
   /// A good copy of the damaged chunk (same id), or empty when there is none.

@@ -10,85 +10,85 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Sealed chunks on the disks of one node. Thread-safe; calls block; an interrupt neither ends nor
-/// harms a call, and stays set.
+/// Stores encrypted chunks on one node's disks. Thread-safe. Calls block, and an interrupt neither
+/// aborts nor harms a call; the thread's interrupt flag stays set.
 ///
-/// Failures, all [dev.millrace.base.MillraceException]:
+/// All failures are reported as a [dev.millrace.base.MillraceException]:
 ///
 /// | code | meaning | afterwards |
 /// |---|---|---|
-/// | NO_SUCH_KEY | no such chunk | |
-/// | CHUNK_DIFFERS | other bytes are stored under this id | nothing changed |
-/// | INVALID_RANGE | frames that the chunk doesn't have | |
-/// | STALE_EPOCH | the volume isn't there, is closed, or has another epoch than the call | nothing changed |
-/// | CORRUPT_DATA | a checksum differs; the damaged bytes are not returned | counted as damaged |
-/// | VOLUME_FULL | the volume has its full size | take another volume |
-/// | DISK_FULL | no space but the head-room | works again once there is space |
-/// | READ_ONLY | the volume (or disk) can't be written | reads go on |
-/// | IO_ERROR | the disk failed | the volume is read-only until it is opened again |
+/// | NO_SUCH_KEY | the chunk doesn't exist | |
+/// | CHUNK_DIFFERS | different bytes are stored under this id | nothing has changed |
+/// | INVALID_RANGE | the chunk doesn't have the requested frames | |
+/// | STALE_EPOCH | the volume is missing, closed, or in a different epoch | nothing has changed |
+/// | CORRUPT_DATA | a checksum doesn't match; damaged bytes are not returned | the chunk counts as damaged |
+/// | VOLUME_FULL | the volume has reached its size limit | use another volume |
+/// | DISK_FULL | only the reserved headroom is left | writes resume once there is space |
+/// | READ_ONLY | the volume or disk can't be written | reads still work |
+/// | IO_ERROR | the disk failed | the volume is read-only until it is reopened |
 /// | UNAVAILABLE | the store is closed | |
 ///
-/// **Promised**: a chunk is visible once, and only once, [#append] has returned, and stays until
-/// [#delete] was called; both survive a power cut. **Not promised**: an append or delete that
-/// failed with IO_ERROR, or was cut off by a crash, may turn out done after the store was opened
-/// again; but then wholly.
+/// A chunk becomes visible only when it is durable, and at the latest when [#append] returns. It
+/// stays visible until [#delete] is called. Both operations survive a power cut. An append or
+/// delete that failed with IO_ERROR, or was interrupted by a crash, may turn out to have succeeded
+/// once the store is reopened, but it is never partly applied.
 public interface ChunkStore extends AutoCloseable {
-  /// Lets a volume enter an epoch: from now on it takes the writes that name this epoch if that is
-  /// open, else none. Makes the volume if it isn't there. Returns when this is durable, and all
-  /// writes that were admitted before have ended.
+  /// Moves a volume to a new epoch, creating the volume if necessary. If the epoch is open, the
+  /// volume then accepts only writes that carry it; otherwise it accepts none. Returns once the
+  /// change is durable and all previously admitted writes have finished.
   void enter(VolumeId volume, VolumeEpoch epoch);
 
-  /// Stores a chunk in a volume that is open in this epoch. Durable on return. Storing the same
-  /// chunk again does nothing.
+  /// Durably stores a chunk in its volume, which must be open in the given epoch. Storing the same
+  /// chunk again has no effect.
   void append(SealedChunk chunk, long epoch);
 
-  /// Stores chunks as [#append] does. After a failure any of them may be stored.
+  /// Stores several chunks, like [#append]. After a failure, any subset of them may be stored.
   default void appendAll(ChunkBatch batch, long epoch) {
     batch.chunks().forEach(chunk -> append(chunk, epoch));
   }
 
-  /// Reads whole sealed frames `firstFrame` to `firstFrame + frameCount - 1` into `target` from
-  /// index 0, each CRC32C verified. After a failure `target` holds anything.
+  /// Reads the encrypted frames `firstFrame` to `firstFrame + frameCount - 1` into the start of
+  /// `target`, verifying each frame's CRC32C. After a failure, the contents of `target` are
+  /// undefined.
   ///
-  /// @return how many bytes were read
+  /// @return the number of bytes read
   int read(ChunkId id, int firstFrame, int frameCount, byte[] target);
 
-  /// What the header of the chunk's record says, verified.
+  /// Reads and verifies the chunk's record header. Returns empty if the chunk doesn't exist.
   Optional<ChunkInfo> stat(ChunkId id);
 
-  /// Whether the chunk is there; asks the index only.
+  /// Whether the index lists the chunk. The chunk itself isn't read.
   boolean contains(ChunkId id);
 
-  /// Frees a chunk. Durable on return. Deleting one that isn't there does nothing.
+  /// Durably deletes a chunk. Deleting a chunk that doesn't exist has no effect.
   void delete(ChunkId id);
 
-  /// Deletes a volume with all its chunks, unless it has a later epoch. After a failure any part of
-  /// them may be left.
+  /// Deletes a volume and all its chunks, unless its epoch is later than `epoch`. After a failure,
+  /// some of the chunks may remain.
   void drop(VolumeId volume, long epoch);
 
-  /// The volumes, ordered, with their figures.
+  /// Returns the statistics of each volume, ordered by volume id.
   List<VolumeUsage> volumes();
 
-  /// A page of the chunks of a volume in the order of their ids: those after `after` (null: from
-  /// the first), at most `limit`. Fewer than `limit` means that it is the last page. Chunks that
-  /// are there during the whole listing are listed, once.
+  /// Lists up to `limit` of a volume's chunks in id order, starting after `after`, or at the
+  /// beginning if it is null. A page shorter than `limit` is the last. A chunk that exists
+  /// throughout the listing appears exactly once.
   List<ChunkId> chunks(VolumeId volume, @Nullable ChunkId after, int limit);
 
   /// A page of the chunks of all volumes, in the order of their ids.
   List<ChunkId> chunks(@Nullable ChunkId after, int limit);
 
-  /// Re-reads every chunk of a volume and verifies every checksum, at the pace of `throttle`. Each
-  /// damaged chunk is given to `repair`, and replaced by what that returns.
+  /// Reads every chunk of a volume and verifies all checksums, at the rate that `throttle` allows.
+  /// Each damaged chunk is reported to `repair`, and replaced if `repair` returns a good copy.
   ScrubReport scrub(VolumeId volume, ScrubThrottle throttle, ChunkRepair repair);
 
-  /// Rewrites what is more than half garbage, in all volumes, so that its space comes back. Also
-  /// saves the indexes that have changed. Safe at any time; meant to be called every few minutes.
+  /// Reclaims space by rewriting every segment that is more than half garbage, and saves the
+  /// indexes that have changed. Safe to call at any time, and meant to be called every few minutes.
   CompactionReport compact();
 
-  /// The store's figures.
   StoreUsage usage();
 
-  /// Closes the store. Calls that are under way fail with UNAVAILABLE or are done.
+  /// Closes the store. Calls in progress either complete or fail with UNAVAILABLE.
   @Override
   void close();
 }

@@ -18,14 +18,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes the garbage out of a volume: moves what lives in a segment that is mostly garbage to the
-/// volume's end, then unlinks the segment.
+/// Reclaims a volume's garbage by copying the live chunks of mostly dead segments to the end of the
+/// volume, and then deleting those segments.
 ///
-/// Each batch is *written*, *synced*, *read back and verified*, *published* in the index; when none
-/// is left, and the tombstones that are still needed stand elsewhere too, the segment is unlinked.
-/// A crash before that leaves two equal records of a chunk, of which the later counts
-/// ([Location#supersedes]); the segment is then *unsettled*. A chunk that is deleted meanwhile
-/// leaves its copy dead, which gets a tombstone of its own.
+/// Each batch of chunks is written, synced, read back and verified, and then published in the
+/// index. The segment is unlinked once it has no live chunks and the tombstones that are still
+/// needed have been copied to another segment. A crash before that leaves two identical records of
+/// a chunk, of which the later one counts (see [Location#supersedes]). A segment that may hold such
+/// superseded records is called *unsettled*. If a chunk is deleted while it is being moved, its new
+/// copy gets its own tombstone.
 final class Compaction {
   private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
   private static final long BATCH_BYTES = 32L << 20;
@@ -69,8 +70,8 @@ final class Compaction {
     }
   }
 
-  /// Segments of more than half garbage. The one that takes new records is sealed for it, unless it
-  /// is small yet.
+  /// Returns the sealed segments that are empty or more than half garbage. An active segment that
+  /// is mostly garbage is sealed first, unless it is still small.
   private List<Segment> candidates() {
     volume.lock.lock();
     try {
@@ -89,7 +90,8 @@ final class Compaction {
           candidates.add(segment);
         }
       }
-      // Once it is gone, an unsettled segment needs no tombstones.
+      // Compact unsettled segments first: once they are deleted, their dead records need no
+      // tombstones.
       candidates.sort(Comparator.comparing(segment -> !segment.unsettled));
       return candidates;
     } finally {
@@ -117,7 +119,8 @@ final class Compaction {
         long bytes = 0;
         while (left.hasNext() && bytes < BATCH_BYTES && batch.size() < BATCH_RECORDS) {
           VolumeIndex.Entry entry = left.next();
-          // The saved index may cover the tombstone of a deleted chunk, and then not its copy.
+          // Skip chunks that were deleted since the scan. The saved index may already cover the
+          // tombstone, but it wouldn't cover a copy written now.
           if (entry.at().equals(volume.locate(entry.id()))) {
             batch.add(copy(source, entry));
             bytes += entry.at().shape().extentBytes();
@@ -148,7 +151,7 @@ final class Compaction {
     }
   }
 
-  /// Copies that were not published are dead.
+  /// Writes tombstones for the copies in a failed batch that were never published.
   private void disown(List<Copy> batch) {
     List<TombstoneTarget> targets = new ArrayList<>();
     for (Copy copy : batch) {
@@ -179,7 +182,7 @@ final class Compaction {
         volume.damaged(entry.id(), source, e);
         throw e;
       }
-      // deleted meanwhile: its blocks are gone already
+      // The chunk was deleted during the read, and its blocks have already been freed.
       throw new MillraceException(
           ErrorCode.BUSY, source.path() + ": chunk " + entry.id() + " was deleted: try again", e);
     }
@@ -218,14 +221,16 @@ final class Compaction {
     volume.writeTombstonesOrStop(targets);
   }
 
-  /// Writes the tombstones of `segment` that are still needed elsewhere, then unlinks it.
+  /// Copies the tombstones that are still needed from `segment` to another segment, and then
+  /// unlinks it.
   private void drop(Segment segment) throws IOException {
     for (Segment other : sealUnsettled(segment)) {
       writeTombstones(other, header -> targetOfDead(other, header));
       setUnsettled(other, false);
     }
     writeTombstones(segment, header -> neededTarget(segment, header));
-    // An index that has chunks in a segment that is gone would be rebuilt after a crash.
+    // Save the index first. If it still listed chunks in the deleted segment, it would have to be
+    // rebuilt after a crash.
     new Checkpoint(volume).save();
     volume.beginChange();
     try {
@@ -235,7 +240,8 @@ final class Compaction {
     }
   }
 
-  /// The other segments whose dead records may depend on a tombstone that goes with `dropped`.
+  /// Seals and returns the other unsettled segments. Their dead records may rely on a tombstone
+  /// that is about to be deleted with `dropped`.
   private List<Segment> sealUnsettled(Segment dropped) {
     volume.lock.lock();
     try {
@@ -283,7 +289,8 @@ final class Compaction {
     }
   }
 
-  /// Scans a segment, and writes the tombstones that its records call for.
+  /// Scans a segment, and writes a tombstone for each record for which `targetFor` returns a
+  /// target.
   private void writeTombstones(
       Segment segment, Function<RecordHeader, @Nullable TombstoneTarget> targetFor)
       throws IOException {

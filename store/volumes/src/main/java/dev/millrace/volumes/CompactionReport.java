@@ -1,10 +1,10 @@
 package dev.millrace.volumes;
 
-/// What a compaction did.
+/// The result of a compaction.
 ///
-/// @param segments files that were rewritten and unlinked
-/// @param skipped files that couldn't be rewritten: a damaged chunk, a full or failed disk; the log
-///   has the reasons
+/// @param segments the number of segment files that were rewritten and deleted
+/// @param skipped the number of segment files that couldn't be rewritten, for example because of a
+///   damaged chunk or a full or failed disk. The reasons are logged
 public record CompactionReport(
     long segments, long movedChunks, long movedBytes, long freedBytes, long skipped) {
   static final CompactionReport NOTHING = new CompactionReport(0, 0, 0, 0, 0);

@@ -4,18 +4,18 @@ import dev.millrace.model.ChunkId;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Stored bytes that are not what was written.
+/// Describes corruption found in a stored file.
 ///
-/// @param chunk whose they are; null when that can't be told any more
-/// @param offset in `file`
-/// @param what the damaged part, with what was found
+/// @param chunk the affected chunk, or null if it can't be identified
+/// @param offset the position of the damage in `file`
+/// @param what a description of the damaged part and of what was found there
 public record Damage(@Nullable ChunkId chunk, Path file, long offset, String what) {
   /// Describes the damage for logs, and for messages between nodes.
   public String describe() {
     return "chunk " + (chunk == null ? "unknown" : chunk) + " in " + place();
   }
 
-  /// Tells a person where to look on the disk.
+  /// Describes the damage and its location on the disk, without the chunk id.
   public String place() {
     return file + " at offset " + offset + ": damaged " + what;
   }

@@ -6,21 +6,23 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The local ids of a volume's chunks that are known to be damaged. When the node knows as many as
-/// its budget allows, only the first of each volume is noted. The others are counted, and until a
-/// scrub has noted all, a chunk of that volume is read before it is called intact. Thread-safe.
+/// Tracks the local ids of a volume's chunks that are known to be damaged. Thread-safe.
+///
+/// The node has a budget for these ids. Once it is used up, only the first damaged chunk of each
+/// volume is recorded, and further findings are merely counted. Until a scrub has recorded them
+/// all, a chunk of such a volume must be read before it can be reported as intact.
 final class DamagedChunks {
   private final DiskVolume volume;
   private final Set<Long> locals = ConcurrentHashMap.newKeySet();
 
-  /// How often damage was met that could not be noted.
+  /// The number of times that damage was found but couldn't be recorded in `locals`.
   private final AtomicLong unnoted = new AtomicLong();
 
   DamagedChunks(DiskVolume volume) {
     this.volume = volume;
   }
 
-  /// Returns whether the chunk is newly noted.
+  /// Records a damaged chunk. Returns false if it was already recorded or the budget is used up.
   boolean add(long local) {
     boolean room = locals.isEmpty() || !volume.context.budget().damagedChunks.isFull();
     boolean added = room && locals.add(local);
@@ -41,13 +43,14 @@ final class DamagedChunks {
     volume.figures.changed();
   }
 
-  /// Grows with each finding, so that a census is taken again. A chunk that is not noted may count
-  /// several times.
+  /// Returns the number of findings. It grows with each new finding, which triggers a new census of
+  /// the volume. An unrecorded chunk may be counted more than once.
   long findings() {
     return locals.size() + unnoted.get();
   }
 
-  /// Whether the volume has the chunk, and no read or scrub can have found it damaged.
+  /// Whether the volume has the chunk and it isn't known to be damaged. If the volume has
+  /// unrecorded damage, the chunk is read to find out.
   boolean isIntact(ChunkId id) {
     return volume.contains(id)
         && !locals.contains(id.local())
@@ -69,7 +72,7 @@ final class DamagedChunks {
     return Collections.unmodifiableSet(locals);
   }
 
-  /// Gives their share of the budget back, when the volume is closed.
+  /// Returns this volume's share of the budget. Called when the volume is closed.
   void release() {
     volume.context.budget().damagedChunks.add(-locals.size());
   }

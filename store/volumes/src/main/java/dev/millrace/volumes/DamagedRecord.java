@@ -2,21 +2,20 @@ package dev.millrace.volumes;
 
 import java.io.IOException;
 
-/// A record isn't what was written.
-
+/// Thrown when a record fails verification or can't be read.
 final class DamagedRecord extends Exception {
   private static final long serialVersionUID = 1;
 
   /// The position of the damage in the file.
   private final long offset;
 
-  /// @param what the damaged part, with what was found
+  /// @param what a description of the damaged part and of what was found there
   DamagedRecord(String what, long offset) {
     super(what, null, false, false);
     this.offset = offset;
   }
 
-  /// A record that the disk does not deliver.
+  /// Reports a record that couldn't be read because of an I/O error.
   DamagedRecord(IOException failure, long offset) {
     this("read: " + IoFailure.text(failure), offset);
   }

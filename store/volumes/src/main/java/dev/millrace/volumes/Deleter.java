@@ -7,8 +7,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes chunks as [DiskVolume] describes: by a tombstone, then from the index, then their
-/// blocks. Thread-safe.
+/// Deletes chunks in three steps: writes a tombstone, removes the chunk from the index, and frees
+/// its disk blocks. See [DiskVolume]. Thread-safe.
 final class Deleter {
   private static final Logger LOG = LoggerFactory.getLogger(Deleter.class);
 
@@ -40,9 +40,9 @@ final class Deleter {
     }
   }
 
-  /// Takes a chunk out of the index after its tombstone is durable.
+  /// Removes a chunk from the index once its tombstone is durable.
   ///
-  /// @return false when it was moved meanwhile, and needs another tombstone
+  /// @return false if the chunk has moved in the meantime, and needs a new tombstone
   private boolean unpublish(ChunkId chunk, Location at) {
     volume.lock.lock();
     try {
@@ -56,8 +56,8 @@ final class Deleter {
     }
   }
 
-  /// Gives the blocks of a dead record back. Its header stays, so that a scan can step over it. A
-  /// failure costs space until the next compaction, nothing else.
+  /// Frees a dead record's disk blocks by punching a hole. The header is kept, so that a scan can
+  /// skip the record. A failure only wastes space until the next compaction.
   private void punch(Location at) {
     Segment segment = volume.segmentOf(at);
     if (segment == null) {

@@ -12,20 +12,22 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Writes whole pages of bulk data past the page cache (`O_DIRECT`), where the file system can. The
-/// copy into the page cache costs as much as sealing, in a virtual machine several times that, and
-/// the sync afterwards finds nothing left to write. Reading goes by the page cache all the same:
-/// the kernel drops the pages that were written around it. See decision 5.
+/// Writes whole pages of bulk data with `O_DIRECT`, bypassing the page cache, if the file system
+/// supports it. Copying into the page cache costs as much as encryption, and several times more in
+/// a virtual machine. A direct write also leaves nothing for the following sync to write. Reads
+/// still use the page cache, which is safe because the kernel invalidates cached pages that a
+/// direct write overlaps. See decision 5.
 ///
 /// Only [#close] is thread-safe.
 final class DirectWrites implements AutoCloseable {
   private static final Optional<OpenOption> DIRECT = option();
 
-  /// A multiple of every disk's block.
+  /// A multiple of every disk's block size.
   private static final int ALIGNMENT_BYTES = 4096;
 
-  /// Shorter writes are better off waiting for others in the page cache. The record of a chunk with
-  /// one frame is shorter, so a batch of them reaches the disk in one piece.
+  /// Shorter writes go through the page cache, where they can be combined. The record of a
+  /// single-frame chunk is below this limit, so a batch of such records reaches the disk in one
+  /// write.
   private static final int MIN_BYTES = (int) (160 * ByteUnits.KIB);
 
   private final Path path;
@@ -36,8 +38,8 @@ final class DirectWrites implements AutoCloseable {
     this.path = path;
   }
 
-  /// The JDK's name for `O_DIRECT`, an option of its module jdk.unsupported; absent in a JDK
-  /// without.
+  /// Looks up the JDK's open option for `O_DIRECT`. Returns empty if the JDK lacks the
+  /// `jdk.unsupported` module.
   private static Optional<OpenOption> option() {
     try {
       // house: javac warns of this type wherever it is named, and nothing excuses it.
@@ -53,8 +55,9 @@ final class DirectWrites implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// Writes what it can from the front of `source`, and advances past it. The caller writes the
-  /// rest the other way. When this failed that is all of it, and the other way tells what is wrong.
+  /// Writes as many whole pages as possible from the start of `source`, and advances its position.
+  /// The caller writes the remainder through the page cache. If the direct write fails, the
+  /// position is unchanged, so the ordinary write covers all the data and reports any error.
   void writeFrontOf(ByteBuffer source, long position) {
     boolean aligned =
         !refused
@@ -86,7 +89,8 @@ final class DirectWrites implements AutoCloseable {
       channel = null;
       return false;
     } catch (IOException e) {
-      // A full disk may have room again; a file system that can't won't learn it.
+      // Give up on direct writes if the file system doesn't support them, but not if the disk is
+      // merely full.
       refused = channel == null || IoFailure.of(e) == IoFailure.BROKEN;
       return false;
     } catch (UnsupportedOperationException e) {

@@ -20,7 +20,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The folder of a disk: whose it is, and which volumes are in it.
+/// A disk's top-level folder. Manages its identity file, its fencing token and the folders of its
+/// volumes.
 record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   private static final Logger LOG = LoggerFactory.getLogger(DiskFolder.class);
   private static final String IDENTITY = "disk";
@@ -29,12 +30,12 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   private static final String VOLUMES = "volumes";
   private static final int SMALL_FILE_BYTES = 4096;
 
-  /// What may be in a folder that becomes a disk: the lock, a file system's own, and what a crash
-  /// left of an earlier attempt.
+  /// The entries that an otherwise empty folder may contain when it is initialized as a disk: the
+  /// lock file, the file system's own entries, and leftovers from an attempt that crashed.
   private static final Set<String> IGNORED =
       Set.of("lock", "lost+found", FENCING_TOKEN, IDENTITY + NEW_SUFFIX, VOLUMES);
 
-  /// A folder whose lock is held.
+  /// An open disk folder and the lock held on it.
   record Opened(DiskFolder folder, AutoCloseable lock) {}
 
   static Opened open(DiskIo io, Path path, NodeId owner, IdSource ids, boolean create) {
@@ -98,7 +99,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     return DiskIdentity.decode(readSmall(io, file), file.toString());
   }
 
-  /// The contents of a small file, or the beginning of a larger one.
+  /// Reads a small file, or the first `SMALL_FILE_BYTES` of a larger one.
   static byte[] readSmall(DiskIo io, Path path) throws IOException {
     try (SegmentFile file = io.open(path)) {
       byte[] bytes = new byte[SMALL_FILE_BYTES];
@@ -106,7 +107,8 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     }
   }
 
-  /// Whether this is still the folder that was opened. Once it is not, the disk stays absent.
+  /// Whether the folder is still the one that was opened. Once this check fails, the disk stays
+  /// absent.
   boolean isPresent() {
     try {
       io.check(path);
@@ -119,9 +121,9 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     return !io.isAbsent();
   }
 
-  /// The fencing token that the disk has kept; absent when its file is missing or damaged.
+  /// Reads the fencing token stored on the disk. Returns empty if its file is missing or damaged.
   ///
-  /// @throws MillraceException ACCESS_DENIED when it is of another cluster
+  /// @throws MillraceException ACCESS_DENIED if the token belongs to another cluster
   Optional<FencingToken> fencingToken(ClusterId cluster) {
     Path file = path.resolve(FENCING_TOKEN);
     try {
@@ -157,7 +159,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     return identity;
   }
 
-  /// Replaces the contents of a small file, or makes it: durable, and all or nothing.
+  /// Creates or replaces a small file, atomically and durably.
   static void replace(DiskIo io, Path folder, String name, byte[] contents) throws IOException {
     Path fresh = folder.resolve(name + NEW_SUFFIX);
     if (io.exists(fresh)) {
@@ -171,7 +173,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     io.syncFolder(folder);
   }
 
-  /// The volumes that are there, in order.
+  /// Lists the volumes on the disk in id order.
   List<VolumeId> volumeIds() {
     try {
       return io.list(path.resolve(VOLUMES)).stream()
@@ -183,9 +185,9 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     }
   }
 
-  /// Makes the names durable that the last process may have left otherwise.
+  /// Syncs the disk's folders, in case the previous process left directory entries unsynced.
   ///
-  /// @return what went wrong; empty when nothing did
+  /// @return a description of the failure, or an empty string on success
   String syncNames() {
     try {
       io.syncFolder(path);
@@ -200,7 +202,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     return path.resolve(VOLUMES).resolve(id.toString());
   }
 
-  /// Makes the folder of a volume, durable and empty.
+  /// Durably creates an empty folder for a volume, deleting any existing folder first.
   void createVolume(VolumeId id) {
     removeVolume(id);
     try {
@@ -211,12 +213,13 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     }
   }
 
-  /// Deletes the folder of a volume with all that is in it. After a failure some of it may be left.
+  /// Deletes a volume's folder and its contents. After a failure, some files may remain.
   void removeVolume(VolumeId id) {
     Path folder = volumePath(id);
     try {
       if (io.exists(folder)) {
-        // In order: a record must not outlive the tombstone that kills it, which lies further on.
+        // Delete the segments in order. A tombstone comes after the record that it deletes, and the
+        // record must not outlive it.
         for (String name : io.list(folder)) {
           io.delete(folder.resolve(name));
         }

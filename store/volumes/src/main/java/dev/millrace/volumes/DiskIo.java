@@ -4,20 +4,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What a store needs of a file system. Tests put a simulated disk here.
+/// The file system operations that a store needs. Tests substitute a simulated disk.
 interface DiskIo {
   String LOCK_FILE = "lock";
 
-  /// The [#key] of a path at which nothing is.
+  /// The [#key] of a path that doesn't exist.
   int NO_FILE = 0;
 
-  /// Bytes of the file system in all, and those that a write can still get.
+  /// The file system's total size, and the space still available for writing.
   record Space(long capacityBytes, long usableBytes) {}
 
   boolean exists(Path path);
 
-  /// A hash of the device and inode at a path, or [#NO_FILE]. It changes when the file is replaced.
-  /// A disk that has no such numbers gives the same key for all paths.
+  /// Returns a hash of the device and inode numbers at a path, or [#NO_FILE]. The key changes when
+  /// the file is replaced. A disk without such numbers returns the same key for all paths.
   default int key(Path path) throws IOException {
     return 1;
   }
@@ -25,29 +25,29 @@ interface DiskIo {
   /// The names in a folder, sorted.
   List<String> list(Path folder) throws IOException;
 
-  /// Makes a folder, and its parents; nothing happens when it is there.
+  /// Creates a folder and its parents, unless it already exists.
   void createFolder(Path folder) throws IOException;
 
-  /// Makes durable which names a folder has.
+  /// Makes a folder's directory entries durable.
   void syncFolder(Path folder) throws IOException;
 
-  /// A new file.
+  /// Creates a new file.
   ///
-  /// @throws java.nio.file.FileAlreadyExistsException when there is one
+  /// @throws java.nio.file.FileAlreadyExistsException if the file already exists
   SegmentFile create(Path file) throws IOException;
 
   SegmentFile open(Path file) throws IOException;
 
-  /// Renames, replacing what is there, in one step.
+  /// Renames a file atomically, replacing any existing file.
   void move(Path from, Path to) throws IOException;
 
   void delete(Path file) throws IOException;
 
   Space space(Path folder) throws IOException;
 
-  /// Takes the lock of a folder, kept in the file `lock` of it, until the result is closed.
+  /// Locks a folder through its `lock` file, until the returned object is closed.
   ///
-  /// @throws dev.millrace.base.MillraceException HOME_IN_USE when another process (or this one) has
-  ///   it
+  /// @throws dev.millrace.base.MillraceException HOME_IN_USE if this or another process already
+  ///   holds the lock
   AutoCloseable lock(Path folder) throws IOException;
 }

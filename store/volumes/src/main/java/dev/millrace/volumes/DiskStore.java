@@ -34,16 +34,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The chunks of one disk: a folder with an identity file, a lock and a folder for each volume.
+/// A [ChunkStore] for a single disk. The disk is a folder with this layout:
 ///
 /// ```
 /// disk                      identity: dev.millrace.wire.volume.DiskIdentity
 /// lock                      held while the store is open
 /// mandate                   its cluster and newest leader: dev.millrace.wire.volume.FencingToken
 /// volumes/<id>/<n>.seg      segment files: dev.millrace.wire.volume.RecordCodec
-/// volumes/<id>/index        the manifest of the index: dev.millrace.wire.volume.IndexManifest
-/// volumes/<id>/<n>.run      its entries: dev.millrace.wire.volume.IndexPage
-/// volumes/<id>/epoch        which writes it takes: dev.millrace.wire.volume.VolumeEpoch
+/// volumes/<id>/index        the index manifest: dev.millrace.wire.volume.IndexManifest
+/// volumes/<id>/<n>.run      index entries: dev.millrace.wire.volume.IndexPage
+/// volumes/<id>/epoch        the current epoch: dev.millrace.wire.volume.VolumeEpoch
 /// ```
 public final class DiskStore implements ChunkStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
@@ -91,18 +91,19 @@ public final class DiskStore implements ChunkStore {
     budget.disks.incrementAndGet();
   }
 
-  /// Opens the disk in `path`; an empty or missing folder becomes a new disk of `owner` first.
+  /// Opens the disk at `path`. An empty or missing folder is first initialized as a new disk that
+  /// belongs to `owner`.
   ///
-  /// @throws MillraceException ACCESS_DENIED when it belongs to another node, HOME_VERSION when
-  ///   another version of Millrace wrote it, HOME_IN_USE when it is open already, CORRUPT_DATA when
-  ///   its identity is damaged, INVALID_ARGUMENT when the folder holds something else
+  /// @throws MillraceException ACCESS_DENIED if the disk belongs to another node, HOME_VERSION if
+  ///   another version of Millrace wrote it, HOME_IN_USE if it is already open, CORRUPT_DATA if its
+  ///   identity file is damaged, or INVALID_ARGUMENT if the folder contains other files
   public static DiskStore openOrCreate(
       Path path, NodeId owner, StoreOptions options, IdSource ids, Clock clock) {
     return open(new RealDisk(), path, owner, options, ids, clock, true);
   }
 
-  /// Opens a disk that must exist. A folder without one, such as that of an unmounted disk, fails
-  /// with NO_SUCH_FILE.
+  /// Opens an existing disk. Fails with NO_SUCH_FILE if the folder has no identity file, for
+  /// example because the disk isn't mounted.
   public static DiskStore open(
       Path path, NodeId owner, StoreOptions options, IdSource ids, Clock clock) {
     return open(new RealDisk(), path, owner, options, ids, clock, false);
@@ -116,7 +117,7 @@ public final class DiskStore implements ChunkStore {
       IdSource ids,
       Clock clock,
       boolean create) {
-    // A simulated disk stands for a machine of its own.
+    // A simulated disk represents a separate machine, so it gets its own budget.
     StoreBudget budget = io instanceof RealDisk ? StoreBudget.PROCESS : StoreBudget.defaults();
     return open(DiskFolder.open(io, path, owner, ids, create), options, ids, clock, budget);
   }
@@ -148,17 +149,18 @@ public final class DiskStore implements ChunkStore {
     return folder.path();
   }
 
-  /// What was found damaged when the store was opened: beside chunks also headers and tombstones.
+  /// Returns the damage found while opening the store, which can affect headers and tombstones as
+  /// well as chunks.
   public List<Damage> damageAtOpen() {
     return List.copyOf(damage);
   }
 
-  /// Notes that the disk belongs to a cluster, and the fencing token of a leader, durably. A disk
-  /// that can't be written, or hangs, keeps it in memory: its chunks must still be counted and
+  /// Durably records the disk's cluster and a leader's fencing token. If the disk is unwritable or
+  /// hung, the token is kept only in memory, because the disk's chunks must still be counted and
   /// copied.
   ///
-  /// @return the newer of this fencing token and the one that the disk had
-  /// @throws MillraceException ACCESS_DENIED when it belongs to another cluster
+  /// @return the newer of `offered` and the token that the disk already had
+  /// @throws MillraceException ACCESS_DENIED if the disk belongs to another cluster
   public synchronized FencingToken obey(ClusterId cluster, FencingToken offered) {
     FencingToken known =
         fencingToken != null ? fencingToken : folder.fencingToken(cluster).orElse(null);
@@ -177,11 +179,11 @@ public final class DiskStore implements ChunkStore {
     var _ = folder.isPresent();
   }
 
-  /// Forgets the chunks of a volume whose files were deleted while they were open. Such files can
-  /// still be read and written, but they are not a copy. Files that were replaced make the disk
-  /// absent, and an absent disk forgets every volume.
+  /// Forgets a volume's chunks if its files were deleted while they were open. Such files can still
+  /// be read and written, but no longer count as a copy. If files were replaced instead, the disk
+  /// becomes absent and forgets all its volumes.
   ///
-  /// @return whether any had vanished
+  /// @return whether any files had vanished
   public boolean forgetVanished(VolumeId id) {
     return volumes.forgetVanished(id);
   }
@@ -229,7 +231,6 @@ public final class DiskStore implements ChunkStore {
     return volume == null ? 0 : volume.usage().chunks();
   }
 
-  /// Whether the disk has this volume.
   public boolean holds(VolumeId volume) {
     return volumes.get(volume) != null;
   }
@@ -263,7 +264,8 @@ public final class DiskStore implements ChunkStore {
               volume.delete(copy.id());
             }
           }
-          // The members of a full volume differ in their orphans, so a copy of all may be larger.
+          // Ignore the size limit. The members of a full volume hold different orphaned chunks, so
+          // a copy of all their chunks may exceed it.
           volume.append(copies, epoch, Long.MAX_VALUE);
           copies.forEach(volume.reader()::checkSame);
         });
@@ -296,9 +298,9 @@ public final class DiskStore implements ChunkStore {
     return id.volume();
   }
 
-  /// Forgets a volume that holds nothing, so that another disk can take it.
+  /// Forgets an empty volume, so that it can be created on another disk.
   ///
-  /// @return false when it holds something
+  /// @return false if the volume isn't empty
   boolean abandon(VolumeId id) {
     return volumes.abandon(id);
   }
@@ -335,7 +337,7 @@ public final class DiskStore implements ChunkStore {
     tryWrite(volumeOf(id), volume -> volume.delete(id));
   }
 
-  /// The size from which on a volume takes no more chunks.
+  /// The size limit of a volume.
   long volumeBytes() {
     return context.options().volumeBytes();
   }
@@ -356,7 +358,8 @@ public final class DiskStore implements ChunkStore {
     return list(List.of(this), after, limit);
   }
 
-  /// A page of the chunks of several disks. It visits only the volumes of the page.
+  /// Returns one page of the chunks on several disks, in id order. Only the volumes that the page
+  /// covers are visited.
   static List<ChunkId> list(List<DiskStore> disks, @Nullable ChunkId after, int limit) {
     Check.that(limit > 0, "page of %d", limit);
     List<ChunkId> page = new ArrayList<>();
@@ -393,7 +396,8 @@ public final class DiskStore implements ChunkStore {
         throw e;
       }
     }
-    // What was read from files that have been replaced verifies nothing.
+    // Discard the report if the volume's files were replaced, because the scrub didn't verify the
+    // files that are on the disk now.
     return report.isPresent() && !volumes.isReplaced(id) ? report.get() : ScrubReport.NOTHING;
   }
 
@@ -415,7 +419,8 @@ public final class DiskStore implements ChunkStore {
     return report;
   }
 
-  /// The disk's figures.
+  /// Returns the disk's capacity, free space and writability. They are zero and false if the disk
+  /// is absent or can't be measured.
   public DiskInfo info() {
     if (folder.io().isAbsent()) {
       return new DiskInfo(id(), path().toString(), 0, 0, 0, false);
@@ -442,7 +447,7 @@ public final class DiskStore implements ChunkStore {
     return context.totals().read(info());
   }
 
-  /// How often the figures of a volume were computed. Tests count work by it.
+  /// The number of times that volume statistics have been computed. Tests use it to measure work.
   long surveys() {
     return context.totals().surveys.sum();
   }

@@ -9,13 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The figures of all volumes of a disk. A reading visits only the volumes that have changed since
-/// the last one. Thread-safe.
+/// Sums the statistics of all volumes on a disk. Each read visits only the volumes that have
+/// changed since the previous read. Thread-safe.
 final class DiskTotals {
   final LongAdder appends = new LongAdder();
   final LongAdder syncs = new LongAdder();
 
-  /// How often the figures of a volume were computed.
+  /// The number of times that volume statistics have been computed.
   final LongAdder surveys = new LongAdder();
 
   private final Set<DiskVolume> changed = ConcurrentHashMap.newKeySet();
@@ -45,7 +45,7 @@ final class DiskTotals {
     }
   }
 
-  /// Call it after the figures of a volume have changed.
+  /// Must be called after a volume's statistics change.
   void changed(DiskVolume volume) {
     changed.add(volume);
   }

@@ -22,25 +22,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One volume on one disk. Other classes of this package, such as [Compaction], do parts of its
-/// work. They take its `lock` too, because they use its index and its segments in one step.
+/// One volume on one disk: its segment files and the index of its chunks. Helper classes in this
+/// package, such as [Compaction], implement some of its operations. They also take its `lock`,
+/// because they need to use the index and the segments atomically.
 ///
-/// Life of a record: *reserved* (its extent is taken, under the lock) → *written* (no lock) →
-/// *durable* (the shared sync) → *published* (in the index, under the lock). Until it is published
-/// no one sees it. A delete writes a tombstone the same way; when that is durable the chunk leaves
-/// the index and its blocks go back to the file system.
+/// A record is first *reserved* (its extent is allocated under the lock), then *written* (without
+/// the lock), then made *durable* by a shared sync, and finally *published* in the index (under the
+/// lock). It is invisible until it is published. A delete writes a tombstone in the same way. Once
+/// the tombstone is durable, the chunk is removed from the index and its blocks are returned to the
+/// file system.
 ///
-/// The index always holds to these rules, which make it rebuildable:
-/// 1. of several valid records of a chunk the one with the highest sequence counts;
-/// 2. every dead record whose header is still in a segment has a tombstone that kills it and names
-///    that segment. So a tombstone may go once its target segment is gone. A compaction that is cut
-///    off leaves exceptions. Their segments are *unsettled*, and get the missing tombstones before
-///    any other segment goes.
+/// Two rules allow the index to be rebuilt from the segments:
+/// 1. If a chunk has several valid records, the record with the highest sequence number counts.
+/// 2. Every dead record whose header is still in a segment has a tombstone that deletes it and
+///    names that segment. A tombstone can therefore be dropped once its target segment is gone. An
+///    interrupted compaction can leave records that break this rule. Their segments are
+///    *unsettled*, and the missing tombstones are written before any other segment is deleted.
 ///
 /// The locks are taken in this order: `maintenance`, `runLock`, `changing`, `lock`.
 ///
-/// A failed write makes the volume read-only until it is opened again, unless the disk was full or
-/// the process had no file handle left.
+/// A failed write makes the volume read-only until it is reopened, unless the disk was full or the
+/// process had run out of file handles.
 final class DiskVolume {
   private static final Logger LOG = LoggerFactory.getLogger(DiskVolume.class);
 
@@ -50,20 +52,20 @@ final class DiskVolume {
   final ReentrantLock lock = new ReentrantLock();
   final VolumeFigures figures = new VolumeFigures(this);
 
-  /// A chunk that was on its way in is stored, or has failed.
+  /// Signalled when a pending append finishes or fails.
   final Condition arrived = lock.newCondition();
 
   /// Lets one compaction or scrub run at a time.
   final ReentrantLock maintenance = new ReentrantLock();
 
-  /// This lock is held while the runs of the index are replaced, or read at length.
+  /// Held while the index's runs are being replaced or scanned.
   final ReentrantLock runLock = new ReentrantLock();
 
-  /// This lock is shared by all changes, from their first record until the index has them. A
-  /// [Checkpoint] takes it alone.
+  /// Every change holds the read lock from its first record until the index has been updated. A
+  /// [Checkpoint] takes the write lock.
   final ReentrantReadWriteLock changing = new ReentrantReadWriteLock();
 
-  /// The highest number that a run has had.
+  /// The highest file number given to an index run so far.
   final AtomicLong runNumbers = new AtomicLong();
 
   @GuardedBy("lock")
@@ -94,13 +96,13 @@ final class DiskVolume {
     context.budget().volumeHeapBytes.add(StoreBudget.VOLUME_HEAP_BYTES);
   }
 
-  /// The index is complete, and may be saved from now on.
+  /// Marks the index as fully loaded, which allows it to be saved.
   void opened() {
     opened = true;
   }
 
-  /// Begins a change of the segments or the index, which [#endChange] ends. May save an index
-  /// first.
+  /// Begins a change to the segments or the index, and must be paired with [#endChange]. If too
+  /// many index changes are in memory, it first saves the index of this or another volume.
   void beginChange() {
     context.unsaved().makeRoom();
     changing.readLock().lock();
@@ -121,7 +123,8 @@ final class DiskVolume {
 
   // --- appending
 
-  /// Writes chunks one after another, and syncs once. The chunks before a failure are stored.
+  /// Writes the chunks in order, and syncs them together. If a chunk fails, the chunks before it
+  /// are still stored.
   void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
     beginChange();
     try {
@@ -131,7 +134,7 @@ final class DiskVolume {
     }
   }
 
-  /// Waits until no chunk is on its way in.
+  /// Waits until no append is pending.
   @GuardedBy("lock")
   void awaitArrivals() {
     while (index.expectsAny()) {
@@ -139,9 +142,9 @@ final class DiskVolume {
     }
   }
 
-  /// Stores a good copy of a damaged chunk in its place; nothing happens when the chunk is gone.
+  /// Replaces a damaged chunk with a good copy. Does nothing if the chunk has been deleted.
   ///
-  /// @return whether it was stored
+  /// @return whether the copy was stored
   boolean replace(SealedChunk copy) {
     beginChange();
     try {
@@ -178,7 +181,7 @@ final class DiskVolume {
     return false;
   }
 
-  /// A place in a segment, and a sequence number that belongs to it.
+  /// The space reserved for a record in a segment, and the record's sequence number.
   record Reservation(Segment segment, ExtentLedger.Extent extent, long sequence) {}
 
   @GuardedBy("lock")
@@ -189,7 +192,7 @@ final class DiskVolume {
         segment, segment.ledger.reserve(extentBytes, alignmentBytes), index.takeSequence());
   }
 
-  /// Reserves room for a record in a writable volume, for a caller that does not hold the lock.
+  /// Takes the lock, checks that the volume is writable, and reserves space for a record.
   Reservation lockAndReserve(int extentBytes, int alignmentBytes) {
     lock.lock();
     try {
@@ -200,7 +203,7 @@ final class DiskVolume {
     }
   }
 
-  /// Writes a chunk to its place, without waiting until it is durable.
+  /// Writes a chunk into its reserved space, without syncing it.
   Location writeChunk(Reservation reservation, SealedChunk chunk, long sequence) {
     Segment segment = reservation.segment();
     long offset = reservation.extent().offset;
@@ -262,8 +265,9 @@ final class DiskVolume {
     }
   }
 
-  /// Gives the extent of a failed write back, so that no scan finds a trace of it. When that fails
-  /// too the extent stays *in flight*: then what a later scan finds there counts as unfinished.
+  /// Releases the extent of a failed write by truncating or zeroing it, so that no scan finds a
+  /// partial record. If that also fails, the extent stays *in flight*, and a later scan treats its
+  /// contents as an unfinished write.
   private void giveUp(Reservation reservation, boolean touched) {
     Segment segment = reservation.segment();
     ExtentLedger.Extent extent = reservation.extent();
@@ -302,9 +306,9 @@ final class DiskVolume {
     }
   }
 
-  /// Points a chunk from `old` to `now`.
+  /// Changes a chunk's index entry from `old` to `now`.
   ///
-  /// @return false, with nothing changed, when it isn't at `old` any more
+  /// @return false, without changing anything, if the chunk is no longer at `old`
   boolean movePublished(long local, Location old, Location now) {
     lock.lock();
     try {
@@ -325,7 +329,7 @@ final class DiskVolume {
     }
   }
 
-  /// Writes tombstones, durable on return.
+  /// Writes tombstones and waits until they are durable.
   void writeTombstones(List<TombstoneTarget> targets) {
     Set<Segment> written = new HashSet<>();
     for (TombstoneTarget target : targets) {
@@ -359,8 +363,8 @@ final class DiskVolume {
     }
   }
 
-  /// Writes tombstones without which rule 2 is broken: when they can't be written, nothing must be
-  /// written any more, until opening has set things right.
+  /// Writes tombstones that rule 2 of the class comment requires. If that fails, the volume becomes
+  /// read-only, because nothing more may be written until reopening has restored the rule.
   void writeTombstonesOrStop(List<TombstoneTarget> targets) {
     try {
       writeTombstones(targets);
@@ -372,7 +376,7 @@ final class DiskVolume {
 
   // --- looking up
 
-  /// Notes a damaged chunk.
+  /// Records and logs that a chunk is damaged.
   Damage damaged(ChunkId chunk, Segment segment, DamagedRecord e) {
     Damage damage = new Damage(chunk, segment.path(), e.offset(), e.what());
     if (damaged.add(chunk.local())) {
@@ -391,7 +395,7 @@ final class DiskVolume {
     figures.changed();
   }
 
-  /// Takes a chunk off the list of the damaged: it was just read whole, or deleted.
+  /// Removes a chunk from the set of damaged chunks, after it has been read in full or deleted.
   void sound(ChunkId chunk) {
     damaged.remove(chunk.local());
   }
@@ -448,15 +452,15 @@ final class DiskVolume {
     return readOnly == null && !unreadable;
   }
 
-  /// Whether the index on the heap says what the segments say, so that it may be saved.
+  /// Whether the in-memory index is known to match the segments, so that it is safe to save.
   boolean isSound() {
     return opened && !closed && readOnly == null && indexDamage == null;
   }
 
-  /// Notes that a run of the index can't be read. [DiskStore] then opens the volume again, from its
-  /// segments alone, and repeats the call.
+  /// Records that an index run is unreadable. [DiskStore] then reopens the volume, rebuilds the
+  /// index from the segments, and retries the call.
   ///
-  /// @return the failure to throw: IO_ERROR
+  /// @return an IO_ERROR exception for the caller to throw
   MillraceException indexDamaged(IOException e) {
     String what = IoFailure.text(e);
     if (indexDamage == null) {
@@ -473,7 +477,8 @@ final class DiskVolume {
     return indexDamage != null;
   }
 
-  /// The index could not be rebuilt either, so all chunks count as damaged.
+  /// Marks the volume as unreadable after its index couldn't be rebuilt. All its chunks then count
+  /// as damaged.
   void turnUnreadable() {
     unreadable = true;
     figures.changed();
@@ -483,7 +488,8 @@ final class DiskVolume {
     return unreadable;
   }
 
-  /// Takes over what was known of the volume before its index was rebuilt.
+  /// Copies the known damage and the read-only state from the instance that was open before the
+  /// index was rebuilt.
   void inherit(DiskVolume old) {
     for (long local : old.damaged.locals()) {
       if (contains(new ChunkId(id.value(), local))) {
@@ -501,7 +507,7 @@ final class DiskVolume {
     return figures.read().usage();
   }
 
-  /// Closes the files if the volume holds nothing and nothing is on its way into it.
+  /// Closes the volume's files if it is empty and no append is pending. Returns whether it did.
   boolean abandon() {
     runLock.lock();
     lock.lock();
@@ -517,7 +523,7 @@ final class DiskVolume {
     }
   }
 
-  /// Closes the files without saving the index. A scrub that is under way ends early.
+  /// Closes the files without saving the index. A scrub in progress stops early.
   void discard() {
     discarded = true;
     close();
@@ -527,7 +533,7 @@ final class DiskVolume {
     return discarded;
   }
 
-  /// Waits for the changes under way, saves the index when all is in order, and closes the files.
+  /// Waits for changes in progress, saves the index if the volume is healthy, and closes the files.
   void close() {
     maintenance.lock();
     try {
@@ -546,7 +552,7 @@ final class DiskVolume {
     lock.lock();
     try {
       if (opened && !closed && readOnly == null && needsRebuild()) {
-        segments.mark(); // so that the scan takes no damaged record for an unfinished one
+        segments.mark(); // so the rebuild doesn't mistake damage for a torn write
       }
       closeFiles();
     } finally {

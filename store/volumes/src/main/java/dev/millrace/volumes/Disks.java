@@ -30,28 +30,30 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All disks of a node, of any sizes, added while they are in use. A volume is on one disk whole; a
-/// new one goes to the writable disk with room for most volumes. What goes wrong with one disk
-/// stays with its volumes.
+/// A [ChunkStore] that combines all of a node's disks. The disks may differ in size, and can be
+/// added while the store is in use. Each volume is stored entirely on one disk, and a new volume
+/// goes to the writable disk that has space for the most volumes. A disk failure affects only that
+/// disk's volumes.
 public final class Disks implements ChunkStore {
   private final CopyOnWriteArrayList<DiskStore> disks = new CopyOnWriteArrayList<>();
   private final ReentrantLock adding = new ReentrantLock();
 
-  /// The volumes that are being made, each with the end of that.
+  /// The volumes that are being created, each with a future that completes when the attempt ends.
   private final Map<VolumeId, CompletableFuture<Boolean>> placing = new ConcurrentHashMap<>();
 
   private final Set<VolumeId> suspect = ConcurrentHashMap.newKeySet();
   private final Set<Path> absent = new ConcurrentSkipListSet<>();
 
-  /// Takes over `first`, in this order. Closes them when it is closed.
+  /// Takes ownership of the disks in `first`, in order. Closing this object closes them.
   public Disks(List<DiskStore> first) {
     first.forEach(this::add);
   }
 
-  /// Puts a disk into use.
+  /// Starts using a disk.
   ///
-  /// @throws MillraceException PRECONDITION_FAILED when the disk is in use already, or a volume of
-  ///   it that holds chunks on both: one of them is a copy. BUSY when such a volume is being made
+  /// @throws MillraceException PRECONDITION_FAILED if the disk is already in use, or if it and
+  ///   another disk both hold chunks of the same volume, which means that one is a copy. BUSY if
+  ///   one of its volumes is being created on another disk
   public void add(DiskStore disk) {
     adding.lock();
     try {
@@ -79,8 +81,8 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Lists a folder as an absent disk, until it is added or forgotten. Closes the disk that was
-  /// open there.
+  /// Reports a folder as an absent disk until it is added again or forgotten, and closes any disk
+  /// that is open there.
   public void noteAbsent(Path folder) {
     absent.add(folder);
     for (DiskStore disk : disks) {
@@ -107,7 +109,7 @@ public final class Disks implements ChunkStore {
     return List.copyOf(disks);
   }
 
-  /// The slow disks by their paths, with the time that a call takes. Does not block.
+  /// Returns the latency of each slow disk, by path. Does not block.
   public Map<String, Duration> slowDisks() {
     Map<String, Duration> slow = new HashMap<>();
     for (DiskStore disk : disks) {
@@ -119,14 +121,17 @@ public final class Disks implements ChunkStore {
     return slow;
   }
 
-  /// The disk that has a volume. Empty when there is no such disk, or no other. Does not block.
+  /// Returns the disk that holds a volume. Returns empty if no disk holds it, or if the node has
+  /// only one disk. Does not block.
   public Optional<DiskId> diskOf(VolumeId volume) {
     return Optional.ofNullable(disks.size() > 1 ? holding(volume) : null).map(DiskStore::id);
   }
 
-  /// Returns the disk that has a volume, but refuses a call that would only join others that hang.
+  /// Like `diskOf`, but fails at once if the disk is hung, so that more calls don't pile up behind
+  /// it.
   ///
-  /// @throws MillraceException UNAVAILABLE
+  /// @throws MillraceException UNAVAILABLE if the disk's writes (or reads, if `write` is false) are
+  ///   hung
   public Optional<DiskId> diskFor(VolumeId volume, boolean write) {
     DiskStore disk = holding(volume);
     if (disk != null && (write ? disk.writes : disk.reads).hangs()) {
@@ -157,8 +162,8 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Makes a volume, unless another call has made it meanwhile. Holds no lock while it waits for a
-  /// disk, so that other volumes can be made on the others.
+  /// Creates a volume, unless a concurrent call has already done so. No lock is held while waiting
+  /// for a disk, so volumes can still be created on the other disks.
   private void place(VolumeId volume, VolumeEpoch epoch) {
     CompletableFuture<Boolean> own = new CompletableFuture<>();
     for (var other = claim(volume, own); other != null; other = claim(volume, own)) {
@@ -184,7 +189,8 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Returns the earlier claim, if there is one.
+  /// Claims the right to create a volume. Returns null on success, or the existing claim if another
+  /// call holds it.
   private @Nullable CompletableFuture<Boolean> claim(
       VolumeId volume, CompletableFuture<Boolean> end) {
     adding.lock();
@@ -195,7 +201,7 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Makes a volume on the best disk that takes it.
+  /// Creates a volume on the best disk, and tries the next best if that fails.
   private void create(VolumeId volume, VolumeEpoch epoch) {
     List<DiskStore> failed = new ArrayList<>();
     MillraceException failure =
@@ -251,8 +257,8 @@ public final class Disks implements ChunkStore {
     return disk;
   }
 
-  /// Stores another member's copy of a chunk that is missing or damaged here, and reads it back.
-  /// Fails as [#append] does, but never with VOLUME_FULL.
+  /// Stores another member's copy of a chunk that is missing or damaged on this node, and verifies
+  /// it by reading it back. Fails like [#append], but never with VOLUME_FULL.
   public void restore(SealedChunk copy, long epoch) {
     receiver(copy.id().volume()).restore(List.of(copy), epoch);
   }
@@ -262,7 +268,7 @@ public final class Disks implements ChunkStore {
     receiver(copies.volume()).restore(copies.chunks(), epoch);
   }
 
-  /// The number of chunks in a volume; 0 when it is not here.
+  /// Returns the number of chunks in a volume, or 0 if this node doesn't have the volume.
   public long chunkCount(VolumeId volume) {
     DiskStore disk = holding(volume);
     return disk == null ? 0 : disk.chunkCount(volume);
@@ -274,7 +280,8 @@ public final class Disks implements ChunkStore {
     return disk == null ? ChunkSet.EMPTY : disk.damaged(volume);
   }
 
-  /// Takes over damage that an earlier process has found. A read of a whole chunk clears it.
+  /// Marks a chunk as damaged because a previous process found it to be. Successfully reading the
+  /// whole chunk clears the mark.
   public void markDamaged(ChunkId id) {
     DiskStore disk = holding(id.volume());
     if (disk != null) {
@@ -282,23 +289,27 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Whether a volume has damage that [#damaged] omits, because the node knows too much of it.
+  /// Whether a volume has damaged chunks that [#damaged] omits, because the node's budget for
+  /// tracking them is used up.
   public boolean hasUnnotedDamage(VolumeId volume) {
     DiskStore disk = holding(volume);
     return disk != null && disk.hasUnnotedDamage(volume);
   }
 
-  /// Takes over [#hasUnnotedDamage] from an earlier process. A scrub of the volume clears it.
+  /// Restores the [#hasUnnotedDamage] state that a previous process recorded. A scrub of the volume
+  /// clears it.
   public void markUnnotedDamage(VolumeId volume) {
     disks.forEach(disk -> disk.markUnnotedDamage(volume));
   }
 
-  /// How much of the heap that volumes may take is in use. At 100, new volumes are refused.
+  /// Returns the percentage of the volumes' heap budget that is in use. At 100, new volumes are
+  /// refused.
   public int volumeHeapPercent() {
     return disks.stream().mapToInt(DiskStore::volumeHeapPercent).max().orElse(0);
   }
 
-  /// Whether a chunk is here, and not known to be damaged. Reads it while [#hasUnnotedDamage].
+  /// Whether this node has the chunk and it isn't known to be damaged. If [#hasUnnotedDamage] is
+  /// true for its volume, the chunk is read to find out.
   public boolean isIntact(ChunkId id) {
     DiskStore disk = holding(id.volume());
     return disk != null && disk.isIntact(id);
@@ -323,8 +334,8 @@ public final class Disks implements ChunkStore {
         .orElse(null);
   }
 
-  /// How many full volumes would still fit. Where that is the same, the disk with fewer volumes is
-  /// better: those just opened have not taken their space yet.
+  /// Returns how many more full volumes would fit on the disk. Ties go to the disk with fewer
+  /// volumes, because recently created volumes haven't used their space yet.
   private static long furtherVolumes(DiskStore disk) {
     return Math.floorDiv(spare(disk.info()), disk.volumeBytes());
   }
@@ -355,7 +366,7 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// The volumes in which reads have met damage since the last call.
+  /// Returns the volumes in which reads have found damage since the previous call.
   public List<VolumeId> takeSuspect() {
     return List.copyOf(suspect).stream().filter(suspect::remove).toList();
   }

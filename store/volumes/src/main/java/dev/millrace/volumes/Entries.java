@@ -6,10 +6,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Index entries in the unsigned order of their local ids, one at a time. Not thread-safe.
+/// An iterator over index entries, sorted by local id in unsigned order. Not thread-safe.
 @FunctionalInterface
 interface Entries {
-  /// The next entry; null after the last.
+  /// Returns the next entry, or null at the end.
   @Nullable IndexEntry next() throws IOException;
 
   static Entries of(List<IndexEntry> sorted) {
@@ -17,7 +17,8 @@ interface Entries {
     return () -> all.hasNext() ? all.next() : null;
   }
 
-  /// All entries of the sources. Of those with one id, that of an earlier source comes first.
+  /// Merges the sources, keeping all entries. Entries with the same id are returned in the order of
+  /// their sources.
   static Entries merged(List<Entries> sources) throws IOException {
     @Nullable IndexEntry[] heads = new IndexEntry[sources.size()];
     for (int i = 0; i < heads.length; i++) {
@@ -41,10 +42,10 @@ interface Entries {
     };
   }
 
-  /// The entry that counts for each id.
+  /// Merges the sources, keeping only the newest entry for each id.
   ///
-  /// @param sources the newest first
-  /// @param deletions whether an id whose entry is a deletion is kept
+  /// @param sources ordered from newest to oldest
+  /// @param deletions whether to include ids whose newest entry is a deletion
   static Entries newest(List<Entries> sources, boolean deletions) throws IOException {
     Entries all = merged(sources);
     return new Entries() {

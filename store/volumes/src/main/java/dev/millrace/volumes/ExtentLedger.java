@@ -5,8 +5,8 @@ import dev.millrace.wire.volume.RecordShape;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Which parts of a file are reserved, written and durable. Not thread-safe: the lock of the volume
-/// guards it.
+/// Tracks which parts of a segment file are reserved, written and durable. Not thread-safe; guarded
+/// by the volume's lock.
 ///
 /// ```
 /// | durable          | written           | in flight (some written)     | free
@@ -31,20 +31,20 @@ final class ExtentLedger {
     }
   }
 
-  /// The extents that are being written. The field is null instead of empty, because a node has a
+  /// The extents that are being written. Null instead of empty to save memory, because a node has a
   /// ledger for each segment.
   private @Nullable ArrayDeque<Extent> inFlight;
 
   private long durableThrough;
   private long tail;
 
-  /// A file that is durable through its tail.
+  /// Creates a ledger for a file that is durable up to `tail`.
   ExtentLedger(long tail) {
     this.tail = tail;
     this.durableThrough = tail;
   }
 
-  /// Begins again, with a file that is durable through its tail.
+  /// Resets the ledger to a file that is durable up to `durableTail`. No extent may be in flight.
   void restart(long durableTail) {
     Check.that(idle(), "extents in flight from %d", writtenThrough());
     tail = durableTail;
@@ -55,7 +55,7 @@ final class ExtentLedger {
     return tail;
   }
 
-  /// All below this offset was made durable.
+  /// The offset below which all bytes are durable.
   long durableThrough() {
     return durableThrough;
   }
@@ -64,7 +64,8 @@ final class ExtentLedger {
     return inFlight == null;
   }
 
-  /// Where an extent of this kind would end.
+  /// Returns the offset at which an extent with this length and alignment would end if it were
+  /// reserved now.
   long endAfter(int lengthBytes, int alignmentBytes) {
     return RecordShape.align(tail, alignmentBytes) + lengthBytes;
   }
@@ -79,7 +80,7 @@ final class ExtentLedger {
     return extent;
   }
 
-  /// The extent's bytes were written (or wiped).
+  /// Records that the extent has been written or zeroed.
   void written(Extent extent) {
     Check.that(!extent.written, "extent at %d written twice", extent.offset);
     extent.written = true;
@@ -89,9 +90,10 @@ final class ExtentLedger {
     }
   }
 
-  /// Takes a reservation back, if it was the last one.
+  /// Cancels a reservation if it is the most recent one.
   ///
-  /// @return whether it was; if not it has to be wiped and [#written]
+  /// @return whether it was cancelled. If not, the caller must zero the extent and then call
+  ///   [#written]
   boolean retract(Extent extent) {
     if (inFlight == null || inFlight.peekLast() != extent) {
       return false;
@@ -102,12 +104,12 @@ final class ExtentLedger {
     return true;
   }
 
-  /// All below this offset was written.
+  /// The offset below which all bytes have been written.
   long writtenThrough() {
     return inFlight == null ? tail : inFlight.getFirst().offset;
   }
 
-  /// A sync that began when [#writtenThrough] was `through` succeeded.
+  /// Records a successful sync that started when [#writtenThrough] was `through`.
   void durable(long through) {
     durableThrough = Math.max(durableThrough, through);
   }

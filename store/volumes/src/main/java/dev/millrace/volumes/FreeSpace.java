@@ -8,8 +8,9 @@ import dev.millrace.base.MillraceException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Keeps ordinary appends out of a disk's head-room. Asks the file system rarely while there is
-/// plenty, and each time when space is short: so space that came back is seen at once.
+/// Prevents ordinary appends from using a disk's reserved headroom. While there is plenty of space,
+/// the file system is queried only occasionally. When space is short, it is queried for every
+/// claim, so freed space is noticed at once.
 final class FreeSpace {
   private static final long PLENTY_BYTES = 256 * ByteUnits.MIB;
   private static final long MAX_AGE_NANOS = 100_000_000;
@@ -22,7 +23,7 @@ final class FreeSpace {
   @GuardedBy("this")
   private long remainingBytes;
 
-  /// The bytes that appends under way have claimed. The file system may not know of them yet.
+  /// The bytes claimed by appends in progress, which the file system may not count as used yet.
   @GuardedBy("this")
   private long claimedBytes;
 
@@ -36,10 +37,10 @@ final class FreeSpace {
     this.clock = clock;
   }
 
-  /// Makes sure that `bytes` more can be written beside the head-room, and keeps them for the
-  /// caller, who gives them back by [#release] when they are written or given up.
+  /// Claims space for writing `bytes` without using the headroom. The caller must call [#release]
+  /// after the write finishes or fails.
   ///
-  /// @throws MillraceException DISK_FULL when they can't
+  /// @throws MillraceException DISK_FULL if there isn't enough space
   synchronized void claim(long bytes) {
     remainingBytes -= bytes;
     if (remainingBytes < PLENTY_BYTES || clock.nanoTime() - sampledNanos > MAX_AGE_NANOS) {
@@ -60,7 +61,6 @@ final class FreeSpace {
     claimedBytes += bytes;
   }
 
-  /// Ends a claim.
   synchronized void release(long bytes) {
     claimedBytes -= bytes;
   }

@@ -7,11 +7,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Lets all writers of a file share one sync: while one is under way, those who come wait together
-/// for the next. A sync covers every write that was finished before it began.
+/// Lets concurrent writers of a file share one sync. Writers that arrive during a sync wait
+/// together for the next one. A sync covers every write that finished before it started.
 ///
-/// States: idle → syncing → (more came meanwhile) syncing … → idle; from syncing to failed, which
-/// is for good: who was not covered by a sync that succeeded gets the failure.
+/// Syncs run back to back for as long as writers are waiting. A failed sync is permanent: every
+/// writer that an earlier successful sync didn't cover gets the failure, as do all later writers.
 final class GroupCommit {
   @FunctionalInterface
   interface Sync {
@@ -41,9 +41,9 @@ final class GroupCommit {
     this.executor = executor;
   }
 
-  /// Waits until what the caller has written is durable. Interrupts don't end it.
+  /// Waits uninterruptibly until the caller's writes are durable.
   ///
-  /// @throws IOException when the sync that covered it, or an earlier one, failed
+  /// @throws IOException if the sync that covers the writes, or an earlier sync, failed
   void commit() throws IOException {
     lock.lock();
     try {
@@ -69,7 +69,7 @@ final class GroupCommit {
       Throwable thrown = null;
       try {
         sync.run();
-      } catch (Throwable e) { // the waiters must hear of anything
+      } catch (Throwable e) { // the waiters must learn of any failure
         thrown = e;
       }
       synced(target, thrown);

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Copies an index of version 1 ([IndexCodec]) into a run, block by block. That spares a disk of
-/// release 0.2 the scan of all its segments.
+/// Converts a version 1 index ([IndexCodec]) into a run, block by block, so that a disk written by
+/// release 0.2 can be opened without scanning all its segments.
 final class IndexConversion {
   private static final int BLOCK_BYTES = 1024 * IndexEntry.BYTES;
 
@@ -31,9 +31,9 @@ final class IndexConversion {
     this.head = head;
   }
 
-  /// Writes the run, and returns its manifest.
+  /// Writes the run, and returns a manifest that lists it.
   ///
-  /// @throws IOException also when the old index is damaged
+  /// @throws IOException if I/O fails or the old index is damaged
   IndexManifest run() throws IOException {
     verify();
     boolean sync = head.segments().size() > 1;

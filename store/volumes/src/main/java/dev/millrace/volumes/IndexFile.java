@@ -22,16 +22,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The file `index` of a volume, with the runs that it names. It only ever saves time: one that is
-/// missing, damaged, of another version or of other segments is as good as none. One that is older
-/// than the segments is completed from the records after the lengths that it knows.
+/// Loads and writes a volume's saved index: the manifest file `index` and the runs that it lists.
+/// The saved index is only a cache. It is ignored if it is missing or damaged, has an unknown
+/// version, or describes different segments. If it is older than the segments, it is brought up to
+/// date by scanning the records beyond the segment lengths that it recorded.
 final class IndexFile {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFile.class);
   private static final String NAME = "index";
   private static final String NEW_NAME = "index.new";
   private static final Pattern RUN_NAME = Pattern.compile("[0-3][0-9a-f]{7}\\" + IndexRun.SUFFIX);
 
-  /// Holds a manifest, or the head of version 1, of more than 50,000 segments.
+  /// Large enough for a manifest, or a version 1 header, with more than 50,000 segments.
   private static final int MAX_HEAD_BYTES = 4 << 20;
 
   private final DiskVolume volume;
@@ -39,8 +40,8 @@ final class IndexFile {
   private final List<String> names;
   private final Map<Segment, Long> sizes;
 
-  /// @param names of the files in the volume's folder
-  /// @param sizes of the segment files that are there
+  /// @param names the names of the files in the volume's folder
+  /// @param sizes the size of each existing segment file
   IndexFile(DiskVolume volume, List<String> names, Map<Segment, Long> sizes) {
     this.volume = volume;
     this.path = volume.folder.resolve(NAME);
@@ -48,7 +49,7 @@ final class IndexFile {
     this.sizes = sizes;
   }
 
-  /// Replaces the file, in one step.
+  /// Atomically replaces the manifest file.
   static void write(DiskVolume volume, IndexManifest manifest, boolean sync) throws IOException {
     DiskIo io = volume.context.io();
     if (sync) {
@@ -65,15 +66,16 @@ final class IndexFile {
     io.move(fresh, volume.folder.resolve(NAME));
   }
 
-  /// What is known of the segments without a scan.
+  /// The segment states loaded from the saved index.
   ///
-  /// @param segments by their numbers
-  /// @param converted whether the file has version 1
+  /// @param segments the states by segment number
+  /// @param converted whether the index was converted from version 1
   record Known(Map<Long, IndexManifest.SegmentState> segments, boolean converted) {}
 
-  /// Gives the saved index to the volume if it fits, and deletes the files that are not used.
+  /// Loads the saved index into the volume if it matches the segments, and deletes unused run
+  /// files.
   ///
-  /// @param trusted false when the index has turned out to be damaged
+  /// @param trusted false to ignore the saved index because it is known to be damaged
   Known load(boolean trusted) {
     volume.lock.lock();
     try {
@@ -137,7 +139,7 @@ final class IndexFile {
     }
     Map<Long, IndexManifest.SegmentState> known = new HashMap<>();
     for (IndexManifest.SegmentState state : manifest.segments()) {
-      // A compaction saves the index before it unlinks the segment that it has emptied.
+      // An empty segment may be missing, because compaction unlinks it after saving the index.
       if (state.liveBytes() > 0 || volume.segments.get(state.number()) != null) {
         checkSegment(state.number(), state.nonce(), state.lengthBytes());
         known.put(state.number(), state);
@@ -192,7 +194,8 @@ final class IndexFile {
     }
   }
 
-  /// A record as the last one of an index; null for a mark.
+  /// Returns the value by which a manifest identifies this record as the last one that it covers,
+  /// or null if the record is a mark.
   static IndexManifest.@Nullable LastRecord lastRecord(Segment segment, RecordHeader header) {
     long offset = header.place().offset();
     return switch (header) {

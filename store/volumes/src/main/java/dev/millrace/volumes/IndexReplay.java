@@ -10,11 +10,13 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Enters the records that a scan finds into the index, by the rules of [DiskVolume]. An external
-/// merge sort brings all records of a chunk together, so the heap holds a bounded number of them.
+/// Applies the records found by a segment scan to the index, following the rules in [DiskVolume].
+/// An external merge sort groups the records of each chunk, so only a bounded number of them are in
+/// memory.
 ///
-/// While they are sorted, a tombstone is a deletion with the sequence and the place that it names.
-/// When the disk takes no runs, they stay on the heap as far as the budget allows.
+/// During the sort, a tombstone is represented as a deletion entry with its target's sequence
+/// number and position. If runs can't be written to the disk, the entries stay in memory for as
+/// long as the budget allows.
 final class IndexReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IndexReplay.class);
   private static final int MAX_RUNS = 64;
@@ -59,7 +61,7 @@ final class IndexReplay implements AutoCloseable {
         add(new IndexEntry(it.id().local(), it.upToSequence(), target, 0, 0));
       }
       case RecordHeader.Mark _ -> {
-        // has said all by its place
+        // A mark doesn't affect the index.
       }
     }
   }
@@ -85,7 +87,10 @@ final class IndexReplay implements AutoCloseable {
     unsorted.clear();
   }
 
-  /// @param uncounted entries on the heap that the budget does not know
+  /// Moves entries to the disk by running `write`. If the disk refuses, they stay in memory, and
+  /// this fails once the budget is exhausted.
+  ///
+  /// @param uncounted the number of entries in memory that the budget doesn't include
   private void spill(DiskVolume.Write write, int uncounted) {
     try {
       if (!diskRefuses) {
@@ -115,9 +120,10 @@ final class IndexReplay implements AutoCloseable {
     return Entries.merged(sources);
   }
 
-  /// Changes the index by all that was added.
+  /// Applies all added records to the index.
   ///
-  /// @return whether there was so much that the index should be saved at once
+  /// @return whether entries were spilled to the disk, in which case the index should be saved at
+  ///   once
   boolean finish() throws IOException {
     volume.lock.lock();
     try {
@@ -151,8 +157,8 @@ final class IndexReplay implements AutoCloseable {
     }
   }
 
-  /// The best record that no tombstone kills counts. A crash may have come before the tombstone of
-  /// another one was written, which leaves its segment unsettled.
+  /// Decides a chunk's location: the newest record that no tombstone deletes. If a crash left one
+  /// of its other records without a tombstone, that record's segment is marked as unsettled.
   @GuardedBy("volume.lock")
   private void decide(long local, List<Location> records, List<TombstoneTarget> targets) {
     Location saved = volume.index.get(local);
@@ -177,7 +183,7 @@ final class IndexReplay implements AutoCloseable {
     }
   }
 
-  /// Deletes the runs of the sort.
+  /// Deletes the sort's temporary runs.
   @Override
   public void close() {
     sorted.forEach(IndexRun::delete);

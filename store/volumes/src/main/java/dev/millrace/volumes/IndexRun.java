@@ -10,15 +10,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An immutable file of sorted index entries ([IndexPage]). It is read page by page and never
-/// mapped, and each read verifies its page: a damaged one is an [IOException]. Thread-safe.
+/// An immutable file of sorted index entries (see [IndexPage]). The file is read page by page,
+/// never memory-mapped. Every read verifies its pages, and throws an [IOException] if one is
+/// damaged. Thread-safe.
 final class IndexRun {
   static final String SUFFIX = ".run";
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexRun.class);
   private static final int PAGES_AT_A_TIME = 8;
 
-  /// Random ids are found in two or three steps. Others are left to bisection.
+  /// Interpolation search finds random ids in two or three steps. After this many steps, the search
+  /// falls back to bisection.
   private static final int INTERPOLATED_STEPS = 4;
 
   final IndexManifest.Run state;
@@ -31,9 +33,9 @@ final class IndexRun {
     this.file = new CachedFile(volume, state.number(), SUFFIX);
   }
 
-  /// Writes a new run. After a failure its file is deleted.
+  /// Writes a new run, and deletes its file if that fails.
   ///
-  /// @return null when there are no entries
+  /// @return the run, or null if there are no entries
   static @Nullable IndexRun write(DiskVolume volume, Entries entries, boolean sync)
       throws IOException {
     IndexEntry first = entries.next();
@@ -95,7 +97,8 @@ final class IndexRun {
     return (int) Math.min(IndexPage.ENTRIES, state.entries() - page * IndexPage.ENTRIES);
   }
 
-  /// Fills `target` with pages from `first` on, as far as the run has them.
+  /// Fills `target` with verified pages, starting at page `first` and stopping at the end of the
+  /// run.
   private void read(long first, ByteBuffer target) throws IOException {
     int count = (int) Math.min(target.capacity() / IndexPage.BYTES, pageCount() - first);
     int got;
@@ -122,7 +125,7 @@ final class IndexRun {
     }
   }
 
-  /// The entry of a chunk, which may be a deletion; null when the run has none.
+  /// Returns a chunk's entry, which may be a deletion, or null if the run has no entry for it.
   @Nullable IndexEntry find(long local) throws IOException {
     if (below(local, state.firstLocal()) || below(state.lastLocal(), local)) {
       return null;
@@ -144,8 +147,8 @@ final class IndexRun {
     return null;
   }
 
-  /// Finds the page of an id by interpolation search, and leaves it in `page`. For an id between
-  /// two pages it is one of these two.
+  /// Finds the page for an id by interpolation search, leaves its contents in `page`, and returns
+  /// its number. If the id falls between two pages, either may be returned.
   private long search(long local, ByteBuffer page) throws IOException {
     long low = 0;
     long high = pageCount() - 1;
@@ -180,7 +183,7 @@ final class IndexRun {
     return new Cursor(0);
   }
 
-  /// The entries after an id, and up to a page of those before.
+  /// Returns a cursor that starts at most one page before the given id.
   Entries near(long local) throws IOException {
     return new Cursor(below(local, state.firstLocal()) ? 0 : search(local, pages(1)));
   }
@@ -214,7 +217,8 @@ final class IndexRun {
     file.close();
   }
 
-  /// Closes and deletes the file. If that fails, the next opening deletes it.
+  /// Closes and deletes the file. If the deletion fails, the file is deleted when the volume is
+  /// next opened.
   void delete() {
     delete(volume, file);
   }

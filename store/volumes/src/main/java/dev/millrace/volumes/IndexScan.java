@@ -12,8 +12,9 @@ import java.util.PriorityQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the index of a volume in pages, by id or by place. The caller holds none of the volume's
-/// locks but `maintenance`. Fails as [DiskVolume#indexDamaged].
+/// Reads a volume's index in pages, ordered by chunk id or by position on disk. The caller must
+/// hold none of the volume's locks except `maintenance`. An unreadable run is reported through
+/// [DiskVolume#indexDamaged].
 final class IndexScan {
   private static final Comparator<IndexEntry> BY_PLACE =
       Comparator.comparingLong(IndexEntry::place);
@@ -24,7 +25,8 @@ final class IndexScan {
     this.volume = volume;
   }
 
-  /// At most `limit` chunks after one, in the order of their ids.
+  /// Lists up to `limit` chunks in id order, starting after `after`, or at the beginning if it is
+  /// null.
   List<ChunkId> ids(@Nullable ChunkId after, int limit) {
     if (after != null && after.local() == -1) {
       return List.of();
@@ -47,19 +49,19 @@ final class IndexScan {
         });
   }
 
-  /// Gives the chunks of some segments in the order in which they are stored. Each page takes one
-  /// pass over the index, which verifies all of it.
+  /// Lists the chunks in a range of segments in their order on disk. Each page requires a full pass
+  /// over the index, which also verifies the index.
   final class ByPlace {
     private final long end;
     private long from;
 
-    /// @param end the place before which they are
+    /// @param end the position (segment and offset) at which the range ends, exclusive
     ByPlace(long from, long end) {
       this.from = from;
       this.end = end;
     }
 
-    /// The next chunks; none after the last.
+    /// Returns the next page of chunks, or an empty list at the end.
     List<VolumeIndex.Entry> next() {
       if (from >= end) {
         return List.of();
@@ -67,7 +69,7 @@ final class IndexScan {
       int limit = volume.context.budget().sortedEntries();
       List<IndexEntry> page = reading(() -> view(0, Integer.MAX_VALUE), 0, it -> first(it, limit));
       from = page.size() < limit ? end : page.getLast().place() + 1;
-      // A view, because the entries take a third of the heap that their locations would.
+      // Convert lazily, because index entries need only a third of the memory that locations do.
       return new AbstractList<>() {
         @Override
         public VolumeIndex.Entry get(int index) {
@@ -104,7 +106,7 @@ final class IndexScan {
     return new ByPlace(IndexEntry.place(number, 0), IndexEntry.place(number + 1, 0));
   }
 
-  /// The chunks that the volume has at this moment.
+  /// Scans up to the volume's current end, so chunks that are appended later are not included.
   ByPlace all() {
     volume.lock.lock();
     try {

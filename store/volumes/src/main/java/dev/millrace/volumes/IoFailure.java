@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The kinds of failure of a file operation.
+/// Classifies I/O errors, and maps them to error codes and messages.
 enum IoFailure {
   FULL,
   NO_HANDLE,
   READ_ONLY,
-  /// EIO and all others: the disk can't be trusted with a write any more.
+  /// EIO and all other errors. The disk can no longer be trusted with writes.
   BROKEN;
 
   static IoFailure of(IOException e) {
@@ -26,13 +26,14 @@ enum IoFailure {
     };
   }
 
-  /// Whether the disk can't be trusted with a write after this failure.
+  /// Whether the disk can no longer be trusted with writes after this failure.
   static boolean isLasting(IOException e) {
     IoFailure failure = of(e);
     return failure != FULL && failure != NO_HANDLE;
   }
 
-  /// The failure of `doing` (as in `append to`) something with `file`.
+  /// Converts an I/O error into an exception with an error code and advice for the operator.
+  /// `doing` names the operation that failed, such as `append to`.
   static MillraceException explain(String doing, Path file, IOException e) {
     if (e instanceof CheckedDisk.AbsentException) {
       return new MillraceException(ErrorCode.IO_ERROR, doing + " " + file + ": " + text(e), e);
@@ -56,7 +57,7 @@ enum IoFailure {
     };
   }
 
-  /// The reason alone, without the file's name.
+  /// Returns the reason for the failure, without the file name.
   static String text(IOException e) {
     @Nullable String message =
         e instanceof FileSystemException failed && failed.getReason() != null

@@ -4,9 +4,9 @@ import dev.millrace.wire.volume.IndexEntry;
 import dev.millrace.wire.volume.RecordShape;
 import org.jspecify.annotations.Nullable;
 
-/// Where a volume's index says that a chunk is.
+/// The position and shape of a chunk's record within a volume.
 record Location(long sequence, long segment, long offset, RecordShape shape) {
-  /// The location in an entry, or null when there is no entry, or it is a deletion.
+  /// Returns the entry's location, or null if the entry is null or a deletion.
   static @Nullable Location of(@Nullable IndexEntry entry) {
     return entry == null || entry.isDeletion()
         ? null
@@ -30,8 +30,9 @@ record Location(long sequence, long segment, long offset, RecordShape shape) {
     return segment == other.segment && offset == other.offset;
   }
 
-  /// Whether this record replaces `other` of the same chunk: the newer one, and of two copies the
-  /// one that compaction wrote.
+  /// Whether this record replaces `other`, a record of the same chunk. The higher sequence number
+  /// wins. If the numbers are equal, the later record wins, which is the copy that compaction
+  /// wrote.
   boolean supersedes(Location other) {
     if (sequence != other.sequence) {
       return sequence > other.sequence;

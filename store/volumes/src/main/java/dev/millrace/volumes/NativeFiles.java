@@ -14,8 +14,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The calls of the C library that the JDK doesn't have. Loaded at the first use only: it costs
-/// tens of milliseconds, which a command that only lists must not pay.
+/// Bindings for C library calls that the JDK doesn't expose. They are loaded on first use, because
+/// loading takes tens of milliseconds, which a command that only lists files shouldn't pay.
 @SuppressWarnings(
     "restricted") // calling the C library is the purpose; each signature is from its manual page
 final class NativeFiles {
@@ -59,7 +59,7 @@ final class NativeFiles {
             errno);
   }
 
-  /// The calls, or empty where they aren't to be had (not Linux, native access denied).
+  /// Returns the bindings, or empty if the system isn't 64-bit Linux or native access is denied.
   static Optional<NativeFiles> linux() {
     return LINUX;
   }
@@ -79,10 +79,10 @@ final class NativeFiles {
     }
   }
 
-  /// `fallocate(2)` with PUNCH_HOLE. Opens the file again, since the JDK keeps its descriptors to
-  /// itself.
+  /// Punches a hole with `fallocate(2)`. The file is opened again because the JDK doesn't expose
+  /// its file descriptors.
   ///
-  /// @return false when the file system can't
+  /// @return false if the file system doesn't support hole punching
   boolean punch(Path file, long from, long to) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);

@@ -13,20 +13,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a bounded number of [CachedFile]s open, and closes the least recently used. A file stays
-/// open while a call uses it, and from a write until its sync: the kernel may report a failed write
-/// only to a handle that was open then. Calls no disk under its lock. Thread-safe.
+/// An LRU cache that keeps a bounded number of [CachedFile]s open. A file is never evicted while it
+/// is in use, or between a write and the following sync, because the kernel may report a failed
+/// write only to a handle that was open at the time. No disk I/O is done under the lock.
+/// Thread-safe.
 final class OpenFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
   private static final int MIN_FILES = 16;
   private static final int MAX_FILES = 1024;
 
-  /// A file that is written takes three handles, and sockets and the catalog need most.
+  /// The divisor applied to the process's file handle limit. A file that is being written uses
+  /// three handles, and most handles must be left for sockets and the catalog.
   private static final int HANDLES_FOR_A_FILE = 16;
 
   private static final String LIMIT_LINE = "Max open files";
 
-  /// An open file. The lock of [OpenFiles] guards its counts.
+  /// An open file. Its counters are guarded by the lock of [OpenFiles].
   static final class Handle {
     final SegmentFile file;
     private int users = 1;
@@ -47,7 +49,7 @@ final class OpenFiles {
     this.limit = limit;
   }
 
-  /// The number of files that suits the limit of this process.
+  /// Derives the cache size from the process's limit on open files.
   static int defaultLimit() {
     try {
       for (String line : Files.readAllLines(Path.of("/proc/self/limits"))) {
@@ -124,12 +126,12 @@ final class OpenFiles {
     return handle.writes;
   }
 
-  /// Notes the end of a sync that began after this many writes.
+  /// Records the end of a sync that covers the handle's first `writes` writes.
   synchronized void synced(Handle handle, long writes) {
     handle.syncedWrites = Math.max(handle.syncedWrites, writes);
   }
 
-  /// Closes a file, also while it is used.
+  /// Closes a file and removes it from the cache, even if it is in use.
   void forget(CachedFile file) {
     Handle handle;
     synchronized (this) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The machine's own file system.
+/// A `DiskIo` for the real file system.
 final class RealDisk implements DiskIo {
   @Override
   public int key(Path path) throws IOException {

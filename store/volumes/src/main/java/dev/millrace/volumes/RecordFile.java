@@ -12,11 +12,12 @@ import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Writes chunk records to segment files and reads them back, every checksum verified.
+/// Writes records to segment files, and reads chunk records back while verifying their checksums.
 final class RecordFile {
   private static final byte[] ZEROS = new byte[RecordShape.LARGE_ALIGNMENT_BYTES];
 
-  /// Leaves room for the zeros after the last frame.
+  /// The most chunk data that is written at once. It leaves space in the buffer for the padding
+  /// after the last frame.
   private static final int PIECE_BYTES = BufferPool.BUFFER_BYTES - ZEROS.length;
 
   private final BufferPool buffers;
@@ -25,8 +26,8 @@ final class RecordFile {
     this.buffers = buffers;
   }
 
-  /// Writes a chunk with all that belongs to it. What doesn't fit one buffer is written frames
-  /// first, header last, so that a write that fails leaves no header.
+  /// Writes a chunk's complete record. If it doesn't fit in one buffer, the frames are written
+  /// first and the header last, so that a failed write leaves no header.
   void write(Segment segment, RecordHeader.Place place, SealedChunk chunk, long sequence)
       throws IOException {
     RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
@@ -69,7 +70,7 @@ final class RecordFile {
     return meta;
   }
 
-  /// Writes a record that is only a header.
+  /// Writes a record that consists only of a header, such as a tombstone.
   void write(Segment segment, RecordHeader header) throws IOException {
     ByteBuffer buffer = buffers.take();
     try {
@@ -80,7 +81,7 @@ final class RecordFile {
     }
   }
 
-  /// Writes zeros where no hole can be punched.
+  /// Zeroes a range by punching a hole, or by writing zeros if the file system can't punch holes.
   void writeZeros(SegmentFile file, long from, long to) throws IOException {
     if (file.punch(from, to)) {
       return;
@@ -97,9 +98,9 @@ final class RecordFile {
     }
   }
 
-  /// Reads frames of a chunk into `target` from index 0.
+  /// Reads and verifies frames of a chunk, and copies them to the start of `target`.
   ///
-  /// @return how many bytes
+  /// @return the number of bytes read
   int readFrames(
       Segment segment, ChunkId id, Location at, int firstFrame, int frameCount, byte[] target)
       throws IOException, DamagedRecord {
@@ -127,7 +128,7 @@ final class RecordFile {
     }
   }
 
-  /// The recovery blob of a chunk, verified.
+  /// Reads and verifies a chunk's recovery blob.
   Bytes readRecovery(Segment segment, ChunkId id, Location at) throws IOException, DamagedRecord {
     ByteBuffer buffer = buffers.take();
     try {
@@ -138,8 +139,8 @@ final class RecordFile {
     }
   }
 
-  /// Reads header, recovery blob and table, and leaves at least `wanted` bytes from the record's
-  /// start in `buffer`.
+  /// Reads and verifies a record's header, recovery blob and frame table. Afterwards, `buffer`
+  /// holds at least the first `wanted` bytes of the record.
   private static byte[] readMeta(
       Segment segment, ChunkId id, Location at, ByteBuffer buffer, int wanted)
       throws IOException, DamagedRecord {

@@ -9,11 +9,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Re-reads the chunks of a volume in the order in which they are stored.
+/// Verifies all chunks of a volume by reading them in their order on disk, and replaces damaged
+/// chunks if a good copy is available.
 final class Scrub {
   private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
 
-  /// Bounds the heap of a scrub, of which each disk has one.
+  /// Limits a scrub's memory use, since each disk runs its own scrub.
   private static final int FRAMES_AT_A_TIME = 8;
 
   private final DiskVolume volume;
@@ -55,7 +56,7 @@ final class Scrub {
         }
       }
     }
-    volume.damaged.addUnnoted(-unnoted); // What is still damaged was met again.
+    volume.damaged.addUnnoted(-unnoted); // Any remaining damage was just found again.
   }
 
   private boolean check(Segment segment, VolumeIndex.Entry entry) {

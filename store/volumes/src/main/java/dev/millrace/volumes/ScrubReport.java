@@ -2,13 +2,13 @@ package dev.millrace.volumes;
 
 import java.util.List;
 
-/// What a scrub found.
+/// The result of a scrub.
 ///
-/// @param bytes that were read
-/// @param damaged the first damaged chunks, repaired or not
-/// @param repaired how many of these were repaired
-/// @param damagedCount all damaged chunks, listed or not
-/// @param repairedCount how many of all were repaired
+/// @param bytes the number of bytes read
+/// @param damaged the first damaged chunks that were found, whether or not they were repaired
+/// @param repaired how many of the chunks in `damaged` were repaired
+/// @param damagedCount the total number of damaged chunks, including those that aren't listed
+/// @param repairedCount the total number of repaired chunks
 public record ScrubReport(
     long chunks,
     long bytes,
@@ -16,7 +16,7 @@ public record ScrubReport(
     long repaired,
     long damagedCount,
     long repairedCount) {
-  /// A report has at most this many chunks that were repaired, and as many that were not.
+  /// A report lists at most this many repaired chunks, and at most this many unrepaired chunks.
   public static final int MAX_NAMED = 10_000;
 
   static final ScrubReport NOTHING = new ScrubReport(0, 0, List.of(), 0, 0, 0);

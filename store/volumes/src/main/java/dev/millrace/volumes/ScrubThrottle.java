@@ -10,12 +10,12 @@ public interface ScrubThrottle {
   /// Lets a scrub read as fast as the disk can.
   ScrubThrottle UNBOUNDED = bytes -> true;
 
-  /// Called after `bytes` were read; waits as long as need be.
+  /// Called after `bytes` have been read. Blocks as long as necessary to keep to the rate.
   ///
-  /// @return false when the scrub shall stop
+  /// @return false if the scrub should stop
   boolean proceed(long bytes);
 
-  /// Allows `bytesPerSecond` on average from the first call on. It stops the scrub when the thread
+  /// Returns a throttle that allows `bytesPerSecond` on average, and stops the scrub if the thread
   /// is interrupted.
   static ScrubThrottle bytesPerSecond(long bytesPerSecond, Clock clock) {
     Check.that(bytesPerSecond > 0, "scrub at %d bytes per second", bytesPerSecond);

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// One segment file of a volume: its extents, its shared sync, its figures. Fields that the
-/// volume's lock guards are touched only while it is held. An idle segment is small, because a node
-/// may have hundreds of thousands.
+/// One segment file of a volume, with its extent ledger, group commit and space accounting. Mutable
+/// fields are guarded by the volume's lock. An idle segment uses little memory, because a node may
+/// have hundreds of thousands.
 final class Segment {
   static final String SUFFIX = ".seg";
 
-  /// Ends the name of a file whose header is not durable yet.
+  /// The suffix of a new segment file until its header is durable.
   static final String NEW_SUFFIX = ".new";
 
   final long nonce;
@@ -27,10 +27,11 @@ final class Segment {
   /// Guarded by the volume's lock.
   final ExtentLedger ledger;
 
-  /// Chunks that have a place here and are not published yet. Guarded by the volume's lock.
+  /// The number of chunks that have reserved space here but aren't published yet. Guarded by the
+  /// volume's lock.
   int arriving;
 
-  /// Whether the segment may hold dead records that no tombstone names. Guarded by the volume's
+  /// Whether the segment may hold dead records that have no tombstone. Guarded by the volume's
   /// lock.
   boolean unsettled;
 
@@ -78,7 +79,7 @@ final class Segment {
     }
   }
 
-  /// Waits until all that was written is durable.
+  /// Waits until everything written so far is durable.
   void commit() throws IOException {
     GroupCommit shared;
     volume.lock.lock();
@@ -101,9 +102,10 @@ final class Segment {
     return new RecordCodec.Site(volume.id.value(), nonce, offset);
   }
 
-  // The rest needs the volume's lock.
+  // The methods below require the volume's lock.
 
-  /// Frees what only writing needs. No write is under way, and no sync has failed.
+  /// Discards the group commit to save memory. May be called only if no write is in progress and no
+  /// sync has failed.
   void rest() {
     commit = null;
   }
@@ -141,7 +143,7 @@ final class Segment {
     tombstones.merge(targetSegment, 1, Integer::sum);
   }
 
-  /// Tombstones for a segment that is gone are garbage.
+  /// Stops counting tombstones whose target segment has been deleted, which makes them garbage.
   void forgetTombstonesFor(LongPredicate gone) {
     if (!tombstones.isEmpty()) {
       tombstones.keySet().removeIf(gone::test);
@@ -164,17 +166,18 @@ final class Segment {
     return ledger.tail() - SegmentHeader.BLOCK_BYTES;
   }
 
-  /// What neither chunks nor needed tombstones take.
+  /// The bytes used by neither live chunks nor tombstones that are still needed.
   long garbageBytes() {
     return Math.max(0, usedBytes() - liveBytes - tombstoneBytes());
   }
 
-  /// Whether a mark would tell a scan anything.
+  /// Whether the segment is idle and durable, but has records after its last mark. A mark tells a
+  /// later scan that all records before it were durable.
   boolean needsMark() {
     return ledger.idle() && ledger.tail() > markedThrough && isDurable();
   }
 
-  /// A mark was written after all else.
+  /// Records that the segment's last record is a mark.
   void marked() {
     markedThrough = ledger.tail();
   }

@@ -13,17 +13,17 @@ interface SegmentFile extends AutoCloseable {
   /// @return how many bytes were read
   int read(ByteBuffer target, long position) throws IOException;
 
-  /// Makes everything durable that was written before the call (`fdatasync`). After a failure
-  /// nothing is known of what was written since the last success, and it must not be called again.
+  /// Makes all earlier writes durable (`fdatasync`). After a failure, the state of everything
+  /// written since the last successful sync is unknown, and this method must not be called again.
   void sync() throws IOException;
 
   long size() throws IOException;
 
   void truncate(long size) throws IOException;
 
-  /// Turns `[from, to)` into zeros and gives the whole blocks among them back to the file system.
+  /// Zeroes the range `[from, to)` and returns the whole blocks in it to the file system.
   ///
-  /// @return false, with nothing changed, when the file system can't
+  /// @return false, without changing anything, if the file system can't punch holes
   boolean punch(long from, long to) throws IOException;
 
   @Override

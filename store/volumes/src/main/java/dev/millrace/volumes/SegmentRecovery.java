@@ -40,7 +40,7 @@ final class SegmentRecovery {
   private long tail;
   private long markEnd;
 
-  /// @param good gets the records that count, in their order
+  /// @param good receives each accepted record, in file order
   SegmentRecovery(DiskVolume volume, Segment segment, long size, Consumer<RecordHeader> good) {
     this.good = good;
     this.volume = volume;
@@ -52,7 +52,8 @@ final class SegmentRecovery {
     return damage;
   }
 
-  /// Examines the file from `start`, below which all is known already.
+  /// Scans the file from `start` and plans the repairs, without changing the file. Everything
+  /// before `start` is already known.
   void examine(long start) throws IOException {
     SegmentScan scan = SegmentScan.tolerant(segment, size);
     durable = start;
@@ -66,7 +67,7 @@ final class SegmentRecovery {
             accept(above.removeFirst());
           }
         });
-    durable = Math.max(durable, scan.unreadableEnd()); // What can't be read is never wiped.
+    durable = Math.max(durable, scan.unreadableEnd()); // Never wipe an unreadable region.
     tail = Math.max(tail, durable);
     for (SegmentScan.Found found : above) {
       try {
@@ -136,7 +137,7 @@ final class SegmentRecovery {
     }
   }
 
-  /// Does what [#examine] found to be necessary.
+  /// Applies the repairs that [#examine] planned, and resumes the segment.
   void repair() throws IOException {
     boolean changed = false;
     for (SegmentScan.Gap wipe : wipes) {
@@ -160,7 +161,7 @@ final class SegmentRecovery {
     resume();
   }
 
-  /// Lets the segment go on after what was found.
+  /// Sets the segment's append position to the end of the recovered data.
   void resume() {
     volume.lock.lock();
     try {

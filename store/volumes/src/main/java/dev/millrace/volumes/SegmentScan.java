@@ -12,18 +12,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the records of a segment file by their headers alone.
+/// Finds the records in a segment file by reading only their headers.
 ///
-/// From a header it steps to the end of that record. Where there is none it tries every 512 bytes
-/// until there is one again: a writer may have died in the middle of an extent while others wrote
-/// after it. What it passes on the way is a hole (zeros) or a *gap* (anything else).
+/// After each header, the scan skips to the end of that record. If there is no valid header there,
+/// it probes every 512 bytes until it finds one, because a crash may have interrupted one write
+/// while later writes completed. A skipped range is either a hole (zeros) or a *gap* (anything
+/// else).
 final class SegmentScan {
   private static final int WINDOW_BYTES = 128 * 1024;
 
-  /// With more unreadable granules than this, the disk fails as a whole, which may pass.
+  /// If more granules (512-byte blocks) than this are unreadable, the whole disk is assumed to be
+  /// failing, possibly only temporarily, and the scan fails.
   private static final int MAX_UNREADABLE = 64;
 
-  /// A record; `damage` names what is wrong with its header, if anything is.
+  /// A record found by the scan. `damage` describes a corrected error in its header, or is null.
   record Found(RecordHeader header, @Nullable String damage) {
     long offset() {
       return header.place().offset();
@@ -52,14 +54,14 @@ final class SegmentScan {
     this.size = size;
   }
 
-  /// A scan that takes a few granules that can't be read for gaps, instead of failing.
+  /// Creates a scan that treats a few unreadable granules as gaps instead of failing.
   static SegmentScan tolerant(Segment segment, long size) {
     SegmentScan scan = new SegmentScan(segment, size);
     scan.mayBeUnreadable = MAX_UNREADABLE;
     return scan;
   }
 
-  /// Where the last record ends, at the latest, whose header may be in an unreadable granule.
+  /// An upper bound for the end of any record whose header may be in an unreadable granule.
   long unreadableEnd() {
     return unreadableEnd;
   }
@@ -68,9 +70,9 @@ final class SegmentScan {
     return gaps;
   }
 
-  /// Scans from `start`, where a record begins or could begin, to the end of the file.
+  /// Scans from `start`, which must be a record boundary, to the end of the file.
   ///
-  /// @param records gets each record, in their order
+  /// @param records receives each record, in file order
   void run(long start, Consumer<Found> records) throws IOException {
     window =
         new byte
@@ -120,16 +122,15 @@ final class SegmentScan {
     }
   }
 
-  /// Makes sure that the window holds the granule at `at`, filled up with zeros past the file's
-  /// end.
+  /// Loads the granule at `at` into the window, padded with zeros beyond the end of the file.
   ///
-  /// @return its index in the window
+  /// @return the granule's index in the window
   private int load(long at) throws IOException {
     if (at < windowStart || at + RecordShape.GRANULE_BYTES > windowStart + windowBytes) {
       try {
         fill(at, window.length);
       } catch (IOException _) {
-        fill(at, RecordShape.GRANULE_BYTES); // The bad sector may hold no header.
+        fill(at, RecordShape.GRANULE_BYTES); // The bad sector may be further on.
       }
     }
     return (int) (at - windowStart);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The segment files of a volume, of which at most one takes new records. All methods need the
-/// volume's lock.
+/// A volume's segment files, of which at most one is active and receives new records. All methods
+/// require the volume's lock.
 final class SegmentSet {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSet.class);
 
@@ -53,14 +53,14 @@ final class SegmentSet {
     return segments;
   }
 
-  /// Takes in a segment, whose number is above all others.
+  /// Adds a segment, whose number must be higher than all others.
   void add(Segment segment) {
     segments.add(segment);
     skipNumber(segment.number());
     volume.context.budget().volumeHeapBytes.add(StoreBudget.SEGMENT_HEAP_BYTES);
   }
 
-  /// Takes over what the saved index knows of a segment, which may be gone.
+  /// Restores a segment's state from the saved index. The segment may no longer exist.
   void load(IndexManifest.SegmentState state) {
     skipNumber(state.number());
     Segment segment = get(state.number());
@@ -69,7 +69,7 @@ final class SegmentSet {
     }
   }
 
-  /// Goes on with the last segment.
+  /// Makes the last segment the active one after the volume has been opened.
   void resume() {
     active = segments.isEmpty() ? null : segments.getLast();
     forgetNeedlessTombstones();
@@ -79,7 +79,7 @@ final class SegmentSet {
     segments.forEach(segment -> segment.forgetTombstonesFor(target -> get(target) == null));
   }
 
-  /// Notes a chunk or tombstone that is written.
+  /// Records that a chunk or tombstone has been written, to keep track of the volume's last record.
   void wrote(IndexManifest.LastRecord record) {
     last = record.place() > last.place() ? record : last;
   }
@@ -88,19 +88,20 @@ final class SegmentSet {
     return last;
   }
 
-  /// The place after all records.
+  /// The position (segment and offset) just after the last record.
   long end() {
     return segments.isEmpty()
         ? 0
         : IndexEntry.place(segments.getLast().number(), segments.getLast().ledger.tail());
   }
 
-  /// Never uses a number up to this one.
+  /// Ensures that new segments get numbers higher than `number`.
   void skipNumber(long number) {
     nextNumber = Math.max(nextNumber, number + 1);
   }
 
-  /// The segment for a new record; a new one when the last is full.
+  /// Returns the segment for a new record, creating a new segment if the record doesn't fit in the
+  /// active one.
   Segment activeFor(int extentBytes, int alignmentBytes) {
     Segment current = active;
     long limit = volume.context.options().segmentBytes();
@@ -113,7 +114,7 @@ final class SegmentSet {
     return created;
   }
 
-  /// Lets `segment` have no more records.
+  /// Closes `segment` to new records.
   void seal(Segment segment) {
     if (active == segment) {
       active = null;
@@ -124,8 +125,9 @@ final class SegmentSet {
     return active != segment && segment.ledger.idle() && segment.arriving == 0;
   }
 
-  /// Makes a file, durable with its name before any record goes into it. It gets its name when its
-  /// header is durable: a file that is shorter than that has been damaged.
+  /// Durably creates a segment file before any record is written to it. The file gets its final
+  /// name only once its header is durable, so a segment that is shorter than a header must have
+  /// been damaged.
   private Segment create() {
     long number = nextNumber++;
     CheckedDisk io = volume.context.io();
@@ -138,7 +140,7 @@ final class SegmentSet {
     try {
       volume.figures.changeFiles(() -> {
         if (io.exists(path)) {
-          throw io.markAbsent(path); // Someone has put it there.
+          throw io.markAbsent(path); // The store didn't create this file.
         }
         writeHeader(unnamed, header);
         io.move(unnamed, path);
@@ -166,7 +168,7 @@ final class SegmentSet {
     }
   }
 
-  /// Unlinks a segment that nothing needs any more.
+  /// Deletes a segment that is no longer needed.
   void drop(Segment segment) throws IOException {
     seal(segment);
     volume.figures.changeFiles(() -> {
@@ -189,9 +191,10 @@ final class SegmentSet {
     return bytes;
   }
 
-  /// Writes down, for a scan without an index, that all is durable. The marks are not synced.
+  /// Appends a mark to each segment that needs one, so that a scan without an index can tell that
+  /// its records were durable. The marks are not synced.
   ///
-  /// @return whether any was written
+  /// @return whether any mark was written
   boolean mark() {
     boolean any = false;
     for (Segment segment : segments) {

@@ -9,11 +9,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The heap and the file handles that all disks of a process share. Thread-safe.
+/// Limits on heap memory and file handles that all disks of a process share. Thread-safe.
 final class StoreBudget {
   private static final Logger LOG = LoggerFactory.getLogger(StoreBudget.class);
 
-  /// The heap that an open volume takes without its segments, and that a segment takes.
+  /// The estimated heap use of an open volume, excluding its segments. The next constant is the
+  /// estimate for one segment.
   static final int VOLUME_HEAP_BYTES = 1400;
 
   static final int SEGMENT_HEAP_BYTES = 160;
@@ -24,15 +25,15 @@ final class StoreBudget {
 
   static final StoreBudget PROCESS = defaults();
 
-  /// Changes of all indexes, from which on one index is saved.
+  /// The number of unsaved changes, across all indexes, at which an index is saved.
   final int changes;
 
   final OpenFiles files;
 
-  /// Changes on the heap. There are many only while indexes can't be saved.
+  /// The number of index changes held in memory. It grows large only while indexes can't be saved.
   final Gauge heldChanges;
 
-  /// The heap that all volumes and their segments take.
+  /// The estimated heap use of all volumes and their segments.
   final Gauge volumeHeapBytes;
 
   final Gauge damagedChunks =
@@ -54,22 +55,24 @@ final class StoreBudget {
         CHANGES, HELD_CHANGES, OpenFiles.defaultLimit(), Runtime.getRuntime().maxMemory() / 2);
   }
 
-  /// Each disk saves its own indexes, so that one that hangs holds up no other.
+  /// Returns one disk's share of `changes`. Each disk saves its own indexes, so that a hung disk
+  /// doesn't block the others.
   int changesOfADisk() {
     return Math.max(1, changes / Math.max(1, disks.get()));
   }
 
-  /// Entries that are sorted on the heap at a time.
+  /// The maximum number of entries that are sorted in memory at once.
   int sortedEntries() {
     return 2 * changes;
   }
 
-  /// A volume below this size is scanned quickly, so its index is not synced.
+  /// The volume size from which an index is synced when it is saved. A smaller volume can be
+  /// rescanned quickly.
   long syncedVolumeBytes() {
     return 2 * ByteUnits.KIB * changes;
   }
 
-  /// @throws MillraceException DISK_FULL when the heap has no room for a further volume
+  /// @throws MillraceException DISK_FULL if the heap budget doesn't allow another volume
   void checkRoomForVolume(Path disk) {
     if (volumeHeapBytes.isFull()) {
       throw new MillraceException(
@@ -79,7 +82,7 @@ final class StoreBudget {
     }
   }
 
-  /// An amount with a limit. Logs a warning when it passes 80 % of it.
+  /// A counter with a limit. It logs a warning when it reaches 80% of the limit.
   static final class Gauge {
     final long limit;
     private final String name;

@@ -3,13 +3,13 @@ package dev.millrace.volumes;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 
-/// The bounds of a disk.
+/// The size limits for a disk.
 ///
-/// @param volumeBytes size of a volume from which on it takes no more chunks
-/// @param segmentBytes size of a segment file from which on the next is begun (one record may be
-///   larger than that, alone); a compaction has to move at most half of it
-/// @param headRoomBytes what ordinary appends leave free; 2 % of the disk but at least 256 MiB when
-///   it is [#DEFAULT_HEAD_ROOM]. Never more than a quarter of the disk
+/// @param volumeBytes the size at which a volume stops accepting chunks
+/// @param segmentBytes the size at which a new segment file is started. A larger record gets a
+///   segment to itself. Compacting a segment moves at most half of this amount
+/// @param headRoomBytes the space that ordinary appends must leave free. [#DEFAULT_HEAD_ROOM] means
+///   2% of the disk, but at least 256 MiB. The headroom is never more than a quarter of the disk
 public record StoreOptions(long volumeBytes, long segmentBytes, long headRoomBytes) {
   public static final long DEFAULT_HEAD_ROOM = -1;
 
@@ -33,7 +33,7 @@ public record StoreOptions(long volumeBytes, long segmentBytes, long headRoomByt
     return new StoreOptions(4 * ByteUnits.GIB, 256 * ByteUnits.MIB, DEFAULT_HEAD_ROOM);
   }
 
-  /// The head-room of a disk of this size.
+  /// Returns the headroom for a disk of the given size.
   public long headRoomOf(long capacityBytes) {
     long wanted =
         headRoomBytes == DEFAULT_HEAD_ROOM

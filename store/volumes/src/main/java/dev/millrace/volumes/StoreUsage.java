@@ -4,10 +4,10 @@ import dev.millrace.model.DiskInfo;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A store's figures.
+/// Usage statistics for a chunk store.
 ///
-/// @param appends since it was opened
-/// @param syncs `fdatasync` calls since it was opened
+/// @param appends the number of chunks appended since the store was opened
+/// @param syncs the number of `fdatasync` calls since the store was opened
 public record StoreUsage(
     List<DiskInfo> disks,
     long volumes,

@@ -1,22 +1,22 @@
 package dev.millrace.volumes;
 
-/// What a tombstone kills.
+/// Identifies the record or records that a tombstone deletes.
 ///
-/// @param segment where the dead record is
-/// @param offset 0 for the chunk with all its records up to a sequence number; else the one record
-///   there
+/// @param segment the segment that contains the dead record
+/// @param offset the offset of the single record to delete, or 0 to delete all of the chunk's
+///   records up to `upToSequence`
 record TombstoneTarget(long local, long upToSequence, long segment, long offset) {
   /// The target that deletes a chunk.
   static TombstoneTarget ofChunk(long local, Location at) {
     return new TombstoneTarget(local, at.sequence(), at.segment(), 0);
   }
 
-  /// The target that deletes one record, whose chunk lives on elsewhere or is dead already.
+  /// The target that deletes a single record, of a chunk that has moved or is already deleted.
   static TombstoneTarget ofRecord(long local, Location at) {
     return new TombstoneTarget(local, at.sequence(), at.segment(), at.offset());
   }
 
-  /// Whether the record is dead by this.
+  /// Whether this tombstone deletes the record at `at`.
   boolean kills(Location at) {
     return offset == 0
         ? at.sequence() <= upToSequence

@@ -4,8 +4,8 @@ import dev.millrace.base.Waits;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a rare file operation where no interrupt can reach it: an interrupt of a thread that is
-/// inside a channel closes the channel, and a sync must not be repeated on another.
+/// Runs an infrequent file operation on a separate thread, where it can't be interrupted. An
+/// interrupt would close the channel in use, and a sync must not be retried on another channel.
 final class Uninterrupted {
   @FunctionalInterface
   interface Action {
@@ -19,7 +19,7 @@ final class Uninterrupted {
     this.action = action;
   }
 
-  /// Runs `action` on a thread of its own and waits for it; an interrupt stays set.
+  /// Runs `action` on a new thread and waits for it. The caller's interrupt flag is preserved.
   static void run(Action action) throws IOException {
     Uninterrupted call = new Uninterrupted(action);
     Thread thread = Thread.ofPlatform().daemon().name("volume-call").start(call::attempt);

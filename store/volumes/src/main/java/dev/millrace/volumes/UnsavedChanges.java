@@ -12,13 +12,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The volumes of a disk that have changed since their index was saved. It bounds the heap that the
-/// changes take, and what a start after a crash must read. Thread-safe.
+/// Tracks which of a disk's volumes have changed since their index was saved. This bounds both the
+/// memory that the changes use and the amount that must be scanned after a crash. Thread-safe.
 ///
-/// Each record has a weight. When the weights pass the disk's share of the budget, the next writer
-/// saves the heaviest volume. The other writers go on, and wait only at twice the share.
+/// Each record has a weight based on its size. When the total weight reaches the disk's share of
+/// the budget, the next writer saves the index of the heaviest volume. Other writers continue, and
+/// block only once the total reaches twice the share.
 final class UnsavedChanges {
-  /// A large record weighs more, because a scan needs a read of its own for it.
+  /// A record weighs one unit for each this many bytes. Large records weigh more because a scan
+  /// needs a separate read for each.
   private static final long BYTES_OF_A_WEIGHT = 64 * ByteUnits.KIB;
 
   private final StoreBudget budget;
@@ -35,7 +37,8 @@ final class UnsavedChanges {
     this.disk = disk;
   }
 
-  /// Notes a record of this size; 0 for a change without a record.
+  /// Records a change to a volume. `extentBytes` is the size of the record written, or 0 if there
+  /// was none.
   synchronized void add(DiskVolume volume, int extentBytes) {
     long weight = Math.ceilDiv(extentBytes, BYTES_OF_A_WEIGHT);
     weights.merge(volume, weight, Long::sum);
@@ -52,16 +55,16 @@ final class UnsavedChanges {
     return weights.containsKey(volume);
   }
 
-  /// Counts entries that come onto the heap, or leave it.
+  /// Adjusts the count of index entries held in memory by `entries`, which may be negative.
   void held(int entries) {
     held.addAndGet(entries);
     budget.heldChanges.add(entries);
   }
 
-  /// Saves an index if that is due. Call it before a change, without a volume's locks but
-  /// `maintenance`.
+  /// Saves an index if too many changes are unsaved. Call it before a change, while holding none of
+  /// a volume's locks except `maintenance`.
   ///
-  /// @throws MillraceException DISK_FULL when the heap has no room, because saving has failed
+  /// @throws MillraceException DISK_FULL if saving has failed and no more changes fit in memory
   void makeRoom() {
     long share = budget.changesOfADisk();
     if (total.get() >= 2 * share) {

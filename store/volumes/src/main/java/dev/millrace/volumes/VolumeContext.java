@@ -4,7 +4,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.model.DiskId;
 import java.util.concurrent.Executor;
 
-/// What the volumes of a disk share.
+/// The services and settings that all volumes on a disk share.
 record VolumeContext(
     CheckedDisk io,
     DiskId disk,

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the figures of a volume. It does not wait for a disk that hangs, because the node reports
-/// all its disks at once. Thread-safe.
+/// Provides a volume's statistics without waiting for a hung disk, which would hold up the node's
+/// report on all its disks. Thread-safe.
 final class VolumeFigures {
   private static final long LOOK_AGAIN_MILLIS = 50;
 
@@ -20,7 +20,7 @@ final class VolumeFigures {
     this.volume = volume;
   }
 
-  /// Call it after any of the figures has changed.
+  /// Must be called after any of the statistics change.
   void changed() {
     volume.context.totals().changed(volume);
   }
@@ -61,8 +61,8 @@ final class VolumeFigures {
         List.copyOf(volume.segments.all()));
   }
 
-  /// Changes files while the caller holds the volume's lock. Meanwhile, [#read] gives the figures
-  /// from before.
+  /// Runs a file operation while the caller holds the volume's lock. Until it finishes, [#read]
+  /// returns a snapshot taken beforehand instead of waiting for the lock.
   void changeFiles(DiskVolume.Write change) throws IOException {
     beforeFileChange = current();
     try {

@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which chunk of a volume is where, which are on their way in, and how much of the segments is
-/// live. It is a log-structured merge tree (O'Neil et al., 1996): the recent changes are on the
-/// heap, and all else is in a few [IndexRun]s, which [Checkpoint] writes and merges. See decision
+/// Maps a volume's chunks to their locations, and tracks pending appends and the live bytes in each
+/// segment. It is a log-structured merge tree (O'Neil et al., 1996): recent changes are in memory,
+/// and everything else is in a few [IndexRun]s, which [Checkpoint] writes and merges. See decision
 /// 79.
 ///
-/// All methods need the volume's lock. **[#get], [#move] and [#remove] release it while they read
-/// the disk**, so call them before anything else that must hold in the same step.
+/// All methods require the volume's lock. **[#get], [#move] and [#remove] release the lock while
+/// they read from the disk**, so call them before checking any other condition that must hold
+/// atomically with their result.
 final class VolumeIndex {
   private final DiskVolume volume;
   private final SegmentSet segments;
@@ -35,7 +36,7 @@ final class VolumeIndex {
     this.segments = segments;
   }
 
-  /// Takes over a saved index. The segments know their live bytes already.
+  /// Initializes this index from a saved one. The segments' live bytes must already be loaded.
   void load(List<IndexRun> saved, long chunks, long sequence) {
     runs = List.copyOf(saved);
     chunkCount = chunks;
@@ -48,12 +49,12 @@ final class VolumeIndex {
     return nextSequence;
   }
 
-  /// Takes a sequence number.
+  /// Allocates the next sequence number.
   long takeSequence() {
     return nextSequence++;
   }
 
-  /// Never gives a sequence number up to this one.
+  /// Ensures that future sequence numbers are higher than `sequence`.
   void skipSequence(long sequence) {
     nextSequence = Math.max(nextSequence, sequence + 1);
   }
@@ -66,9 +67,11 @@ final class VolumeIndex {
     return liveBytes;
   }
 
-  /// Where a chunk is when the call returns.
+  /// Returns a chunk's location as of the moment that the call returns, or null if the chunk
+  /// doesn't exist.
   ///
-  /// @throws dev.millrace.base.MillraceException as [DiskVolume#indexDamaged]
+  /// @throws dev.millrace.base.MillraceException IO_ERROR if a run is unreadable (see
+  ///   [DiskVolume#indexDamaged])
   @Nullable Location get(long local) {
     while (true) {
       volume.checkOpen();
@@ -106,12 +109,12 @@ final class VolumeIndex {
     }
   }
 
-  /// Whether a chunk is on its way in.
+  /// Whether an append of this chunk is pending.
   boolean isExpected(long local) {
     return pending.contains(local);
   }
 
-  /// Whether any chunk is on its way in.
+  /// Whether any append is pending.
   boolean expectsAny() {
     return !pending.isEmpty();
   }
@@ -120,7 +123,7 @@ final class VolumeIndex {
     return chunkCount == 0 && pending.isEmpty();
   }
 
-  /// Keeps a chunk's place until [#noLongerExpected].
+  /// Marks an append of this chunk as pending, until [#noLongerExpected] is called.
   void expect(long local) {
     if (pending.isEmpty()) {
       pending = new HashSet<>();
@@ -130,13 +133,13 @@ final class VolumeIndex {
 
   void noLongerExpected(long local) {
     if (pending.remove(local) && pending.isEmpty()) {
-      pending = Set.of(); // Most volumes are idle.
+      pending = Set.of(); // Free the set, since most volumes are idle.
     }
   }
 
-  /// Points a chunk from `old` to `now`.
+  /// Changes a chunk's location from `old` to `now`.
   ///
-  /// @return false, with nothing changed, when it isn't at `old` any more
+  /// @return false, without changing anything, if the chunk is no longer at `old`
   boolean move(long local, Location old, Location now) {
     Location current = get(local);
     if (current == null || !current.samePlace(old)) {
@@ -146,9 +149,10 @@ final class VolumeIndex {
     return true;
   }
 
-  /// Takes out a chunk that is at `at`.
+  /// Removes a chunk if it is still at `at`.
   ///
-  /// @return false, with nothing changed, when it was moved meanwhile; true when it is gone
+  /// @return true if the chunk is now gone, or false if it has moved, in which case nothing is
+  ///   changed
   boolean remove(long local, Location at) {
     Location current = get(local);
     if (current != null && current.samePlace(at)) {
@@ -158,9 +162,9 @@ final class VolumeIndex {
     return current == null;
   }
 
-  /// Changes the entry of a chunk. Null means that it isn't there.
+  /// Sets a chunk's location to `now`, or deletes the chunk if `now` is null.
   ///
-  /// @param old what the index says of it
+  /// @param old the chunk's current location in the index, or null if it has none
   void set(long local, @Nullable Location old, @Nullable Location now) {
     volume.checkOpen();
     account(old, -1);
@@ -184,14 +188,15 @@ final class VolumeIndex {
     }
   }
 
-  /// The whole index at one moment. Its runs can be read while the volume's `runLock` is held.
+  /// A snapshot of the index. Its runs may be read only while the volume's `runLock` is held.
   record View(List<IndexEntry> changes, List<IndexRun> runs) {}
 
   View view() {
     return new View(List.copyOf(changes.values()), runs);
   }
 
-  /// A view with the changes after an id, as far as they hold `chunks` chunks.
+  /// Returns a view that includes only the in-memory changes from id `from` onward, up to `chunks`
+  /// live chunks.
   View view(long from, int chunks) {
     int[] left = {chunks};
     return new View(
@@ -205,7 +210,8 @@ final class VolumeIndex {
     return changes.size();
   }
 
-  /// Replaces the runs by others, which hold the changes of `view` too.
+  /// Installs the runs that a checkpoint has written, and drops the in-memory changes of `view`,
+  /// which those runs now contain.
   void saved(View view, List<IndexRun> now) {
     runs = List.copyOf(now);
     runsVersion++;
@@ -221,6 +227,6 @@ final class VolumeIndex {
     changes.clear();
   }
 
-  /// A chunk and where it is.
+  /// A chunk and its location.
   record Entry(ChunkId id, Location at) {}
 }

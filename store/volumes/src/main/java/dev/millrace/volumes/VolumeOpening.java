@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a volume: its index is the saved one and what was written since, or, where no saved index
-/// fits, what the segments say.
+/// Opens a volume. It loads the saved index and replays the records written since, or rebuilds the
+/// index from the segments if there is no usable saved index.
 final class VolumeOpening {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeOpening.class);
   private static final String SET_ASIDE_SUFFIX = ".damaged";
@@ -35,7 +35,7 @@ final class VolumeOpening {
     this.volume = volume;
   }
 
-  /// Opens the volume; what was found damaged on the way is the result.
+  /// Opens the volume, and returns any damage that was found.
   ///
   /// @param withIndex false to ignore the saved index
   List<Damage> open(boolean withIndex) {
@@ -86,13 +86,14 @@ final class VolumeOpening {
     }
   }
 
-  /// Whether the saved index knew all segments: then their names are durable.
+  /// Whether the saved index listed all segments, which implies that their directory entries are
+  /// durable.
   boolean clean() {
     return clean;
   }
 
-  /// The last process may have died between making a file and making its name durable; from now on
-  /// it counts.
+  /// Syncs the volume's folder. The previous process may have died before syncing the entry of a
+  /// new file, which this process is about to rely on.
   private void syncNames() {
     try {
       volume.context.io().syncFolder(volume.folder);
@@ -106,7 +107,7 @@ final class VolumeOpening {
     for (String name : names) {
       Path path = volume.folder.resolve(name);
       if (name.endsWith(Segment.SUFFIX + Segment.NEW_SUFFIX)) {
-        remove(path); // was being made: nothing was ever written to it
+        remove(path); // never completed, so it holds no records
       }
       if (!SEGMENT_NAME.matcher(name).matches()) {
         continue;

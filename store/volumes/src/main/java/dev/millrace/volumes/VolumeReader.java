@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and lists the chunks of a volume, while they are stored, moved and deleted.
+/// Reads and lists a volume's chunks. It is safe to use while chunks are being appended, moved and
+/// deleted.
 final class VolumeReader {
   private final DiskVolume volume;
 
@@ -38,19 +39,19 @@ final class VolumeReader {
                   .records()
                   .readFrames(segment, chunk, at, firstFrame, frameCount, target);
           if (frameCount == frames) {
-            volume.sound(chunk); // An error of the disk may have passed.
+            volume.sound(chunk); // An earlier error may have been transient.
           }
           return length;
         });
   }
 
-  /// Reads all frames of a chunk. Notes no damage.
+  /// Reads all frames of a chunk, and returns whether they are intact. Damage is not recorded.
   boolean isWhole(ChunkId chunk) {
     Location tried = null;
     for (Location at = volume.locate(chunk);
         at != null && !at.equals(tried);
         at = volume.locate(chunk)) {
-      tried = at; // It may be moved meanwhile.
+      tried = at; // Retry if the chunk moves in the meantime.
       Segment segment = volume.segmentOf(at);
       if (segment != null && isWhole(chunk, segment, at)) {
         return true;
@@ -88,13 +89,13 @@ final class VolumeReader {
                     volume.context.records().readRecovery(segment, chunk, at))));
   }
 
-  /// Compares a chunk with the one that is stored under its id, byte for byte.
+  /// Compares a chunk byte for byte with the chunk that is stored under its id.
   ///
-  /// @throws MillraceException CHUNK_DIFFERS when they aren't the same
+  /// @throws MillraceException CHUNK_DIFFERS if they differ
   void checkSame(SealedChunk chunk) {
     Optional<ChunkInfo> stored = stat(chunk.id());
     if (stored.isEmpty()) {
-      return; // Deleted since it was found: so this came before.
+      return; // Deleted since the lookup, so treat this call as preceding the delete.
     }
     ChunkInfo same = new ChunkInfo(chunk.id(), chunk.plainBytes(), chunk.recovery());
     if (!stored.get().equals(same) || !sameFrames(chunk)) {
@@ -121,7 +122,8 @@ final class VolumeReader {
     T from(Segment segment, Location at) throws IOException, DamagedRecord;
   }
 
-  /// Reads a record. It may be deleted or moved meanwhile: then what failed is not a failure.
+  /// Reads a chunk's record. If the read fails because the chunk was moved or deleted concurrently,
+  /// it is looked up again instead of being reported as damaged.
   private <T> T reading(ChunkId chunk, Location first, Reading<T> reading) {
     for (Location at = first; ; at = find(chunk)) {
       Segment segment = volume.segmentOf(at);
@@ -162,7 +164,6 @@ final class VolumeReader {
     return at;
   }
 
-  /// A page of the listing.
   List<ChunkId> chunks(@Nullable ChunkId after, int limit) {
     Check.that(limit > 0, "page of %d", limit);
     return new IndexScan(volume).ids(after, limit);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The volumes of one disk: opens, makes and drops them, and opens one again whose index is damaged
-/// or whose files have vanished. Thread-safe.
+/// Opens, creates and drops the volumes on one disk. It also reopens a volume whose index is
+/// damaged or whose files have vanished. Thread-safe.
 final class VolumeSet {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSet.class);
 
@@ -29,10 +29,11 @@ final class VolumeSet {
   private final VolumeContext context;
   private final ConcurrentSkipListMap<VolumeId, DiskVolume> volumes = new ConcurrentSkipListMap<>();
 
-  /// Held while a volume comes, goes or is replaced.
+  /// Held while a volume is added, removed or replaced.
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// Volumes whose chunks have changed with a rebuild, until [#forgetVanished] tells of it.
+  /// The volumes whose contents changed in an index rebuild, kept until [#forgetVanished] has
+  /// reported the change.
   private final Set<VolumeId> changedByRebuild = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
@@ -42,7 +43,7 @@ final class VolumeSet {
     this.context = context;
   }
 
-  /// Opens the volumes that are on the disk, and returns what was found damaged.
+  /// Opens all volumes on the disk, and returns any damage that was found.
   List<Damage> openAll() {
     List<Damage> damage = new ArrayList<>();
     boolean clean = true;
@@ -64,7 +65,8 @@ final class VolumeSet {
 
   private record Opened(DiskVolume volume, List<Damage> damage, boolean clean) {}
 
-  /// A volume that can't be read stays, closed, as after a failed [#rebuild].
+  /// Opens a volume. If it can't be read, a closed placeholder is kept, as after a failed
+  /// [#rebuild].
   private Opened openOrKeepUnreadable(VolumeId id) {
     try {
       return open(id, true);
@@ -117,16 +119,16 @@ final class VolumeSet {
     return volumes.values();
   }
 
-  /// The next volume after `id`, or the first one after null.
+  /// Returns the next volume after `id`, or the first volume if `id` is null.
   Optional<VolumeId> after(@Nullable VolumeId id) {
     return Optional.ofNullable(id == null ? volumes.firstEntry() : volumes.higherEntry(id))
         .map(Map.Entry::getKey);
   }
 
-  /// Calls a volume. When its index turns out to be damaged, rebuilds it and calls once more, so
-  /// `action` must be safe to repeat.
+  /// Runs `action` on a volume. If the index turns out to be damaged, it is rebuilt and `action`
+  /// runs again, so `action` must be safe to repeat.
   ///
-  /// @return empty when the volume is not here
+  /// @return the action's result, or empty if the volume isn't on this disk
   <T> Optional<T> call(VolumeId id, Function<DiskVolume, T> action) {
     DiskVolume volume = volumes.get(id);
     if (volume == null) {
@@ -153,7 +155,8 @@ final class VolumeSet {
     return Optional.ofNullable(volumes.get(id)).map(action);
   }
 
-  /// Rebuilds an index in which maintenance has met damage, or tries it again. A failure is logged.
+  /// Rebuilds a volume's index if maintenance found it damaged, or if an earlier rebuild failed. A
+  /// failure is only logged.
   void rebuildIfDamaged(DiskVolume volume) {
     try {
       if (volume.needsRebuild()) {
@@ -164,8 +167,8 @@ final class VolumeSet {
     }
   }
 
-  /// Opens a volume again, with a rebuilt index. After a failure the old volume stays, closed, so
-  /// that no new one is made over its files.
+  /// Reopens a volume and rebuilds its index. If that fails, the old volume is kept, closed, so
+  /// that no new volume is created over its files.
   private void rebuild(DiskVolume old) {
     lock.lock();
     try {
@@ -206,7 +209,7 @@ final class VolumeSet {
     LOG.error("event=volume-unreadable volume={} reason=\"{}\"", volume.id, cause.getMessage());
   }
 
-  /// Forgets the vanished files of a volume. [DiskStore#forgetVanished] has the contract.
+  /// Implements [DiskStore#forgetVanished].
   boolean forgetVanished(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     if (volume == null || (!isReplaced(id) && hasItsFiles(volume))) {
@@ -230,8 +233,8 @@ final class VolumeSet {
     }
   }
 
-  /// Opens what is left of a volume. After a failure the old volume stays, as after a failed
-  /// [#rebuild], and maintenance tries again.
+  /// Reopens a volume from its remaining files. If that fails, the old volume is kept as after a
+  /// failed [#rebuild], and maintenance retries later.
   private void openRest(DiskVolume old) {
     try {
       put(open(old.id, true).volume());
@@ -241,8 +244,8 @@ final class VolumeSet {
     }
   }
 
-  /// Checks the disk, a volume's folder and its open segments. The others are checked when they are
-  /// opened.
+  /// Checks whether the disk, the volume's folder or one of its open segments has been replaced.
+  /// Other segments are checked when they are opened.
   ///
   /// @return whether the disk is absent
   boolean isReplaced(VolumeId id) {
@@ -267,7 +270,7 @@ final class VolumeSet {
       return false;
     }
     if (volume.isUnreadable()) {
-      return true; // Its rebuild finds out what is left.
+      return true; // The rebuild will find out which files remain.
     }
     if (!volume.maintenance.tryLock()) {
       return true; // A compaction deletes files on purpose.
@@ -285,7 +288,7 @@ final class VolumeSet {
     }
   }
 
-  /// Makes a volume, unless it is there.
+  /// Creates a volume, unless it already exists.
   void create(VolumeId id) {
     lock.lock();
     try {
@@ -309,7 +312,7 @@ final class VolumeSet {
     }
   }
 
-  /// Gives a volume up if it can, and returns whether the volume is gone.
+  /// Forgets a volume if it is empty, and returns whether the volume is now gone.
   boolean abandon(VolumeId id) {
     lock.lock();
     try {
@@ -323,7 +326,7 @@ final class VolumeSet {
     }
   }
 
-  /// Deletes a volume. [ChunkStore#drop] has the contract.
+  /// Implements [ChunkStore#drop].
   void drop(VolumeId id, long epoch) {
     lock.lock();
     try {
@@ -351,7 +354,7 @@ final class VolumeSet {
     return closed;
   }
 
-  /// Closes all volumes. Returns false when that was done before.
+  /// Closes all volumes. Returns false if they were already closed.
   boolean close() {
     lock.lock();
     try {

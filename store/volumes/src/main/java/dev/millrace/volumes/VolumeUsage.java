@@ -3,11 +3,13 @@ package dev.millrace.volumes;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.VolumeEpoch;
 
-/// A volume's figures.
+/// Usage statistics for one volume.
 ///
-/// @param liveBytes of the records that count
-/// @param garbageBytes of dead records whose place was not yet rewritten (much of it may be holes)
-/// @param damagedChunks found by reading or scrubbing and neither repaired nor deleted
+/// @param liveBytes the size of the live records
+/// @param garbageBytes the size of the dead records that haven't been compacted away. Much of it
+///   may already be holes in the files
+/// @param damagedChunks the number of chunks that a read or scrub found damaged, and that haven't
+///   been repaired or deleted
 public record VolumeUsage(
     VolumeId id,
     long chunks,

@@ -1,8 +1,18 @@
-/// One node's disks: append, read, free and scrub sealed chunks; no network, no keys.
+/// Stores encrypted chunks on one node's disks, and appends, reads, deletes and scrubs them. This
+/// package uses no network and has no keys.
 ///
-/// A [ChunkStore] is one disk folder ([DiskStore]) or all of a node's ([Disks]). A disk holds
-/// volumes, a volume is a folder of append-only segment files, a segment is a run of records
-/// (formats: `dev.millrace.wire.volume`).
+/// Start with [ChunkStore], which defines the contract. [DiskStore] implements it for one disk
+/// folder, and [Disks] for all of a node's disks. A disk holds volumes. A volume (`DiskVolume`) is
+/// a folder of append-only segment files, and a segment is a sequence of records. The byte formats
+/// are in `dev.millrace.wire.volume`.
+///
+/// A write goes to `Appender`, which checks the epoch with `Admission`, writes the record, waits
+/// for a shared sync (`GroupCommit`), and only then publishes the chunk in the `VolumeIndex`. A
+/// read goes to `VolumeReader`, which looks the chunk up in the index and verifies each frame's
+/// checksum. A delete writes a tombstone, and `Compaction` later reclaims the space.
+///
+/// The segments are the source of truth: the index must always be rebuildable from them.
+/// `DiskVolume` lists the two rules that guarantee this, and the lock order.
 @NullMarked
 package dev.millrace.volumes;
 

@@ -14,13 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The state machine without its surroundings: executes the commands of log entries, in order, on
-/// the tables; one that has an id is executed once. Not thread-safe.
+/// The catalog's state machine, independent of Raft and RocksDB. It executes the commands of log
+/// entries on the tables, in order. A command that has an id is executed only once. Not
+/// thread-safe.
 ///
-/// A command is decided against the tables as the commands before it left them, in the same entry
-/// too ([Overlay]); a refused command changes nothing but the count of stale ones. The entry's
-/// changes and its index are then written in one step. The same entries on the same tables give the
-/// same tables and the same answers, byte for byte, on every node and every time.
+/// Each command is decided against the state left by the preceding commands, including those in the
+/// same entry ([Overlay]). A refused command changes nothing, except the count of stale commands.
+/// The entry's changes and its index are then written atomically. Execution is deterministic: the
+/// same entries on the same tables produce byte-identical tables and results, on every node and
+/// every time.
 public final class CatalogCore {
   private final CatalogTables tables;
 
@@ -28,11 +30,11 @@ public final class CatalogCore {
     this.tables = tables;
   }
 
-  /// What became of a command.
+  /// The outcome of a command: executed or refused.
   public sealed interface Outcome {
     /// The command was executed.
     ///
-    /// @param result as the command says
+    /// @param result a value of the command's result type
     record Executed(Object result) implements Outcome {}
 
     record Refused(ErrorCode code, String message, Map<String, String> details) implements Outcome {
@@ -46,27 +48,29 @@ public final class CatalogCore {
     }
   }
 
-  /// The latest time of all entries, 0 before the first that has one. It never goes back.
+  /// The latest time of any entry, or 0 before the first entry that has one. It never decreases.
   public static long lastMillis(CatalogView view) {
     Rows rows = new Rows(view);
     return Math.max(rows.last(Rows.Counter.TIME), rows.last(Rows.Counter.PEAK_TIME));
   }
 
-  /// The feature format in force: the highest that an entry had, or the newest when none is noted.
+  /// The feature format in force: the highest of any executed entry, or the newest format if none
+  /// has been recorded.
   public static int format(CatalogView view) {
     long noted = new Rows(view).last(Rows.Counter.FORMAT);
     return noted == 0 ? EntryCodec.FORMAT : Math.toIntExact(noted);
   }
 
-  /// No version, no job and no entry of the catalog is later than this identifier.
+  /// An upper bound on the ids of all versions, jobs and entries in the catalog.
   public static Id128 lastId(CatalogView view) {
     return new Rows(view).lastId();
   }
 
-  /// Executes an entry; one that was executed before is passed over, with no outcomes.
+  /// Executes a log entry. An entry that has already been executed is skipped, and yields no
+  /// outcomes.
   ///
-  /// @throws MillraceException CORRUPT_CATALOG, IO_ERROR or DISK_FULL when the tables fail: nothing
-  ///   of the entry was executed, and no later entry may be
+  /// @throws MillraceException CORRUPT_CATALOG, IO_ERROR or DISK_FULL if the tables fail. None of
+  ///   the entry has then been executed, and no later entry may be
   public List<Outcome> apply(CatalogTables.Applied at, EntryCodec.Entry entry) {
     if (at.index() <= tables.applied().index()) {
       return List.of();
@@ -104,7 +108,7 @@ public final class CatalogCore {
     return outcomes;
   }
 
-  /// Returns the time at which an entry is executed, and notes it in the tables.
+  /// Returns the time at which an entry is executed, and records it in the tables.
   private static EntryTime time(EntryCodec.Entry entry, Overlay overlay) {
     if (entry.format() < FeatureFormat.TIME) {
       return entry.time();
@@ -118,7 +122,7 @@ public final class CatalogCore {
     return time;
   }
 
-  /// Notes an entry that has no commands (Raft's own).
+  /// Marks an entry without commands, such as one of Raft's own, as applied.
   public void skip(CatalogTables.Applied at) {
     if (at.index() > tables.applied().index()) {
       tables.write(new Overlay(tables), at);
@@ -157,8 +161,8 @@ public final class CatalogCore {
     return time.explain(outcome);
   }
 
-  /// A restore passes a quota: otherwise only destroying files or old versions could make room for
-  /// it.
+  /// Whether a command restores an old version. A restore is exempt from quotas, because otherwise
+  /// only destroying files or old versions could free space for it.
   private static boolean restores(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.WithRecords<?> with -> restores(with.command());
@@ -183,7 +187,8 @@ public final class CatalogCore {
             .formatted(epoch));
   }
 
-  /// What a decision gives, or why it refuses.
+  /// Runs a decision, and turns its result or user error into an outcome. Other errors are
+  /// rethrown.
   static Outcome outcome(Supplier<Object> decision) {
     try {
       return new Outcome.Executed(decision.get());

@@ -18,8 +18,8 @@ import dev.millrace.model.cluster.Lease;
 import dev.millrace.model.task.JobHistory;
 import java.util.List;
 
-/// What a command decided: a fact that [Replay] writes into the tables. A record and the tables
-/// together hold everything that replaying it needs.
+/// One change that a command has decided on, which [Replay] writes into the tables. The record and
+/// the current tables together contain everything needed to apply it.
 sealed interface CatalogRecord {
   /// A new bucket, which took the next id.
   record BucketMade(Bucket bucket) implements CatalogRecord {}
@@ -28,26 +28,26 @@ sealed interface CatalogRecord {
 
   record BucketRemoved(Bucket bucket) implements CatalogRecord {}
 
-  /// The totals for quotas cover the next older versions, too.
+  /// The usage totals for quotas are extended to the next batch of older versions.
   record UsageCounted() implements CatalogRecord {}
 
-  /// A version is its key's newest; its chunks are named once more.
+  /// A version is added as the newest of its key, and its chunks each gain a reference.
   record VersionAdded(long bucketId, ObjectVersion version) implements CatalogRecord {}
 
-  /// A version has become the newest of its key, or of another one.
+  /// An existing version becomes the newest version of its own key, or of another key.
   record VersionMoved(long bucketId, ObjectVersion before, long toBucketId, ObjectVersion after)
       implements CatalogRecord {}
 
-  /// The feeds show that the current version of a file has another name.
+  /// The change feeds report that a file's current version has been renamed.
   record MoveAnnounced(ObjectVersion before, ObjectVersion after) implements CatalogRecord {}
 
-  /// A version is gone, and its chunks are named once less.
+  /// A version is removed, and its chunks each lose a reference.
   record VersionRemoved(long bucketId, ObjectVersion version) implements CatalogRecord {}
 
-  /// A version's wrapped key or its details were replaced; nothing that a listing shows.
+  /// A version's wrapped key or details are replaced. Nothing that a listing shows changes.
   record VersionChanged(long bucketId, StoredVersion version) implements CatalogRecord {}
 
-  /// A version names other chunks for the same bytes.
+  /// A version now refers to other chunks that hold the same bytes.
   record ChunksReplaced(long bucketId, StoredVersion before, StoredVersion after)
       implements CatalogRecord {}
 
@@ -56,10 +56,10 @@ sealed interface CatalogRecord {
 
   record GarbageForgotten(ChunkId chunk) implements CatalogRecord {}
 
-  /// Chunks that nothing names, and nothing will.
+  /// Unreferenced chunks are marked so that nothing can ever refer to them.
   record ChunksCondemned(List<ChunkId> chunks, long timeMillis) implements CatalogRecord {}
 
-  /// Chunks that a writer gave up: garbage, unless something names them.
+  /// Chunks that a writer has abandoned. They become garbage unless something refers to them.
   record ChunksOffered(List<ChunkId> chunks) implements CatalogRecord {}
 
   record LeaseSet(Lease lease) implements CatalogRecord {}
@@ -72,33 +72,34 @@ sealed interface CatalogRecord {
   /// A new or changed job.
   record JobSet(Job job) implements CatalogRecord {}
 
-  /// An ended job is removed, with the rows that lead to it.
+  /// An ended job is removed, along with the rows that refer to it.
   record JobForgotten(Job job) implements CatalogRecord {}
 
-  /// A new job has read these versions. That keeps the records of the jobs that made them.
+  /// A new job reads these versions, which keeps the records of the jobs that produced them alive.
   record SourcesRead(JobId id, List<SourceRecords.Source> sources) implements CatalogRecord {}
 
   /// A job loses its history, and the parts that later jobs could reuse.
   record JobRedacted(JobId id) implements CatalogRecord {}
 
-  /// The index of jobs covers the next older ones, too.
+  /// The job index is extended to the next batch of older jobs.
   record JobsIndexed() implements CatalogRecord {}
 
-  /// Parts of a job's answer can be taken over; of its kin only the newest few from now on.
+  /// Parts of a job's result become available for reuse. Among jobs with the same program and
+  /// arguments, only the newest few keep their parts.
   record PartsKept(JobId id, AnswerParts parts) implements CatalogRecord {}
 
-  /// A job's answer is found under this key from now on.
+  /// A job's result is recorded for reuse under this key.
   record ResultRecorded(Sha256 key, RecordedResult result) implements CatalogRecord {}
 
-  /// Chunks of a job's input, named until the job ends.
+  /// A job holds a reference to the chunks of one of its inputs until it ends.
   record InputHeld(JobId id, int input, List<ChunkId> chunks) implements CatalogRecord {}
 
   /// Attempts of a job are new or have changed.
   record HistoryChanged(JobId id, JobHistory change) implements CatalogRecord {}
 
-  /// A task's result; its chunks are named once more.
+  /// A task's result is recorded, and its chunks each gain a reference.
   record TaskRecorded(JobId id, TaskResult result) implements CatalogRecord {}
 
-  /// The job's task results and held inputs are dropped, and their chunks named once less.
+  /// A job's task results and held inputs are dropped, and their chunks each lose a reference.
   record JobReleased(JobId id) implements CatalogRecord {}
 }

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// A row of a table, as a backup keeps it.
-@SuppressWarnings("ArrayRecordComponent") // millions pass by, and none is compared
+@SuppressWarnings("ArrayRecordComponent") // millions are read, and none is compared
 public record CatalogRow(Table table, byte[] key, byte[] value) {
 
   /// The bucket in a row of [Table#BUCKETS].
@@ -36,14 +36,15 @@ public record CatalogRow(Table table, byte[] key, byte[] value) {
     return Keys.bucketOf(key);
   }
 
-  /// The version in a row of [Table#VERSIONS], which does not have its bucket's name.
+  /// Decodes the version in a row of [Table#VERSIONS]. The row doesn't contain the bucket's name,
+  /// so the caller supplies it.
   public ObjectVersion version(BucketName bucket) {
     return RowCodec.version(
         bucket, new ObjectKey(new String(Keys.keyOfVersion(key), UTF_8)), value);
   }
 
-  /// Whether a row of [Table#VERSIONS] lies before those of a prefix (negative), among them (0), or
-  /// after them.
+  /// Compares a row of [Table#VERSIONS] with a key prefix: negative if the row sorts before the
+  /// prefix's rows, 0 if it is one of them, and positive if it sorts after them.
   public int compareToPrefix(Bucket bucket, String prefix) {
     byte[] first = Keys.object(bucket.id(), prefix.getBytes(UTF_8));
     return Keys.startsWith(key, first) ? 0 : Arrays.compareUnsigned(key, first);

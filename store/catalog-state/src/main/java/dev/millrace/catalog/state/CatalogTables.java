@@ -1,16 +1,16 @@
 package dev.millrace.catalog.state;
 
-/// The tables, and the way to change them: one log entry at a time, whole or not at all. One
+/// The catalog's tables, which are changed atomically, one log entry at a time. There is only one
 /// writer.
 public interface CatalogTables extends CatalogView {
-  /// Which log entry was the last one executed.
+  /// The position of the last log entry that was executed.
   ///
-  /// @param index -1 before the first
+  /// @param index -1 before the first entry
   record Applied(long term, long index) {
     public static final Applied NOTHING = new Applied(0, -1);
   }
 
-  /// Makes the changes of one log entry, and the mark that it was executed, in one step.
+  /// Atomically writes the changes of one log entry, and marks the entry as applied.
   void write(Overlay changes, Applied after);
 
   Applied applied();

@@ -2,21 +2,22 @@ package dev.millrace.catalog.state;
 
 import org.jspecify.annotations.Nullable;
 
-/// The tables as they are at one moment. Not thread-safe. Reading fails with CORRUPT_CATALOG or
-/// IO_ERROR.
+/// A read-only view of the tables at one point in time. Not thread-safe. Reads can fail with
+/// CORRUPT_CATALOG or IO_ERROR.
 public interface CatalogView {
-  /// The row's value, or null. The caller does not change it.
+  /// Returns the row's value, or null. The caller must not modify it.
   byte @Nullable [] get(Table table, byte[] key);
 
-  /// A cursor over a table. It is at no row until it seeks, and is valid until the next write.
+  /// Opens a cursor over a table. It has no position until `seek` is called, and is valid until the
+  /// next write.
   default RowCursor rows(Table table) {
     return rowsBefore(table, null);
   }
 
-  /// A cursor over the rows before a key. A search in RocksDB otherwise passes over all deleted
-  /// rows up to the next live one.
+  /// Opens a cursor over the rows before a key. Without this bound, a RocksDB search would scan all
+  /// deleted rows up to the next live one.
   ///
-  /// @param end null for all rows
+  /// @param end the exclusive upper bound, or null for all rows
   RowCursor rowsBefore(Table table, byte @Nullable [] end);
 
   /// A cursor at the first row whose key begins with `prefix`. It ends after the last such row.
@@ -31,15 +32,14 @@ public interface CatalogView {
     return cursor;
   }
 
-  /// A place in a table.
+  /// A cursor that iterates over a table's rows in key order.
   interface RowCursor extends AutoCloseable {
     /// Goes to the first row whose key is `key` or comes after it.
     void seek(byte[] key);
 
-    /// Whether there is a row here.
+    /// Whether the cursor is positioned at a row.
     boolean valid();
 
-    /// Goes on to the next row.
     void next();
 
     byte[] key();

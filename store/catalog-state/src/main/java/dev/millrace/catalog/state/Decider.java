@@ -33,9 +33,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides a command: reads the tables, changes nothing, and yields records and a result, or
-/// refuses. The same command on the same tables always gets the same answer. What belongs to jobs
-/// is in [JobDecider].
+/// Decides the effect of a command without changing the tables. It either yields records and a
+/// result, or refuses the command. The same command on the same tables always has the same outcome.
+/// [JobDecider] handles the commands for jobs.
 final class Decider {
   private final Rows rows;
   private final long timeMillis;
@@ -43,12 +43,12 @@ final class Decider {
   private final int format;
   private final List<CatalogRecord> records;
 
-  /// The tables don't show the versions that this command has added so far.
+  /// The sequence numbers used by this command so far. The tables don't show its new versions yet.
   private int sequencesTaken;
 
   /// @param time when the leader accepted the command
-  /// @param format of the log entry with the command
-  /// @param records what was decided is added here; of no use after a refusal
+  /// @param format the format of the log entry that contains the command
+  /// @param records receives the decided changes, which must be ignored after a refusal
   Decider(CatalogView view, EntryTime time, int format, List<CatalogRecord> records) {
     this.rows = new Rows(view);
     this.timeMillis = time.millis();
@@ -216,7 +216,7 @@ final class Decider {
     return rows.current(bucket.id(), key.utf8()).filter(row -> !row.deleteMarker());
   }
 
-  /// A new version of a key, or the one that already has this id.
+  /// Adds a new version of a key, or returns the existing version that has this id.
   StoredVersion addVersion(
       Bucket bucket, ObjectKey key, VersionId id, long createdMillis, Stored stored) {
     return storedBefore(bucket, key, id)
@@ -233,12 +233,12 @@ final class Decider {
         added.add(file.key());
       }
     }
-    // Only after all were added: one of them may name the chunks of a version that another
-    // replaces.
+    // Remove the replaced versions last, because a new version may refer to the chunks of a version
+    // that another new one replaces.
     added.forEach(key -> replaceNullVersion(bucket, key));
   }
 
-  /// The version that has this id already.
+  /// Returns the existing version that has this id, if any.
   private Optional<StoredVersion> storedBefore(Bucket bucket, ObjectKey key, VersionId id) {
     Optional<ObjectVersion> there = executedBefore(bucket, key, id);
     if (there.isPresent() && !(there.get() instanceof StoredVersion)) {
@@ -266,9 +266,9 @@ final class Decider {
     records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
   }
 
-  /// Removes what a new version or delete marker replaces. Call it after that was added, so that
-  /// chunks which both name never count zero. Nothing here is locked: a bucket with object lock
-  /// replaces no version.
+  /// Removes the version that a new version or delete marker replaces. Call this after adding the
+  /// new one, so that the reference count of shared chunks never drops to zero. No lock check is
+  /// needed, because a bucket with object lock never replaces versions.
   private void replaceNullVersion(Bucket bucket, ObjectKey key) {
     if (bucket.settings().replaces()) {
       rows.nullVersion(bucket, key)
@@ -304,7 +304,7 @@ final class Decider {
     return rows.last(Rows.Counter.SEQUENCE) + ++sequencesTaken;
   }
 
-  /// The version or delete marker that has this id already.
+  /// Returns the existing version or delete marker that has this id, if any.
   private Optional<ObjectVersion> executedBefore(Bucket bucket, ObjectKey key, VersionId id) {
     Optional<Rows.Place> place = rows.place(id);
     if (place.isPresent() && !place.get().of(bucket.id(), key.utf8())) {
@@ -318,8 +318,9 @@ final class Decider {
         "version " + id + " for " + bucket + "/" + key + ": another has this id: make a new id");
   }
 
-  /// Chunks that are freed can't be named again: their bytes may be gone already. Nor can those of
-  /// a lost volume, or new ones that are so old that their marks may have been dropped.
+  /// Rejects references to freed chunks, whose bytes may already be gone. It also rejects chunks in
+  /// a lost volume, and uncommitted chunks that are so old that any mark condemning them may have
+  /// been dropped.
   void refuseFreed(Manifest manifest) {
     boolean tooOld =
         manifest.leasedMillis().isPresent()
@@ -396,7 +397,7 @@ final class Decider {
     return addVersion(target, copy.key(), copy.id(), timeMillis, copy.applyTo(source.stored()));
   }
 
-  /// The version with bytes that `ref` names.
+  /// Returns the version that `ref` refers to, which must not be a delete marker.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION
   StoredVersion source(ObjectRef ref) {
@@ -456,7 +457,7 @@ final class Decider {
             .filter(chunk -> rows.count(chunk) == 0 && !rows.garbage(chunk))
             .toList();
     if (!unnamed.isEmpty()) {
-      // Marks are compared with the times of leases, so their times must not go back.
+      // Marks are compared with lease times, so their times must never decrease.
       long markMillis = Math.max(timeMillis, rows.last(Rows.Counter.PEAK_TIME));
       records.add(new CatalogRecord.ChunksCondemned(unnamed, markMillis));
     }

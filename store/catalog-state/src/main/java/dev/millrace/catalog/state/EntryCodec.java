@@ -25,15 +25,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// What one log entry carries: commands that are executed in order at one time.
+/// Encodes and decodes the entries of the catalog's log. An entry holds commands that are executed
+/// in order, all with the same timestamp.
 public final class EntryCodec {
-  /// The newest format. A cluster writes the one that is in force there, see [CatalogCore#format].
+  /// The newest format. A cluster writes the format that is in force for it: see
+  /// [CatalogCore#format].
   public static final int FORMAT = FeatureFormat.newest();
 
   private EntryCodec() {}
 
-  /// The format that must be in force before a cluster's log takes a command. A master that does
-  /// not know the command would stop at it. No cluster has a format before [FeatureFormat#IDS].
+  /// Returns the format that must be in force before a cluster's log accepts a command, because a
+  /// master that doesn't know the command would stop at it. No cluster has a format older than
+  /// [FeatureFormat#IDS].
   public static int formatOf(CatalogCommand<?> command) {
     if (command instanceof CatalogCommand.CreateBucket(_, StoragePolicy.Erasure _)
         || command instanceof CatalogCommand.SetBucketPolicy(_, StoragePolicy.Erasure _, _)) {
@@ -112,7 +115,7 @@ public final class EntryCodec {
     };
   }
 
-  /// A command as it stands in an entry, made by its caller's own thread.
+  /// Encodes a command for inclusion in an entry. This runs on the thread of the command's caller.
   public static byte[] encode(CommandId id, CatalogCommand<?> command) {
     return CommandCodec.write(id, command).toByteArray();
   }
@@ -149,10 +152,10 @@ public final class EntryCodec {
     return entry;
   }
 
-  /// The time and the commands of an entry.
+  /// A decoded log entry.
   ///
-  /// @param ids of the commands; none where they are executed as often as they come
-  /// @param format the rules by which they are executed
+  /// @param ids the commands' ids, or an empty list if the commands aren't deduplicated
+  /// @param format the feature format, which selects the rules for executing the commands
   public record Entry(
       EntryTime time, List<CatalogCommand<?>> commands, List<CommandId> ids, int format) {
     public Entry {
@@ -165,7 +168,7 @@ public final class EntryCodec {
           ids.size());
     }
 
-    /// An entry whose time no one doubts.
+    /// Creates an entry whose time is certain.
     public Entry(
         long timeMillis, List<CatalogCommand<?>> commands, List<CommandId> ids, int format) {
       this(EntryTime.of(timeMillis), commands, ids, format);

@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 /// in order. If it is 10:01 because the clock was corrected, the difference exceeds
 /// [Clock#TOLERANCE], and the date is allowed to go back.
 ///
-/// @param millis the date of its changes
-/// @param earliestMillis the earliest that the true time can be; absent before format 11
+/// @param millis the timestamp of the entry's changes
+/// @param earliestMillis a lower bound on the true time; absent before format 11
 public record EntryTime(long millis, OptionalLong earliestMillis) {
   public static EntryTime of(long millis) {
     return new EntryTime(millis, OptionalLong.empty());
@@ -29,20 +29,21 @@ public record EntryTime(long millis, OptionalLong earliestMillis) {
         : new EntryTime(clock.latestMillis(), OptionalLong.of(clock.earliestMillis()));
   }
 
-  /// The time at which the entry is executed. Dates stay in order while clocks merely differ. They
-  /// go back when the last one was wrong.
+  /// Returns the time at which the entry is executed. Timestamps stay in order if clocks differ
+  /// only slightly, but go back if the previous one was clearly wrong.
   EntryTime after(long lastMillis) {
     boolean wasAhead =
         earliestMillis.isPresent() && lastMillis - millis > Clock.TOLERANCE.toMillis();
     return wasAhead ? this : new EntryTime(Math.max(lastMillis, millis), earliestMillis);
   }
 
-  /// The time by which locks end.
+  /// The time against which lock expiry is checked.
   long lockMillis() {
     return earliestMillis.orElse(millis);
   }
 
-  /// Adds to a refusal why a lock may hold although the clock has passed its end.
+  /// Extends an OBJECT_LOCKED refusal to explain why the lock still applies although the clock has
+  /// passed its expiry.
   CatalogCore.Outcome explain(CatalogCore.Outcome outcome) {
     return outcome instanceof CatalogCore.Outcome.Refused(ErrorCode code, String message, _)
             && code == ErrorCode.OBJECT_LOCKED

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Keeps the [HistoryGap]s that destroyed versions leave.
+/// Records the [HistoryGap]s that destroyed versions leave in a file's history.
 final class GapRows {
   private GapRows() {}
 
-  /// Notes that the versions which a catalog already has may be above gaps.
+  /// Records that the catalog's existing versions may have unrecorded gaps below them.
   static void begin(Overlay tables, long timeMillis) {
     if (new Rows(tables).last(Rows.Counter.SEQUENCE) > 0
         && get(tables, HistoryGap.UNRECORDED).isEmpty()) {
@@ -22,7 +22,8 @@ final class GapRows {
     }
   }
 
-  /// Notes the removals of one command, after the tables have them.
+  /// Records the gaps left by one command's removals. Call this after the removals have been
+  /// applied to the tables.
   static void note(Overlay tables, List<CatalogRecord> facts) {
     for (CatalogRecord fact : facts) {
       if (fact instanceof CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version)) {
@@ -56,9 +57,9 @@ final class GapRows {
         });
   }
 
-  /// A cursor goes only from newer to older versions, and a history can be long. So this bisects
-  /// the sequences, after a look just below the best so far, which ends the search in a short
-  /// history.
+  /// Finds the next newer version of the same key. A cursor only moves from newer to older
+  /// versions, and a history can be long, so this bisects the sequence numbers. It alternates with
+  /// a probe just below the best match so far, which ends the search quickly in a short history.
   private static Optional<ListingRow> successor(Rows rows, long bucketId, ObjectVersion removed) {
     byte[] key = removed.key().utf8();
     Optional<ListingRow> current =

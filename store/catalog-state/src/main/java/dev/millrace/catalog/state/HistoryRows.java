@@ -10,8 +10,9 @@ import dev.millrace.wire.catalog.HistoryCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The histories of jobs: rows of [Table#META]. The key `history/`, complemented job id has the
-/// sums of the nodes. The same key followed by an index has one attempt.
+/// Stores the attempt histories of jobs in [Table#META]. The row whose key is `history/` and the
+/// complemented job id holds the totals per node. The same key followed by an index holds one
+/// attempt.
 final class HistoryRows {
   private static final byte[] PREFIX = "history/".getBytes(UTF_8);
 

@@ -101,7 +101,8 @@ record ImportRules(ObjectState state, long lockMillis) {
             ? state.find(bucket, version.key(), Optional.of(VersionId.NULL))
             : Optional.empty();
     replaced.ifPresent(old -> {
-      // The copies of release 0.2 have no origin, so the import must have named such a version.
+      // Versions imported by release 0.2 have no origin, so the import must explicitly refer to
+      // such a version.
       boolean named = order.current().equals(Optional.of(old.id()));
       if (old.origin().map(ImportOrigin::amended).orElse(!named)) {
         throw changedHere(old);
@@ -126,7 +127,7 @@ record ImportRules(ObjectState state, long lockMillis) {
       throw Missing.version(command.ref());
     }
     ObjectDetails before = version.stored().details();
-    // Only an origin tells who has set what, so nothing may be taken away without one.
+    // Without an origin it is unknown who set each tag or lock, so nothing may be removed.
     boolean onlyAdds =
         command.tags().entrySet().containsAll(before.tags().entrySet())
             && (before.lock().equals(ObjectLock.NONE) || before.lock().equals(command.lock()));

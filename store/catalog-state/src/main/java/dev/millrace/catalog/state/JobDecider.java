@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides the commands of jobs; see [Decider].
+/// Decides the commands that concern jobs. See [Decider].
 final class JobDecider {
   private final Decider versions;
   private final Rows rows;
@@ -56,7 +56,7 @@ final class JobDecider {
   private final boolean keepErrorInfo;
   private final boolean keepUsage;
 
-  /// @param format of the log entry
+  /// @param format the format of the log entry
   JobDecider(
       Decider versions, Rows rows, long timeMillis, int format, List<CatalogRecord> records) {
     this.recordFiles = format >= FeatureFormat.FILES;
@@ -145,7 +145,8 @@ final class JobDecider {
     return all;
   }
 
-  /// Whether the answer is there: then its chunks are too.
+  /// Whether a new job can reuse parts of an earlier result. That result must still exist, which
+  /// guarantees that its chunks do.
   private boolean canTake(CatalogCommand.TakeOver takeOver) {
     Optional<StoredVersion> answer = rows.stored(takeOver.answer());
     if (answer.isEmpty()) {
@@ -189,7 +190,7 @@ final class JobDecider {
       records.add(new CatalogRecord.JobSet(job.running()));
     }
     keep(job, command.history());
-    // Last, when all that this command names is counted.
+    // This comes last, after all of this command's chunk references have been counted.
     records.add(new CatalogRecord.ChunksOffered(offered));
     return Done.DONE;
   }
@@ -221,7 +222,7 @@ final class JobDecider {
         versions.addVersion(
             bucket, job.spec().outputKey(), publish.versionId(), timeMillis, publish.stored());
     List<String> notes = checkOverwrites(job, first, publish.notes());
-    // The answer names its chunks first, so that those which tasks wrote never count zero.
+    // The result already refers to its chunks, so releasing the tasks never drops them to zero.
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(
         new CatalogRecord.JobSet(
@@ -234,13 +235,13 @@ final class JobDecider {
     return version;
   }
 
-  /// The row forgets the session key, so that a rotation of the master key, or the removal of the
-  /// answer, leaves no copy of it in the catalog.
+  /// Removes the session key from a published job's row, so that no copy of it remains in the
+  /// catalog after the master key is rotated or the result is deleted.
   private Job published(Job job) {
     return dissolveKeys ? job.withoutSessionKey() : job;
   }
 
-  /// Records the answer of a job that was accepted with a key for it.
+  /// Records a job's result for reuse, if the job was accepted with a result key.
   private void record(Job job, List<NodeId> nodes, RecordedResult.Answer answer) {
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
     if (key.isPresent()) {
@@ -252,7 +253,8 @@ final class JobDecider {
     }
   }
 
-  /// A job whose answer is there already. Reads neither the inputs nor the job that computed it.
+  /// Creates a finished job from a recorded result. It reads neither the inputs nor the job that
+  /// computed the result.
   Optional<Job> reuse(CatalogCommand.ReuseResult reuse, Optional<Overwrite> policy) {
     Optional<Job> there = rows.job(reuse.id());
     if (there.isPresent()) {
@@ -416,7 +418,7 @@ final class JobDecider {
     return Done.DONE;
   }
 
-  /// The key of a version, if a job has written it and it is the current one.
+  /// Returns the key of a version, if a job wrote that version and it is still current.
   private Optional<ObjectKey> currentOutput(Bucket bucket, VersionId id) {
     return rows.stored(id)
         .filter(version -> JobVersions.writer(version).isPresent())
@@ -425,7 +427,8 @@ final class JobDecider {
             rows.current(bucket.id(), key.utf8()).filter(row -> row.id().equals(id)).isPresent());
   }
 
-  /// Whether there are files, all below the job's output key.
+  /// Whether a job's files can be recorded for reuse: there must be at least one, and all must be
+  /// below the job's output key.
   private static boolean canBeGiven(Job job, CatalogCommand.PublishFiles publish) {
     String below = job.spec().outputKey() + "/";
     return !publish.files().isEmpty()
@@ -495,7 +498,7 @@ final class JobDecider {
           ErrorCode.PRECONDITION_FAILED,
           "job " + job.id() + ": its result still exists: remove that result first");
     }
-    // What a failed job kept; nothing for any other.
+    // Release the tasks that a failed job kept. Other jobs have none left.
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(new CatalogRecord.JobForgotten(job));
     return Done.DONE;

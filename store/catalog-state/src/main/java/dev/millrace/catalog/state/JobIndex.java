@@ -17,9 +17,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Counts jobs, and finds some of them without reading the others. Its rows are in [Table#META],
-/// after `job-index/`. A scope is all jobs, or those of one owner. Ids are complemented, so the
-/// newest job comes first. See decision 81.
+/// An index that counts jobs, and finds jobs by owner or state without scanning them all. Its rows
+/// are in [Table#META], under `job-index/`. A scope is either all jobs or those of one owner. Ids
+/// are complemented, so the newest job comes first. See decision 81.
 ///
 /// ```
 /// | c | scope |        the counts by state
@@ -31,10 +31,10 @@ import java.util.Optional;
 /// scope: | 00 | or | 01 | length 4 | id of the owner |
 /// ```
 ///
-/// Jobs from before format 9 are added in steps, newest first. So a new job is always covered. The
-/// index answers nothing until it covers all jobs.
+/// Jobs from before format 9 are added in steps, newest first, so a new job is always covered. The
+/// index isn't used for queries until it covers all jobs.
 final class JobIndex {
-  /// The most jobs in one step, which delays the commands after it.
+  /// The maximum number of jobs indexed in one step, because a step delays the commands after it.
   static final int STEP_JOBS = 500;
 
   /// A step also ends after this many inputs, because a job's row holds all of its inputs.
@@ -46,7 +46,7 @@ final class JobIndex {
 
   private JobIndex() {}
 
-  /// Covers the next older jobs, and returns them.
+  /// Indexes the next batch of older jobs, and returns them.
   static List<Job> extend(Overlay tables) {
     List<Job> added = new ArrayList<>();
     byte[] through = tables.get(Table.META, THROUGH);
@@ -71,7 +71,7 @@ final class JobIndex {
     return added;
   }
 
-  /// Notes a new or changed job. Call it before the job's row is written.
+  /// Indexes a new or changed job. Call this before the job's row is written.
   static void set(Overlay tables, Job job) {
     if (covers(tables, job.id())) {
       new Rows(tables).job(job.id()).ifPresent(old -> remove(tables, old));
@@ -85,7 +85,7 @@ final class JobIndex {
     }
   }
 
-  /// Notes that a job has a further descendant.
+  /// Records that a job has gained a descendant, and so is in use.
   static void used(Overlay tables, JobId id) {
     byte[] key = Keys.join(UNUSED, Keys.job(id));
     if (tables.get(Table.META, key) != null) {
@@ -93,8 +93,8 @@ final class JobIndex {
     }
   }
 
-  /// Notes that a job has lost a descendant. To look for others here would make the removal of an
-  /// answer with many files quadratic.
+  /// Marks a job that has lost a descendant as possibly unused. Checking for other descendants here
+  /// would make deleting a result with many files take quadratic time.
   static void maybeUnused(Overlay tables, JobId id) {
     if (covers(tables, id)) {
       tables.put(Table.META, Keys.join(UNUSED, Keys.job(id)), NO_BYTES);
@@ -164,7 +164,8 @@ final class JobIndex {
     return row == null ? JobCounts.NONE : JobListCodec.counts(row);
   }
 
-  /// Finds the jobs that match a filter. The result is empty when the table of jobs must answer.
+  /// Finds the jobs that match a filter. Returns empty if the caller must scan the jobs table
+  /// instead.
   static Optional<Page<Job>> find(CatalogView view, CatalogQuery.FindJobs find) {
     JobFilter filter = find.filter();
     if (filter.equals(JobFilter.ALL) || !complete(view)) {
@@ -180,15 +181,16 @@ final class JobIndex {
             filter.unfinished() ? counts.unfinished() : counts.total()));
   }
 
-  /// Finds the jobs that may be unused. The result is empty when the table of jobs must answer.
+  /// Finds the jobs that may be unused. Returns empty if the caller must scan the jobs table
+  /// instead.
   static Optional<Page<Job>> find(CatalogView view, CatalogQuery.FindUnusedJobs find) {
     return complete(view)
         ? Optional.of(page(view, UNUSED, find.before(), find.limit(), Long.MAX_VALUE))
         : Optional.empty();
   }
 
-  /// @param rows how many there are with this prefix. Each finished job has left a deleted row, and
-  ///   a search beyond the last row would pass over all of those
+  /// @param rows the number of rows with this prefix. Each finished job has left a deleted row, and
+  ///   a search beyond the last live row would scan all of those
   private static Page<Job> page(
       CatalogView view, byte[] prefix, Optional<JobId> before, int limit, long rows) {
     Page.Filler<Job> page = new Page.Filler<>(limit);
@@ -204,7 +206,7 @@ final class JobIndex {
           break;
         }
         byte[] key = cursor.key();
-        // A version may name a producer that the catalog does not have.
+        // A version may refer to a producing job that isn't in the catalog.
         byte[] row = view.get(Table.JOBS, Arrays.copyOfRange(key, prefix.length, key.length));
         if (row != null && !Queries.addJob(page, row)) {
           return page.full();

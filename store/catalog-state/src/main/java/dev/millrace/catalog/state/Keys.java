@@ -78,7 +78,7 @@ public final class Keys {
     return id(id.value());
   }
 
-  /// The row by which an imported version is found under its id at the source.
+  /// Returns the key of the row that finds an imported version by its id at the source.
   static Optional<byte[]> alias(long bucketId, ObjectVersion version) {
     return version
         .origin()
@@ -87,7 +87,7 @@ public final class Keys {
             join(aliases(bucketId, version.key().utf8(), alias), number(~version.sequence())));
   }
 
-  /// What the rows of one alias begin with. They sort before all ids that have a time.
+  /// The common prefix of one alias's rows. These rows sort before all time-based ids.
   static byte[] aliases(long bucketId, byte[] key, VersionId alias) {
     return join(join(number(0), id(alias)), versions(bucketId, key));
   }
@@ -126,7 +126,8 @@ public final class Keys {
     return ByteBuffer.allocate(16).putLong(~id.value().high()).putLong(~id.value().low()).array();
   }
 
-  /// Stages before tasks, so that a job's tasks are read in the order of their stages.
+  /// Returns a task's row key. The stage is more significant than the task number, so a job's tasks
+  /// are read in stage order.
   static byte[] task(JobId id, TaskId task) {
     return ofJob(id, task.stage() * TaskId.TASKS + task.task());
   }
@@ -152,7 +153,7 @@ public final class Keys {
     return join(kin.value().toArray(), job(id));
   }
 
-  /// The job with whose id the key of a row begins.
+  /// Returns the job id at the start of a row key.
   static JobId jobOf(byte[] row) {
     return jobAt(row, 0);
   }

@@ -8,7 +8,7 @@ import dev.millrace.wire.catalog.LeaseCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The leases: rows of [Table#META] with the key `lease/NAME`.
+/// Stores leases in [Table#META], under the key `lease/NAME`.
 final class LeaseRows {
   private LeaseRows() {}
 

@@ -18,19 +18,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// One page of a listing, by seeks: its cost follows what it returns, not what is stored. Keys that
-/// share a common prefix cost one seek together.
+/// Builds one page of a listing by seeking, so that the cost depends on what is returned rather
+/// than on what is stored. All keys under one common prefix cost a single seek.
 ///
-/// A listing of current versions walks `objects`, whose rows hold what it shows; a listing of all
-/// versions walks `versions` and reads the front of each row. A listing as of an earlier position
-/// also walks `versions`, and takes the newest version of each key that isn't later.
+/// A listing of current versions scans `objects`, whose rows contain everything that it shows. A
+/// listing of all versions scans `versions`, and reads only the front of each row. A listing as of
+/// an earlier position also scans `versions`, and takes each key's newest version that isn't later
+/// than that position.
 ///
-/// Between pages the bucket may change. A key that is there all the time is listed once. When the
-/// version at which a page of all versions ended is destroyed, the next page begins at the start of
-/// its key: nothing is lost, versions of that one key may come twice.
+/// The bucket may change between pages. A key that exists throughout is listed exactly once. If the
+/// version at which a page of all versions ended is destroyed, the next page restarts at the
+/// beginning of its key. Nothing is missed, but versions of that one key may be listed twice.
 final class Listing {
-  /// Rows under a common prefix that are stepped over before a seek is worth its price (a seek
-  /// costs about as much as twenty steps).
+  /// How many rows under a common prefix are stepped over before seeking instead. A seek costs
+  /// about as much as twenty steps.
   private static final int STEPS_BEFORE_SEEK = 8;
 
   private final Rows rows;
@@ -173,8 +174,8 @@ final class Listing {
     cursor.seek(Objects.requireNonNull(next));
   }
 
-  /// Finds the first row that may belong to the page, and the key that the last page ended within:
-  /// the next version of that key is not its current one.
+  /// Finds the first row that may belong to the page. If the previous page ended within a key's
+  /// versions, it also remembers that key, because its next version isn't the current one.
   private void begin() {
     if (request.after().isEmpty()) {
       return;

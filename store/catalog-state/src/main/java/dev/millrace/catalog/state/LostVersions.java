@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Compares two catalogs that had one history until some entry. Versions that only one of them has
-/// were either stored after that entry, or removed for good in the other one.
+/// Finds the versions that were lost when two catalogs diverged. The catalogs share their history
+/// up to some entry. A version that only one of them has was either stored after that entry, or
+/// permanently deleted in the other catalog.
 public final class LostVersions {
   private LostVersions() {}
 
-  /// The users' versions that `diverged` got after the last version that both have, and that
-  /// `present` lacks; the oldest of a key first.
+  /// Returns the versions in users' buckets that `diverged` gained after the last shared version,
+  /// and that `present` lacks. The oldest version of each key comes first.
   public static List<ObjectRef> of(CatalogView diverged, CatalogView present) {
     Rows rows = new Rows(present);
     long[] lastShared = {0};
@@ -50,7 +51,8 @@ public final class LostVersions {
     return new Rows(diverged).stored(version).orElseThrow();
   }
 
-  /// A commit that was sent again may be in both catalogs, but not at the same time.
+  /// Whether both catalogs got a version from the same log entry. A resent commit may be in both
+  /// catalogs, but with different times.
   private static boolean isShared(ObjectVersion version, Rows rows) {
     return rows.bucket(version.bucket())
         .flatMap(bucket -> rows.version(bucket, version.key(), version.id()))

@@ -19,7 +19,7 @@ public final class MemoryTables implements CatalogTables {
     }
   }
 
-  @SuppressWarnings("NullAway") // every table has its map from the constructor on
+  @SuppressWarnings("NullAway") // the constructor creates a map for every table
   private NavigableMap<byte[], byte[]> table(Table table) {
     return tables.get(table);
   }

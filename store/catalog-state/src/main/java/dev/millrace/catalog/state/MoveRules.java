@@ -112,7 +112,8 @@ final class MoveRules {
       throw Missing.changed(target.name(), key.to());
     }
     List<ObjectVersion> above = !live && file.isPresent() ? history(target, key.to()) : List.of();
-    // A key has at most one null version. The marker of a replaced file may become that.
+    // A key has at most one null version, and the delete marker of a replaced file may become that
+    // version.
     boolean mayBeNull =
         there.flatMap(_ -> state.find(target, key.to(), Optional.of(VersionId.NULL))).isEmpty()
             && !(key.replaced().isPresent() && target.settings().replaces());
@@ -152,7 +153,8 @@ final class MoveRules {
     return moved;
   }
 
-  /// An imported version counts as changed here, so that no later import removes it.
+  /// Returns a version under its new name. An imported version is marked as changed locally, so
+  /// that no later import removes it.
   private ObjectVersion renamed(ObjectVersion version, ObjectKey key, boolean isNull) {
     BucketName bucket = target.name();
     long sequence = state.nextSequence();
@@ -173,14 +175,16 @@ final class MoveRules {
     };
   }
 
-  /// Another bucket treats a version as it treats a copy: without its ACL, and with its own lock.
+  /// Adapts a version to the target bucket. Another bucket treats it like a copy: it drops the ACL,
+  /// and applies its own lock settings.
   private Stored inTarget(Stored stored) {
     return source.equals(target)
         ? stored
         : target.settings().applyTo(stored.with(stored.details().ofCopy()), state.timeMillis());
   }
 
-  /// Returns a version at another position in the order of commits.
+  /// Returns a copy of a version with a different sequence number, which is its position in commit
+  /// order.
   static ObjectVersion withSequence(ObjectVersion version, long sequence) {
     return switch (version) {
       case StoredVersion it ->

@@ -4,14 +4,14 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.StoredVersion;
 import java.util.function.Predicate;
 
-/// Counts the versions in users' buckets whose chunks are there.
+/// Counts the versions in users' buckets according to whether all their chunks still exist.
 public final class NamedChunks {
   private NamedChunks() {}
 
-  /// How many versions have bytes.
+  /// The result of the count.
   ///
-  /// @param versions all of whose chunks are there
-  /// @param withoutBytes of which a chunk is gone
+  /// @param versions the number of versions whose chunks all exist
+  /// @param withoutBytes the number of versions with at least one missing chunk
   public record Count(long versions, long withoutBytes) {}
 
   /// Reads all versions to count them.

@@ -13,7 +13,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.wire.catalog.ListingRow;
 import java.util.Optional;
 
-/// Finds versions by their references, and makes versions that differ in one field.
+/// Helpers that look up versions by reference, and copy them with one field changed.
 final class ObjectRefs {
   private ObjectRefs() {}
 
@@ -21,7 +21,8 @@ final class ObjectRefs {
     return new ObjectRef(bucket, key, Optional.of(version));
   }
 
-  /// The version or delete marker that `ref` names, or the current one.
+  /// Returns the version or delete marker that `ref` specifies, or the current one if `ref` has no
+  /// version id.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION
   static ObjectVersion find(Rows rows, ObjectRef ref) {
@@ -36,7 +37,7 @@ final class ObjectRefs {
     return rows.version(ref.bucket(), ref.key(), bucket.id(), current.sequence());
   }
 
-  /// Returns `stored` as the answer of another job.
+  /// Returns a copy of `stored` that is attributed to another job.
   static Stored withProducer(Stored stored, JobId producer) {
     return new Stored(
         stored.sizeBytes(),

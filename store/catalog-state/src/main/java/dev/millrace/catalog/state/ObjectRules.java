@@ -21,7 +21,7 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import java.util.Optional;
 
-/// Decides an [ObjectCommand]. It reads all that it needs before it makes its one change. See
+/// Decides an [ObjectCommand]. It does all its reads before it makes its single change. See
 /// decision 61.
 final class ObjectRules {
 
@@ -33,7 +33,7 @@ final class ObjectRules {
     this.lockMillis = lockMillis;
   }
 
-  /// The result of the command.
+  /// Decides a command, and returns its result.
   Object decide(ObjectCommand<?> command) {
     return switch (command) {
       case ObjectCommand.MakeBucket make ->
@@ -47,7 +47,7 @@ final class ObjectRules {
     };
   }
 
-  /// Fails with OBJECT_LOCKED for a version that must stay.
+  /// Fails with OBJECT_LOCKED if an object lock protects the version.
   static void requireUnlocked(ObjectVersion version, long lockMillis, boolean bypassGovernance) {
     if (version instanceof StoredVersion stored
         && stored.stored().details().lock().holds(lockMillis, bypassGovernance)) {
@@ -75,7 +75,8 @@ final class ObjectRules {
     return bucket.with(next);
   }
 
-  /// A change of policy may have replaced the chunks that a copy has read from its source.
+  /// Checks that a copy still refers to its source's current chunks. A change of storage policy may
+  /// have replaced them since they were read.
   private static void requireShared(Stored source, Stored copy) {
     if (source.key().equals(copy.key())
         && source.content() instanceof Content.Chunked(Manifest now)

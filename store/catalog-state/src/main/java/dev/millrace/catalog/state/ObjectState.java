@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The tables as [ObjectRules] sees them. Its changes become records.
+/// The interface through which [ObjectRules] reads and changes the tables. Changes aren't applied
+/// directly, but are collected as records.
 record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRecord> records) {
   /// Returns a bucket. Fails with NO_SUCH_BUCKET.
   Bucket bucket(BucketName name) {
@@ -41,17 +42,17 @@ record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRec
     records.add(new CatalogRecord.BucketChanged(bucket));
   }
 
-  /// Gives a version other details.
+  /// Replaces a version's details.
   void replace(Bucket bucket, StoredVersion version) {
     records.add(new CatalogRecord.VersionChanged(bucket.id(), version));
   }
 
-  /// Adds a version as the settings of its bucket say.
+  /// Adds a version according to its bucket's settings.
   StoredVersion add(Bucket bucket, ObjectKey key, VersionId id, Stored stored) {
     return versions.addVersion(bucket, key, id, timeMillis, stored);
   }
 
-  /// Deletes a key as the settings of its bucket say.
+  /// Deletes a key according to its bucket's settings.
   DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id) {
     return versions.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id));
   }
@@ -60,7 +61,7 @@ record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRec
     records.add(new CatalogRecord.VersionRemoved(bucket.id(), version));
   }
 
-  /// The sequence of the next version.
+  /// Allocates the sequence number for the next version.
   long nextSequence() {
     return versions.nextSequence();
   }
@@ -70,15 +71,16 @@ record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRec
     versions.append(bucket, version);
   }
 
-  /// Replaces a version or delete marker of `bucket` by the same one with the next sequence. That
-  /// may have another name. No feed shows this.
+  /// Replaces a version or delete marker in `bucket` with the same one under the next sequence
+  /// number, and possibly under another name. The change feeds don't report this.
   void move(Bucket bucket, ObjectVersion before, ObjectVersion after) {
     long toBucketId =
         after.bucket().equals(bucket.name()) ? bucket.id() : bucket(after.bucket()).id();
     records.add(new CatalogRecord.VersionMoved(bucket.id(), before, toBucketId, after));
   }
 
-  /// Shows in the feeds that a file was created under one name, and removed under another.
+  /// Reports a rename in the change feeds, as a creation under the new name and a removal under the
+  /// old one.
   void announce(ObjectVersion before, ObjectVersion after) {
     records.add(new CatalogRecord.MoveAnnounced(before, after));
   }
@@ -87,7 +89,7 @@ record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRec
     records.add(new CatalogRecord.RecordsChanged(name.creation()));
   }
 
-  /// The first versions and delete markers of a key, newest first.
+  /// Returns up to `limit` of a key's versions and delete markers, newest first.
   List<ObjectVersion> history(Bucket bucket, ObjectKey key, int limit) {
     List<ObjectVersion> history = new ArrayList<>();
     try (CatalogView.RowCursor row =

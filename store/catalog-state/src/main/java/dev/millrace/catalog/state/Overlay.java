@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Changes on top of a view: the commands of one log entry see what those before them did, before
-/// any of it is written. The view must not change meanwhile. Not thread-safe.
+/// Buffers changes on top of a view, so that each command of a log entry sees the effects of the
+/// preceding ones before anything is written. The underlying view must not change in the meantime.
+/// Not thread-safe.
 public final class Overlay implements CatalogView {
-  /// The tables with small rows, which deciding and replaying a change read several times.
+  /// The tables whose reads are cached. Their rows are small, and are read several times while a
+  /// change is decided and replayed.
   private static final Set<Table> REMEMBERED =
       EnumSet.of(Table.OBJECTS, Table.DELETED, Table.BUCKETS, Table.META);
 
@@ -56,8 +58,9 @@ public final class Overlay implements CatalogView {
     changes(table).put(key, Optional.empty());
   }
 
-  /// What was put (present) and removed (empty) in a table, in order.
-  @SuppressWarnings("NullAway") // every table has its map from the constructor on
+  /// Returns a table's buffered changes in key order. An empty value means that the row was
+  /// removed.
+  @SuppressWarnings("NullAway") // the constructor creates a map for every table
   public NavigableMap<byte[], Optional<byte[]>> changes(Table table) {
     return changes.get(table);
   }

@@ -21,7 +21,7 @@ final class OverwriteCheck {
     this.rows = rows;
   }
 
-  /// Returns the note about changed files that the records replace, if there are any.
+  /// Returns a note about the changed files that the records overwrite, if there are any.
   ///
   /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if an enforced policy protects
   ///   one of the files

@@ -26,9 +26,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Answers queries from a view.
+/// Executes catalog queries against a view of the tables.
 public final class Queries {
-  /// The versions that one page of a search looks at.
+  /// The maximum number of versions that one page of a search examines.
   private static final int SEARCHED_VERSIONS = 50_000;
 
   private final Rows rows;
@@ -37,10 +37,10 @@ public final class Queries {
     this.rows = new Rows(view);
   }
 
-  /// The answer as of this view.
+  /// Executes a query against this view.
   ///
-  /// @throws dev.millrace.base.MillraceException as the query says
-  @SuppressWarnings("unchecked") // each case gives what its query's type says
+  /// @throws dev.millrace.base.MillraceException as documented by the query
+  @SuppressWarnings("unchecked") // each case returns its query's result type
   public <R> R answer(CatalogQuery<R> query) {
     return (R)
         switch (query) {
@@ -174,7 +174,8 @@ public final class Queries {
     return page.last();
   }
 
-  /// A job with its answer and its parts, or empty when what its pieces wrote is gone.
+  /// Returns a job with its result and reusable parts, or empty if the output of its pieces no
+  /// longer exists.
   private Optional<CatalogQuery.Kin> kin(JobId id) {
     Job job = rows.requireJob(id).withoutInputs();
     AnswerParts parts = rows.parts(id).orElseThrow();
@@ -296,8 +297,8 @@ public final class Queries {
     return page.last();
   }
 
-  /// The row key that follows a version. When the version is gone, it is the first row key of its
-  /// object: looking at a version twice does no harm.
+  /// Returns the row key that follows a version. If the version no longer exists, returns the first
+  /// row key of its object, since examining a version twice does no harm.
   private byte[] after(Bucket bucket, ObjectRef ref) {
     byte[] key = ref.key().utf8();
     return ref.version()

@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// The general records: rows of [Table#META] with the key `record/KIND/KEY`. A row has the revision
-/// in 8 bytes, then the value.
+/// Stores general records in [Table#META], under the key `record/KIND/KEY`. A row holds the
+/// revision in 8 bytes, followed by the value.
 final class RecordRows {
   private RecordRows() {}
 
@@ -30,7 +30,7 @@ final class RecordRows {
     return Done.DONE;
   }
 
-  /// Makes the changes. All records that they write get the next revision.
+  /// Applies the changes. All records that they write get the next revision.
   static void write(Overlay tables, List<RecordChange> changes) {
     byte[] revision = Keys.number(new Rows(tables).last(Rows.Counter.REVISION) + 1);
     tables.put(Table.META, Rows.Counter.REVISION.key(), revision);
@@ -44,14 +44,14 @@ final class RecordRows {
     }
   }
 
-  /// Writes or deletes a record for the catalog itself, without a new revision.
+  /// Writes or deletes a record that the catalog itself maintains, without using a new revision.
   static void writeOwn(Overlay tables, String kind, String key, Optional<byte[]> value) {
     value.ifPresentOrElse(
         bytes -> tables.put(Table.META, key(kind, key), Keys.join(Keys.number(1), bytes)),
         () -> tables.remove(Table.META, key(kind, key)));
   }
 
-  /// Notes a new version in the [ChangeFeed], if its bucket is watched.
+  /// Adds a new version to the [ChangeFeed], if its bucket is watched.
   static void feed(Overlay tables, ObjectVersion added) {
     if (tables.get(Table.META, key(ChangeFeed.WATCHED, added.bucket().value())) != null) {
       write(tables, List.of(ChangeFeed.of(added)));

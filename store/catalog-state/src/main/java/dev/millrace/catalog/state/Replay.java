@@ -33,14 +33,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Writes records into the tables: the only code that changes them, the same on a leader, on a
-/// follower and after a restart.
+/// Applies decided records to the tables. It is the only code that applies them, and behaves
+/// identically on a leader, on a follower and after a restart.
 ///
-/// What it keeps true: `objects` and `deleted` have one row between them for each key that has a
-/// version, its newest; `version_ids` has one row for each row of `versions`, and one for each
-/// alias; `chunks` counts the extents of versions, task results and held inputs; no chunk is in
-/// `chunks` and in `garbage`, or in `chunks` and in `condemned`; the job of each row of `results`
-/// is in `jobs`.
+/// It maintains these invariants:
+///
+/// - For each key that has a version, `objects` and `deleted` together have exactly one row, which
+///   describes the newest version.
+/// - `version_ids` has one row for each row of `versions`, and one for each alias.
+/// - `chunks` counts the references from the extents of versions, task results and held inputs.
+/// - No chunk is in both `chunks` and `garbage`, or in both `chunks` and `condemned`.
+/// - The job of each row in `results` is in `jobs`.
 final class Replay {
   private static final byte[] NO_BYTES = {};
   private static final long CONDEMNED_MILLIS =
@@ -53,7 +56,7 @@ final class Replay {
   private final boolean notePardons;
   private final boolean noteAddedSources;
 
-  /// @param format of the log entry that the records come from
+  /// @param format the format of the log entry that the records come from
   Replay(Overlay tables, int format, UsageCounter usage) {
     this.usage = usage;
     this.tables = tables;
@@ -167,7 +170,8 @@ final class Replay {
     }
   }
 
-  /// The chunks are named once more meanwhile, so that they never count zero.
+  /// Moves a version. Its chunks get a temporary extra reference, so that their counts never drop
+  /// to zero.
   private void move(CatalogRecord.VersionMoved moved) {
     List<ChunkId> chunks = chunks(moved.before());
     chunks.forEach(this::name);
@@ -209,7 +213,8 @@ final class Replay {
         });
   }
 
-  /// Indexes the next jobs from before format 9, and notes those of their sources that still exist.
+  /// Indexes the next batch of jobs from before format 9, and records those of their sources that
+  /// still exist.
   void indexJobs() {
     for (Job job : JobIndex.extend(tables)) {
       keepSources(
@@ -229,7 +234,8 @@ final class Replay {
     producers(sources).forEach(job -> descend(job, id.value()));
   }
 
-  /// Sources that are added to a job later keep the jobs that made them, like the first ones.
+  /// Sources that are added to a job later keep their producing jobs' records alive, just as the
+  /// original sources do.
   private void keepProducers(RecordChange change) {
     if (noteAddedSources
         && change.kind().equals(SourceRecords.OF_JOB)
@@ -295,7 +301,7 @@ final class Replay {
     byte[] prefix = Keys.versions(bucketId, utf8);
     try (CatalogView.RowCursor versions = tables.range(Table.VERSIONS, prefix)) {
       if (versions.valid()) {
-        // The name of the bucket is not in the row's bytes, so any will do to carry them over.
+        // The row's bytes don't include the bucket's name, so any name will do for copying them.
         setCurrent(bucketId, utf8, RowCodec.version(BucketName.CATALOG, key, versions.value()));
       } else {
         byte[] objectKey = Keys.object(bucketId, utf8);
@@ -309,7 +315,7 @@ final class Replay {
     byte[] key = Keys.task(recorded.id(), recorded.result().id());
     byte[] replaced = tables.get(Table.TASKS, key);
     tables.put(Table.TASKS, key, RowCodec.write(recorded.result()));
-    // Named first, so that the chunks of a result that is sent twice never count zero.
+    // Add the new references first, so that the chunks of a resent result never drop to zero.
     chunks(recorded.result().output()).forEach(this::name);
     if (replaced != null) {
       chunks(RowCodec.task(replaced).output()).forEach(this::unname);
@@ -381,7 +387,8 @@ final class Replay {
     }
   }
 
-  /// The chunk of each extent, in order; one that is there twice is named twice.
+  /// Returns the chunk of each extent, in order. A chunk that appears twice counts as two
+  /// references.
   static List<ChunkId> chunks(ObjectVersion version) {
     return version instanceof StoredVersion stored
         ? stored.stored().content().extents().stream().map(Extent::chunk).toList()

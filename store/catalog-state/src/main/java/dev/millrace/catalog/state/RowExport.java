@@ -8,12 +8,12 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// The rows from which [RowImport] makes the catalog again on other machines. These are all rows,
-/// whatever their table or kind, except those that follow from others and those that describe these
-/// machines. Its methods may run at the same time, on a view that allows that.
+/// Exports the rows from which [RowImport] rebuilds the catalog on other machines. These are all
+/// rows of every table and kind, except those that can be derived from others and those that
+/// describe the current machines. Its methods may run concurrently if the view allows that.
 public final class RowExport {
 
-  /// The tables that follow from the versions and the jobs.
+  /// The tables that can be derived from the versions and the jobs.
   private static final Set<Table> DERIVED =
       EnumSet.of(Table.OBJECTS, Table.DELETED, Table.VERSION_IDS, Table.CHUNKS);
 
@@ -22,7 +22,8 @@ public final class RowExport {
 
   private final CatalogView view;
 
-  /// The bucket with the catalog's own copies, whose versions and chunks are left out.
+  /// The id of the bucket that holds the catalog's own copies, whose versions and chunks aren't
+  /// exported.
   private final long copies;
 
   private final Set<ChunkId> chunksOfCopies = new HashSet<>();
@@ -36,7 +37,7 @@ public final class RowExport {
         row -> chunksOfCopies.addAll(Replay.chunks(row.version(BucketName.CATALOG))));
   }
 
-  /// Gives the rows that are not versions.
+  /// Exports the rows that aren't versions.
   public void general(Consumer<CatalogRow> sink) {
     for (Table table : Table.values()) {
       if (table != Table.VERSIONS && !DERIVED.contains(table) && !OF_MACHINES.contains(table)) {
@@ -53,7 +54,7 @@ public final class RowExport {
     }
   }
 
-  /// Gives the versions by bucket and key, the newest of a key first.
+  /// Exports the versions ordered by bucket and key, with each key's newest version first.
   public void versions(Consumer<CatalogRow> sink) {
     forEach(
         Table.VERSIONS,
@@ -65,7 +66,7 @@ public final class RowExport {
         });
   }
 
-  /// Gives the chunks that the rows name, in order.
+  /// Lists the chunks that the exported rows refer to, in order.
   public void chunks(Consumer<ChunkId> sink) {
     try (CatalogView.RowCursor rows = view.range(Table.CHUNKS, new byte[0])) {
       for (; rows.valid(); rows.next()) {

@@ -56,7 +56,7 @@ public final class RowImport {
   }
 
   private ObjectVersion index(CatalogRow row, Overlay changes) {
-    // No derived row has the name of the bucket, so any will do.
+    // No derived row contains the bucket's name, so any name will do.
     ObjectVersion version = row.version(BucketName.CATALOG);
     lastSequence = Math.max(lastSequence, version.sequence());
     if (!buckets.contains(row.bucketId())) {
@@ -80,7 +80,7 @@ public final class RowImport {
     return version;
   }
 
-  /// What stands for a bucket whose row is lost.
+  /// Returns a placeholder for a bucket whose row was lost.
   public static Bucket standInBucket(long id) {
     return new Bucket(
         id,
@@ -91,11 +91,11 @@ public final class RowImport {
         BucketSettings.VERSIONED);
   }
 
-  /// Makes up for lost rows without which the others can't be used: those of buckets, of volumes,
-  /// and the counters. Returns the names that the buckets have got.
+  /// Recreates lost rows that the others depend on: buckets, volumes and counters. Returns the
+  /// names given to the placeholder buckets.
   ///
   /// @param format the feature format of the rows
-  /// @param millis their moment
+  /// @param millis the time at which the rows were exported
   public List<BucketName> replaceLost(int format, long millis) {
     Overlay changes = new Overlay(tables);
     List<Bucket> standIns = unnamedBuckets.stream().map(RowImport::standInBucket).toList();
@@ -139,7 +139,8 @@ public final class RowImport {
 
   /// Replaces the row of each volume.
   ///
-  /// @param place gets the row, and whether any chunk of the volume is named
+  /// @param place returns the new row, given the old one and whether any of the volume's chunks is
+  ///   referenced
   public void placeVolumes(BiFunction<Volume, Boolean, Volume> place) {
     Overlay changes = new Overlay(tables);
     try (CatalogView.RowCursor volumes = tables.range(Table.VOLUMES, new byte[0])) {

@@ -39,9 +39,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// A view read as values of the model.
+/// Typed access to a view: decodes its rows into values of the domain model.
 final class Rows {
-  /// Names of counters in [Table#META]: the value is the last number given.
+  /// The counters in [Table#META]. Each holds the last value that was assigned.
   enum Counter {
     BUCKET,
     VOLUME,
@@ -50,7 +50,7 @@ final class Rows {
     /// The latest value from which [#TIME] has gone back.
     PEAK_TIME,
     SESSION,
-    /// Marks of chunks that were condemned before this time may have been dropped.
+    /// The marks of chunks that were condemned before this time may have been dropped.
     PARDON,
     STALE_COMMANDS,
     /// The last revision of general records.
@@ -73,16 +73,16 @@ final class Rows {
     }
   }
 
-  /// Where a version is.
+  /// The location of a version in the `versions` table.
   ///
-  /// @param key UTF-8
+  /// @param key the object's key in UTF-8
   record Place(long bucketId, Bytes key, long sequence) {
     boolean of(long bucket, byte[] utf8) {
       return bucketId == bucket && key.equals(Bytes.copyOf(utf8));
     }
   }
 
-  /// Buckets among which a mistyped name is looked for.
+  /// The maximum number of buckets searched for a suggestion when a name is mistyped.
   private static final int NEAREST_BUCKETS = 1_000;
 
   private final CatalogView view;
@@ -136,8 +136,8 @@ final class Rows {
     return value == null ? 0 : Keys.number(value);
   }
 
-  /// An identifier that sorts after those of all versions and jobs, and after any that was made
-  /// before the last entry.
+  /// Returns an id that sorts after those of all versions and jobs, and after any id created before
+  /// the last entry.
   Id128 lastId() {
     Id128 last = IdSource.lastOf(last(Counter.TIME));
     try (CatalogView.RowCursor jobs = view.rows(Table.JOBS)) {
@@ -148,8 +148,8 @@ final class Rows {
       }
     }
     try (CatalogView.RowCursor versions = view.rows(Table.VERSION_IDS)) {
-      // Cursors only go forward, so the last row is found by bisection. There is a later one only
-      // after the clock was set back.
+      // Cursors only go forward, so the last row is found by bisection. A later row exists only if
+      // the clock was set back.
       long low = last.high();
       long high = isAnyFrom(versions, low + 1) ? Long.MAX_VALUE : low + 1;
       while (high - low > 1) {
@@ -209,14 +209,14 @@ final class Rows {
         .toByteArray();
   }
 
-  /// A version by its place; a place without a version is a bug.
+  /// Reads the version at a known location. A missing version is a bug.
   ObjectVersion version(BucketName bucket, ObjectKey key, long bucketId, long sequence) {
     byte[] row = view.get(Table.VERSIONS, Keys.version(bucketId, key.utf8(), sequence));
     Check.that(row != null, "no version %d of %s/%s", sequence, bucket, key);
     return RowCodec.version(bucket, key, Objects.requireNonNull(row));
   }
 
-  /// The version with this id, if the key of this bucket has it.
+  /// Returns the version with this id, if it belongs to the given bucket and key.
   Optional<ObjectVersion> version(Bucket bucket, ObjectKey key, VersionId id) {
     return sequence(bucket.id(), key.utf8(), id)
         .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
@@ -246,7 +246,8 @@ final class Rows {
         .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
   }
 
-  /// The key's versions are searched only when the current one was stored with versioning.
+  /// Returns the sequence number of a key's null version. The key's history is searched only if its
+  /// current version was stored with versioning enabled.
   private Optional<Long> nullSequence(long bucketId, byte[] key) {
     Optional<ListingRow> current = current(bucketId, key);
     if (current.isEmpty() || current.get().nullVersion()) {
@@ -273,12 +274,12 @@ final class Rows {
     return view.get(Table.GARBAGE, Keys.chunk(chunk)) != null;
   }
 
-  /// When the chunk was condemned; absent when it was not, or that is forgotten.
+  /// Returns when a chunk was condemned, or empty if it never was or its mark has been dropped.
   Optional<Long> condemned(ChunkId chunk) {
     return Optional.ofNullable(view.get(Table.CONDEMNED, Keys.condemned(chunk))).map(Keys::number);
   }
 
-  /// Chunks that were condemned before this time, the first ones first.
+  /// Returns the chunks that were condemned before this time, oldest first.
   List<ChunkId> condemnedBefore(long timeMillis, int limit) {
     List<ChunkId> chunks = new ArrayList<>();
     byte[] end = Keys.condemnedAt(timeMillis);
@@ -305,13 +306,13 @@ final class Rows {
     return job(id).orElseThrow(() -> Missing.job(id));
   }
 
-  /// The answer recorded under a key, whether its version is still there or not.
+  /// Returns the result recorded under a key, whether or not its versions still exist.
   Optional<RecordedResult> result(Sha256 key) {
     byte[] row = view.get(Table.RESULTS, key.value().toArray());
     return Optional.ofNullable(row).map(ProvenanceCodec::result);
   }
 
-  /// The versions of an answer that is recorded; empty when one of them is gone.
+  /// Returns the versions of a recorded result, or an empty list if any of them no longer exists.
   List<StoredVersion> versions(RecordedResult.Answer answer) {
     return switch (answer) {
       case RecordedResult.One one -> stored(one.version()).stream().toList();
@@ -325,8 +326,8 @@ final class Rows {
     };
   }
 
-  /// The version with bytes that has this id. The name of its bucket is not known here: it has the
-  /// catalog's.
+  /// Returns the version with this id, unless it is a delete marker. The bucket's name isn't known
+  /// here, so the catalog bucket's name is used as a placeholder.
   Optional<StoredVersion> stored(VersionId id) {
     return place(id)
         .map(place ->
@@ -339,7 +340,7 @@ final class Rows {
         .map(StoredVersion.class::cast);
   }
 
-  /// The version with bytes that `ref` names exactly.
+  /// Returns the exact version that `ref` specifies, unless it is a delete marker.
   Optional<StoredVersion> stored(ObjectRef ref) {
     return bucket(ref.bucket())
         .flatMap(bucket -> ref.version().flatMap(id -> version(bucket, ref.key(), id)))
@@ -351,7 +352,7 @@ final class Rows {
     return Optional.ofNullable(view.get(Table.PARTS, Keys.job(id))).map(ProvenanceCodec::parts);
   }
 
-  /// The jobs of a kin whose parts are kept, newest first.
+  /// Returns the jobs with the given kin digest whose parts are kept for reuse, newest first.
   List<JobId> kin(Sha256 kin) {
     List<JobId> jobs = new ArrayList<>();
     byte[] prefix = kin.value().toArray();
@@ -363,7 +364,8 @@ final class Rows {
     return jobs;
   }
 
-  /// Whether a version that the job made, or a job that was given its answer, is there.
+  /// Whether a job still has a descendant: a version that it produced, or a job that reused or read
+  /// its result.
   boolean inUse(JobId id) {
     try (CatalogView.RowCursor rows = view.range(Table.DESCENDANTS, Keys.job(id))) {
       return rows.valid();

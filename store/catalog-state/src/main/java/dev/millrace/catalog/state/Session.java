@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What became of those commands of a process that it may send again. Not thread-safe.
+/// Remembers the outcomes of the commands that one process may still resend. Not thread-safe.
 final class Session {
   private final NavigableMap<Long, ShortResult> executed = new TreeMap<>();
   private final NavigableMap<Long, Outcome.Refused> refused = new TreeMap<>();
@@ -61,7 +61,7 @@ final class Session {
     return message.build().toByteArray();
   }
 
-  /// Forgets the commands below a number, which are not sent again.
+  /// Forgets the commands below a number, which the sender will never resend.
   void answeredBelow(long number) {
     if (number > unanswered) {
       unanswered = number;

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The sessions whose commands are in one log entry. They ensure that each command is executed only
+/// Deduplicates the commands of one log entry by session, so that each command is executed only
 /// once. Not thread-safe.
 ///
-/// A session is opened by the first of its commands that arrives, and dropped when [#MAX_SESSIONS]
-/// others were opened since it was begun. Its id has the number of sessions that were opened before
-/// it began. So a late command of a session that may have been dropped is refused, and does not
-/// open a new one.
+/// A session is opened by the first of its commands to arrive, and is dropped once [#MAX_SESSIONS]
+/// others have been opened since it began. Its id contains the number of sessions that had been
+/// opened when it began. A late command from a session that may have been dropped can therefore be
+/// recognised, and is refused instead of opening a new session.
 final class Sessions {
   static final int MAX_SESSIONS = 1_024;
 
@@ -34,7 +34,7 @@ final class Sessions {
     this.rows = new Rows(tables);
   }
 
-  /// The outcome of a command: the one that it had before, if it was decided before.
+  /// Executes a command, or returns its earlier outcome if it has already been decided.
   Outcome once(CommandId id, CatalogCommand<?> command, Supplier<Outcome> execution) {
     Optional<Session> found = find(id.session());
     if (found.isEmpty()) {
@@ -68,7 +68,8 @@ final class Sessions {
         "catalog: " + what + ": it is no longer remembered, and nothing was done: try again");
   }
 
-  /// The session with this id, opened if it can be a new one.
+  /// Returns the session with this id, opening it if it is new. Returns empty if it may have been
+  /// dropped.
   private Optional<Session> find(Id128 id) {
     Session session = used.get(id);
     if (session != null) {
@@ -88,7 +89,7 @@ final class Sessions {
     return Optional.of(session);
   }
 
-  /// Drops the sessions that were begun when there were no more than `sessions`.
+  /// Drops the sessions that began when no more than `sessions` had been opened.
   private void drop(long sessions) {
     used.keySet().removeIf(id -> id.high() <= sessions);
     List<byte[]> dropped = new ArrayList<>();
@@ -102,7 +103,7 @@ final class Sessions {
     dropped.forEach(key -> tables.remove(Table.SESSIONS, key));
   }
 
-  /// Puts what changed into the tables, once for all commands of the entry.
+  /// Writes the changed sessions to the tables, once for all commands of the entry.
   void write() {
     used.forEach((id, session) -> tables.put(Table.SESSIONS, Keys.id(id), session.write()));
   }

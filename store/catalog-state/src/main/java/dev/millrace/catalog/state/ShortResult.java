@@ -21,11 +21,12 @@ import dev.millrace.model.catalog.PublishStep;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The part of a command's result that neither the command nor the tables have: enough to give the
-/// same result again.
+/// The part of a command's result that can't be recovered from the command or the tables. It is
+/// enough to reproduce the result when the command is resent.
 ///
-/// @param number that was given to what it made, or a count; 0 where there is none
-/// @param millis when it was made; 0 where that is not said
+/// @param number the id or sequence number assigned to what the command created, or a count; 0 if
+///   there is none
+/// @param millis the creation time; 0 if the result has none
 record ShortResult(long number, long millis) {
   static ShortResult of(Object result) {
     return switch (result) {
@@ -38,10 +39,10 @@ record ShortResult(long number, long millis) {
     };
   }
 
-  /// The result of the command that gave this. A volume, a job, or a version whose content isn't in
-  /// the command, is as it is now.
+  /// Reconstructs the command's result. A volume, a job, or a version whose content isn't in the
+  /// command is returned in its current state.
   ///
-  /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET, NO_SUCH_VERSION, NO_SUCH_JOB when
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET, NO_SUCH_VERSION or NO_SUCH_JOB if
   ///   it has been removed since
   Object of(CatalogCommand<?> command, Rows rows) {
     return switch (command) {
@@ -133,8 +134,8 @@ record ShortResult(long number, long millis) {
     };
   }
 
-  /// An earlier command may have stored other bytes under the same version id. Then those were the
-  /// result.
+  /// Reconstructs the result of a commit. If an earlier command stored other bytes under the same
+  /// version id, that version was the result.
   private StoredVersion committed(CatalogCommand.CommitVersion commit, Rows rows) {
     return rows.stored(ObjectRefs.of(commit.bucket(), commit.key(), commit.id()))
         .filter(there ->

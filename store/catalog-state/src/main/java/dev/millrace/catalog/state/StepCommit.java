@@ -149,8 +149,8 @@ final class StepCommit {
     return inputs;
   }
 
-  /// Finds a version that the step read or copied, under its present name. If the version is gone
-  /// it may have been erased, and then nothing that was derived from it may be stored.
+  /// Finds a version that the step read or copied, under its current name. If the version no longer
+  /// exists it may have been erased, in which case nothing derived from it may be stored.
   private StoredVersion source(VersionId id) {
     return rows.place(id)
         .flatMap(place ->

@@ -11,9 +11,10 @@ public final class StoredFormat {
     return Math.toIntExact(new Rows(view).last(Rows.Counter.FORMAT));
   }
 
-  /// Refuses tables of a newer version.
+  /// Rejects tables that a newer release has written.
   ///
-  /// @throws dev.millrace.base.MillraceException HOME_VERSION when this version does not know it
+  /// @throws dev.millrace.base.MillraceException HOME_VERSION if this release doesn't know their
+  ///   format
   public static void requireKnown(CatalogView view) {
     int format = of(view);
     if (format > EntryCodec.FORMAT) {

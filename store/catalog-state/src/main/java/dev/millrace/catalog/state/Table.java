@@ -1,15 +1,15 @@
 package dev.millrace.catalog.state;
 
-/// The catalog's tables: ordered maps from bytes to bytes, ordered as unsigned bytes. Numbers in
-/// keys are big-endian. [Keys] builds the keys, `wire.catalog` the values.
+/// The catalog's tables. Each is a map from bytes to bytes, sorted by unsigned byte order. Numbers
+/// in keys are big-endian. [Keys] builds the keys, and `wire.catalog` encodes the values.
 public enum Table {
   /// Counters, marks and general records by name, and the [JobIndex].
   META("meta"),
   /// Bucket name → bucket.
   BUCKETS("buckets"),
-  /// Bucket id, key → what a listing shows of the current version. Only keys that a listing shows:
-  /// a key whose current version is a delete marker is in [#DELETED] instead, so that a bucket full
-  /// of deleted keys lists as fast as an empty one.
+  /// Bucket id, key → the listing fields of the current version. A key whose current version is a
+  /// delete marker is in [#DELETED] instead, so that a bucket full of deleted keys lists as fast as
+  /// an empty one.
   OBJECTS("objects"),
   /// Bucket id, key → the delete marker that is the current version.
   DELETED("deleted"),
@@ -19,30 +19,33 @@ public enum Table {
   VERSION_IDS("version_ids"),
   /// Volume number → volume.
   VOLUMES("volumes"),
-  /// Chunk → how many extents of versions, task results and held inputs name it; 1 or more.
+  /// Chunk → its reference count, which is at least 1. The extents of versions, task results and
+  /// held inputs each count as a reference.
   CHUNKS("chunks"),
-  /// Chunks that nothing names, whose bytes can be freed; empty values.
+  /// Unreferenced chunks, whose bytes can be freed. The values are empty.
   GARBAGE("garbage"),
-  /// Chunks that nothing may name any more, and when each was condemned, so that it can be
-  /// forgotten.
+  /// Chunks that must never be referenced again, with the time at which each was condemned so that
+  /// its mark can eventually be dropped.
   CONDEMNED("condemned"),
-  /// Session of a process that sends commands → what became of those that it may send again.
+  /// Session of a process that sends commands → the outcomes of the commands that it may resend.
   SESSIONS("sessions"),
   /// Complemented job id (so: newest first) → job.
   JOBS("jobs"),
   /// Complemented job id, task number → task result.
   TASKS("tasks"),
-  /// Complemented job id, number of the input → the chunks it keeps until the job ends.
+  /// Complemented job id, input number → the input's chunks, which the job holds until it ends.
   HELD("held"),
-  /// Key of a result (SHA-256) → the answer that the same job again is given. Its job is in
-  /// [#JOBS].
+  /// Result key (SHA-256) → the recorded result that an identical job reuses. The job that computed
+  /// it is in [#JOBS].
   RESULTS("results"),
-  /// Complemented job id, id of a version that it made or of a job that was given or has read its
-  /// answer → empty. What is said here keeps the job's record.
+  /// Complemented job id, descendant id → empty. A descendant is a version that the job produced,
+  /// or another job that reused or read its result. A job's record is kept while it has any
+  /// descendant.
   DESCENDANTS("descendants"),
-  /// Complemented job id → which parts of its answer belong to which inputs.
+  /// Complemented job id → which parts of the job's result belong to which inputs.
   PARTS("parts"),
-  /// Key of a kin (SHA-256), complemented job id → empty: the jobs in [#PARTS], newest first.
+  /// Kin digest (SHA-256), complemented job id → empty. This indexes the jobs in [#PARTS], newest
+  /// first, by the digest shared by jobs that can reuse each other's parts.
   KIN("kin");
 
   private final String storedName;
@@ -51,7 +54,7 @@ public enum Table {
     this.storedName = storedName;
   }
 
-  /// The stable name under which it is stored.
+  /// The table's stable name in storage.
   public String storedName() {
     return storedName;
   }

@@ -17,26 +17,26 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Says for whom a version counts, during one log entry.
+/// Determines which bucket or account a version is charged to, during one log entry.
 ///
-/// | a version in | counts for |
+/// | a version in | is charged to |
 /// |---|---|
 /// | an ordinary bucket | that bucket |
 /// | `.uploads` | the bucket of its file, until that file is committed |
-/// | `.results` | the owner of the job with whose id its key begins |
-/// | `.inputs`, `.programs` | the account with whose id its key begins |
+/// | `.results` | the owner of the job whose id starts its key |
+/// | `.inputs`, `.programs` | the account whose id starts its key |
 ///
-/// Two kinds of rows in [Table#META] let a removal take back exactly what was counted:
-/// `usage-upload/BUCKET/VERSION` has the bytes of the parts that will become that version, and
-/// `usage-result/VERSION` has the owner, because a job may be forgotten before its result.
+/// Two kinds of rows in [Table#META] let a removal refund exactly what was charged.
+/// `usage-upload/BUCKET/VERSION` holds the size of the parts that will become that version.
+/// `usage-result/VERSION` holds the owner, because a job's record may be removed before its result.
 final class UsageCharges {
   private static final Pattern UPLOAD_ID = Pattern.compile("([0-9a-f]{32})/\\d+$");
   private static final Pattern JOB_ID = Pattern.compile("^([0-9a-f]{32})");
   private static final Pattern ACCOUNT_ID = Pattern.compile("^([0-9a-f]{16}):");
 
-  /// A change of a total.
+  /// A change to one scope's usage total.
   ///
-  /// @param note updates the rows of this class, when the change is made
+  /// @param note updates this class's bookkeeping rows when the change is applied
   record Charge(QuotaScope scope, StorageUse change, Runnable note) {}
 
   private final Overlay tables;
@@ -48,12 +48,12 @@ final class UsageCharges {
     this.totals = totals;
   }
 
-  /// Notes a job that may not be in the tables yet.
+  /// Registers the owner of a job that may not be in the tables yet.
   void expect(Job job) {
     owners.put(job.id(), job.spec().owner());
   }
 
-  /// What adding or removing a version changes. Absent when it counts for no one.
+  /// Returns the charge for adding or removing a version, or empty if it isn't charged to anyone.
   Optional<Charge> of(ObjectVersion any, boolean added) {
     if (!(any instanceof StoredVersion version)) {
       return Optional.empty();
@@ -73,7 +73,8 @@ final class UsageCharges {
         : Optional.empty();
   }
 
-  /// A file takes the place of its parts at once, although these are destroyed later.
+  /// Charges a file to its bucket. It replaces the charge for its upload parts immediately,
+  /// although they are destroyed later.
   private Charge ofFile(StoredVersion version, boolean added) {
     QuotaScope scope = QuotaScope.of(version.bucket());
     StorageUse file = StorageUse.ofVersions(version.sizeBytes(), 1);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// bucket is counted immediately, because the scan has already passed it. A new version of `z.csv`
 /// is not, because a later batch will find it.
 final class UsageCounter {
-  /// The most rows in one step, which delays the commands after it.
+  /// The maximum number of rows counted in one step, because a step delays the commands after it.
   static final int STEP_ROWS = 5000;
 
   /// A step also ends after this many bytes, because the row of a large file is large.
@@ -46,7 +46,8 @@ final class UsageCounter {
   private final UsageTotals totals;
   private final UsageCharges charges;
 
-  /// How far the rows are counted. The array is empty when all are counted.
+  /// The position up to which rows have been counted. It is null before counting has begun, and
+  /// empty once all rows are counted.
   private byte @Nullable [] cursor;
 
   UsageCounter(Overlay tables) {
@@ -60,7 +61,7 @@ final class UsageCounter {
             .orElse(null);
   }
 
-  /// Lets what a command has decided pass, or refuses it. Changes no table.
+  /// Checks a command's decided records against the quotas, without changing any table.
   ///
   /// @throws MillraceException QUOTA_EXCEEDED
   void admit(List<CatalogRecord> records) {
@@ -107,7 +108,7 @@ final class UsageCounter {
         current(tables.get(Table.OBJECTS, object)).plus(before.negated()));
   }
 
-  /// Follows the changes of quotas. Call it before they are written.
+  /// Applies any quota changes among these record changes. Call this before they are written.
   void follow(List<RecordChange> changes) {
     for (RecordChange change : changes) {
       if (cursor != null && change.kind().equals(QuotaRecords.QUOTA)) {
@@ -118,7 +119,8 @@ final class UsageCounter {
     }
   }
 
-  /// A quota does not pass to a later bucket of the same name.
+  /// Removes a deleted bucket's quota, so that a later bucket with the same name doesn't inherit
+  /// it.
   void forget(BucketName bucket) {
     if (cursor != null) {
       totals.changeQuota(QuotaScope.of(bucket), Quota.NONE);
@@ -127,7 +129,7 @@ final class UsageCounter {
     }
   }
 
-  /// Counts the next older rows.
+  /// Counts the next batch of older rows.
   void extend() {
     if (cursor == null || cursor.length > 0) {
       byte[] next = countAfter(cursor == null ? new byte[1] : cursor);

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The totals and quotas of scopes during one log entry. Each is read once, and each total that has
-/// changed is written once, however many puts the entry has.
+/// Caches the usage totals and quotas of scopes during one log entry. Each is read once, and each
+/// changed total is written once, however many puts the entry contains.
 final class UsageTotals {
   private final Overlay tables;
   private final QuotaRecords stored;
@@ -23,7 +23,7 @@ final class UsageTotals {
     this.stored = new QuotaRecords(get -> RecordRows.get(tables, get));
   }
 
-  /// Adds to a scope, and to the account that made it.
+  /// Adds a change to a scope's total, and to that of the account that created the scope.
   void add(QuotaScope scope, StorageUse change) {
     totals.put(scope, use(scope).plus(change));
     quota(scope).maker().ifPresent(maker -> totals.put(maker, use(maker).plus(change)));
@@ -41,7 +41,8 @@ final class UsageTotals {
     sums.forEach((scope, sum) -> quota(scope).require(scope, use(scope), sum));
   }
 
-  /// Moves the total of a scope to its next maker. Call it before the quota's record changes.
+  /// Changes a scope's quota, and moves its total to the account that the new quota lists as its
+  /// creator. Call this before the quota's record changes.
   void changeQuota(QuotaScope scope, Quota next) {
     StorageUse use = use(scope);
     add(scope, use.negated());

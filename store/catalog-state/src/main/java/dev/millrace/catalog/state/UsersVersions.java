@@ -7,13 +7,14 @@ import dev.millrace.wire.catalog.RowCodec;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// All versions and delete markers of users' buckets: without those that the node keeps for itself.
+/// Iterates over all versions and delete markers in users' buckets, excluding system buckets.
 final class UsersVersions {
   private static final ObjectKey ANY_KEY = new ObjectKey("-");
 
   private UsersVersions() {}
 
-  /// Reads all versions. Their bucket and key are placeholders: a row's value has neither.
+  /// Reads all versions. Their bucket and key are placeholders, because a row's value contains
+  /// neither.
   static void forEach(CatalogView view, Consumer<ObjectVersion> action) {
     Map<Long, BucketName> names = new Rows(view).bucketNames();
     try (CatalogView.RowCursor rows = view.rows(Table.VERSIONS)) {

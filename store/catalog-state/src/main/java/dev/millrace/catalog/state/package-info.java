@@ -1,5 +1,12 @@
-/// The catalog's pure core: a command is decided against tables and yields records; records change
-/// the tables. No I/O, no clock, no randomness, one thread.
+/// The catalog's state machine. It is deterministic and single-threaded, and uses no I/O, clock or
+/// randomness, so every replica reaches the same state.
+///
+/// Start with `CatalogCore`, which executes one log entry at a time. For each command, `Sessions`
+/// filters out duplicates, `Decider` reads the tables and yields `CatalogRecord`s or refuses, and
+/// `Replay` applies those records to an `Overlay`. The whole entry is then written atomically to
+/// the `CatalogTables`. `Queries` serves reads, and `Table` and `Keys` describe the layout. Any
+/// change in behaviour must depend on the entry's feature format, so that old entries replay
+/// exactly as before.
 @NullMarked
 package dev.millrace.catalog.state;
 

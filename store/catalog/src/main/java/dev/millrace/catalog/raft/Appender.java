@@ -10,8 +10,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
-/// Sends the leader's log to one follower. Unlike Ratis' own, it sends a checkpoint in bounded
-/// memory, and heartbeats at a fixed rate and when a query waits for one. Thread-safe.
+/// Replicates the leader's log to one follower. Unlike Ratis' own appender, it sends checkpoints in
+/// bounded memory, and sends heartbeats both at a fixed rate and whenever a query is waiting for
+/// one. Thread-safe.
 final class Appender extends GrpcLogAppender {
   private final long timeoutMillis;
   private final AtomicLong awaitedIndex = new AtomicLong();
@@ -24,7 +25,7 @@ final class Appender extends GrpcLogAppender {
             .toLong(TimeUnit.MILLISECONDS);
   }
 
-  /// Tells the follower soon that this entry is committed. Otherwise it learns that with the next
+  /// Promptly tells the follower that this entry is committed, instead of leaving that to the next
   /// entry or heartbeat.
   void announceCommit(long index) {
     if (awaitedIndex.getAndAccumulate(index, Math::max) < index) {
@@ -32,8 +33,8 @@ final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Ratis' rule, with the configured time-out. A follower may not have a longer one when this
-  /// leader has.
+  /// Applies Ratis' heartbeat rule with the configured election timeout. This leader's timeout may
+  /// have been lengthened, but the follower's need not have been.
   @Override
   public long getHeartbeatWaitTimeMs() {
     triggerAwaitedHeartbeat();
@@ -44,7 +45,9 @@ final class Appender extends GrpcLogAppender {
         Math.max(timeoutMillis / 2 - sinceAnswer, timeoutMillis / 4 - sinceHeartbeat));
   }
 
-  /// A heartbeat commits nothing while entries are under way. Their answer wakes this appender.
+  /// Sends a heartbeat if a commit is waiting to be announced. A heartbeat doesn't advance the
+  /// commit index while entries are in flight, so in that case this waits for their response, which
+  /// wakes the appender.
   private void triggerAwaitedHeartbeat() {
     long index = awaitedIndex.get();
     if (index > getFollower().getCommitIndex()

@@ -8,9 +8,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 
-/// The latest [Appender] of one Raft server for each other node. Thread-safe.
+/// Creates a Raft server's [Appender]s, and remembers the latest for each follower. Thread-safe.
 final class Appenders {
-  /// The name of this object among the server's parameters.
+  /// The key under which this object is stored in the Ratis server's parameters.
   static final String PARAMETER = "millrace.appenders";
 
   private final Map<NodeId, Appender> latest = new ConcurrentHashMap<>();

@@ -9,9 +9,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// Ratis' gRPC transport with Millrace's [Appender]. The messages are the same.
+/// Ratis' gRPC transport, modified to use Millrace's [Appender]. The wire protocol is unchanged.
 ///
-/// Public with a public constructor because Ratis makes it by its name.
+/// The class and its constructor are public because Ratis instantiates it by name.
 public final class BoundedGrpcType implements RpcType {
   @Override
   public String name() {

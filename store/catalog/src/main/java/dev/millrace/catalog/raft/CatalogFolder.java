@@ -14,15 +14,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Which cluster and which life of its log a catalog's folder is in. For a folder that no process
-/// has open.
+/// Reads and changes the cluster and lineage that a catalog folder belongs to. Unless stated
+/// otherwise, no process may have the folder open.
 public final class CatalogFolder {
   /// The highest feature format that this version knows.
   public static final int FORMAT = EntryCodec.FORMAT;
 
   private CatalogFolder() {}
 
-  /// The life of the log in a folder; empty when there is no catalog, or its file is damaged.
+  /// Returns the lineage of the catalog in a folder, or empty if there is no catalog or its
+  /// identity file is damaged.
   ///
   /// @throws MillraceException HOME_VERSION, IO_ERROR
   public static Optional<Lineage> lineage(Path folder) {
@@ -30,10 +31,10 @@ public final class CatalogFolder {
         .flatMap(identity -> identity.map(FolderIdentity::lineage));
   }
 
-  /// Gives the catalog's log another life, from the next opening on. Does nothing where [#lineage]
-  /// is empty.
+  /// Sets the catalog's life number, which takes effect when it is next opened. Does nothing if
+  /// [#lineage] is empty.
   ///
-  /// @param life above that of every other catalog of this home, or copy of one
+  /// @param life must be higher than the life of every other catalog or catalog copy of this home
   /// @throws MillraceException HOME_VERSION, IO_ERROR, DISK_FULL
   public static void beginLife(Path folder, long life) {
     if (lineage(folder).isPresent()) {
@@ -41,17 +42,18 @@ public final class CatalogFolder {
     }
   }
 
-  /// The cluster that a catalog belongs to, or will when it founds one. It may be open.
+  /// Returns the cluster that a catalog belongs to, or will belong to once it founds one. The
+  /// catalog may be open.
   ///
   /// @throws MillraceException CORRUPT_CATALOG, HOME_VERSION, IO_ERROR
   public static ClusterId cluster(Path folder) {
     return new ClusterId(MasterFolder.identity(folder).cluster());
   }
 
-  /// Makes an embedded catalog, or one that was just restored, the only voter of a cluster. It
-  /// keeps its data and its lineage. Does nothing when the folder belongs to a master already.
+  /// Founds a cluster by making an embedded or freshly restored catalog its only voter. The catalog
+  /// keeps its data and lineage. Does nothing if the folder already belongs to a master.
   ///
-  /// @throws MillraceException as [RaftCatalog#open]
+  /// @throws MillraceException for the same reasons as [RaftCatalog#open]
   public static ClusterId found(CatalogConfig config) {
     try (FolderLock _ = FolderLock.take(config.folder())) {
       FolderIdentity was = MasterFolder.identity(config.folder());
@@ -62,11 +64,12 @@ public final class CatalogFolder {
     }
   }
 
-  /// Makes a master the only voter, in a new lineage. It keeps every entry of its log, because each
-  /// may have been acknowledged. What only the other masters had is lost.
+  /// Makes a master the only voter, in a new lineage. It keeps every entry in its log, because any
+  /// of them may have been acknowledged. Entries that only the other masters had are lost.
   ///
-  /// @return the new lineage
-  /// @throws MillraceException as [RaftCatalog#open]; PRECONDITION_FAILED when it is not a master
+  /// @return the new life number
+  /// @throws MillraceException PRECONDITION_FAILED if the folder doesn't belong to a master, or for
+  ///   the same reasons as [RaftCatalog#open]
   public static long recoverAlone(CatalogConfig config) {
     try (FolderLock _ = FolderLock.take(config.folder())) {
       FolderIdentity was =

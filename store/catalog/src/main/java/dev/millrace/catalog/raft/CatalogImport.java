@@ -13,15 +13,16 @@ import dev.millrace.net.Catalog;
 import java.util.List;
 import java.util.Optional;
 
-/// Builds a catalog folder from exported rows. Until [#finish], it executes commands without a log,
-/// and nothing is durable. Commands and queries may come from several threads, as for any catalog.
+/// Builds a catalog folder from exported rows. Until [#finish], commands are executed without a
+/// log, and nothing is durable. As with any catalog, commands and queries may come from several
+/// threads.
 public final class CatalogImport implements Catalog {
 
   private final CatalogConfig config;
   private final OfflineCatalog catalog;
   private final RowImport rows;
 
-  /// Begins in the configuration's folder, which must not hold a catalog.
+  /// Starts an import into the configured folder, which must not contain a catalog.
   public CatalogImport(CatalogConfig config) {
     this.config = config;
     this.catalog = OfflineCatalog.begin(config, Optional.empty());
@@ -49,7 +50,7 @@ public final class CatalogImport implements Catalog {
     return new Queries(catalog.tables()).answer(query);
   }
 
-  /// An identifier that is not earlier than that of any imported version or job.
+  /// Returns an id that sorts no earlier than any imported version or job id.
   public Id128 lastId() {
     return CatalogCore.lastId(catalog.tables());
   }

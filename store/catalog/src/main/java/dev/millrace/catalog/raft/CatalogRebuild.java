@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes a new catalog by commands, from what was found elsewhere: buckets
-/// (`CatalogCommand.CreateBucket`), volumes (`CreateVolume`, in order of their numbers), versions
-/// (`ImportVersion`, the oldest of a key first). Not thread-safe. Closing without [#finish] leaves
-/// no catalog.
+/// Builds a new catalog by executing commands derived from data found elsewhere. The commands
+/// create buckets (`CatalogCommand.CreateBucket`), volumes (`CreateVolume`, in numerical order) and
+/// versions (`ImportVersion`, oldest first for each key). Closing without calling [#finish] leaves
+/// no catalog. Not thread-safe.
 public final class CatalogRebuild implements AutoCloseable {
   private static final int ENTRY_COMMANDS = 1000;
 
@@ -21,9 +21,9 @@ public final class CatalogRebuild implements AutoCloseable {
   private final OfflineCatalog catalog;
   private final List<CatalogCommand<?>> waiting = new ArrayList<>();
   private final List<MillraceException> refused = new ArrayList<>();
-  private long newestMillis; // of a version that is imported; what comes after must be newer
+  private long newestMillis; // of any imported version; entries must not be older
 
-  /// Begins in the configuration's folder, which must not hold a catalog.
+  /// Starts a rebuild in the configured folder, which must not contain a catalog.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, HOME_IN_USE, DISK_FULL, IO_ERROR
   public CatalogRebuild(CatalogConfig config) {
@@ -40,7 +40,7 @@ public final class CatalogRebuild implements AutoCloseable {
     }
   }
 
-  /// Takes a command; it is executed with others later.
+  /// Queues a command to be executed later, as part of a batch.
   public void add(CatalogCommand<?> command) {
     if (command instanceof CatalogCommand.ImportVersion version) {
       newestMillis = Math.max(newestMillis, version.createdMillis());
@@ -68,10 +68,10 @@ public final class CatalogRebuild implements AutoCloseable {
     waiting.clear();
   }
 
-  /// Executes what waits and makes the folder a catalog.
+  /// Executes the queued commands, and turns the folder into a usable catalog.
   ///
-  /// @param life above that of every other catalog of this home, or copy of one
-  /// @return the commands that were refused, each with its reason
+  /// @param life must be higher than the life of every other catalog or catalog copy of this home
+  /// @return the error for each command that was refused
   public List<MillraceException> finish(long life) {
     execute();
     catalog.finish(life);

@@ -13,25 +13,27 @@ import java.util.Optional;
 public final class CatalogRestore {
   private CatalogRestore() {}
 
-  /// What is restored, and as what.
+  /// The parameters of a restore.
   ///
-  /// @param checkpoint a folder as [CatalogBackup#exportCheckpoint] wrote it
-  /// @param throughIndex the last entry that is executed, if there are that many
-  /// @param life of the new catalog: above that of every other one of this home, or copy of one
+  /// @param checkpoint a folder written by [CatalogBackup#exportCheckpoint]
+  /// @param throughIndex the index of the last entry to execute, if the entries reach that far
+  /// @param life the new catalog's life number, which must be higher than that of every other
+  ///   catalog or catalog copy of this home
   public record Order(Path checkpoint, long throughIndex, long life) {}
 
-  /// What was restored.
+  /// The result of a restore.
   ///
-  /// @param lastIndex of the old log
-  /// @param lastMillis what the clock said at the last entry executed, 0 when none was
-  /// @param entries how many entries after the checkpoint
+  /// @param lastIndex the last applied index in the old log
+  /// @param lastMillis the timestamp of the last entry executed, or 0 if none was
+  /// @param entries the number of entries executed after the checkpoint
   public record Restored(long lastIndex, long lastMillis, long entries) {}
 
-  /// Restores into the configuration's folder, which must not hold a catalog.
+  /// Restores into the configured folder, which must not contain a catalog.
   ///
-  /// @param entries in order of index; those that the checkpoint holds already are passed over
-  /// @throws MillraceException CORRUPT_CATALOG when the checkpoint is damaged, CORRUPT_LOG when an
-  ///   entry is damaged or they are out of order, INVALID_ARGUMENT, DISK_FULL, IO_ERROR
+  /// @param entries the log entries in index order. Entries that the checkpoint already includes
+  ///   are skipped
+  /// @throws MillraceException CORRUPT_CATALOG if the checkpoint is damaged, or CORRUPT_LOG if an
+  ///   entry is damaged or out of order. Also INVALID_ARGUMENT, DISK_FULL and IO_ERROR
   public static Restored restore(
       CatalogConfig config, Order order, Iterator<CatalogBackup.Entry> entries) {
     try (FolderLock _ = FolderLock.take(config.folder());

@@ -42,12 +42,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ratis' side of the catalog: hands committed entries to [CatalogCore], on Ratis' one updater
-/// thread, and answers those callers that wait in this process.
+/// The catalog's Ratis state machine. It passes committed entries to [CatalogCore] on Ratis' single
+/// updater thread, and delivers the results to callers waiting in this process.
 ///
-/// The tables on disk may be ahead of the checkpoint from which Ratis counts: entries that they
-/// have already are passed over. When executing fails, it throws: Ratis then closes this server
-/// instead of going on after the gap.
+/// The tables on disk may be ahead of the checkpoint from which Ratis replays, so entries that they
+/// already contain are skipped. If applying an entry fails, this class throws, so that Ratis closes
+/// the server instead of continuing with a gap.
 final class CatalogStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogStateMachine.class);
 
@@ -73,7 +73,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   private volatile long retainedAfterIndex = Long.MAX_VALUE;
   private volatile @Nullable Exception checkpointFailure;
 
-  /// @param client as whom this process appends entries
+  /// @param client the Raft client id under which this process appends entries
   CatalogStateMachine(
       ClientId client,
       Path database,
@@ -92,15 +92,15 @@ final class CatalogStateMachine extends BaseStateMachine {
     this.onFailure = onFailure;
   }
 
-  /// Sets the listeners for changes of the leader, the voters and the tables. To be called before
+  /// Sets the listeners for changes to the leader, the voters and the tables. Must be called before
   /// Ratis starts.
   void reportTo(Quorum listener, Runnable applied) {
     onApplied = applied;
     quorum = listener;
   }
 
-  /// Notes the source of the term, and the threads that write the log. Call it when Ratis has
-  /// started.
+  /// Sets the source of the current term, and identifies the threads that write the log. Must be
+  /// called after Ratis has started.
   void started(LongSupplier term) {
     currentTerm = term;
     Set<Thread> own = new HashSet<>(logWritersOfThisName());
@@ -108,14 +108,14 @@ final class CatalogStateMachine extends BaseStateMachine {
     logWriters = Set.copyOf(own);
   }
 
-  /// Why the state machine can't go on.
+  /// Returns the failure that stopped the state machine, if any.
   Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /// Waits until the tables hold an entry.
+  /// Waits until the entry at `index` has been applied to the tables.
   ///
-  /// @return false when the time was over first
+  /// @return false if the wait timed out
   boolean awaitApplied(long index, Duration atMost) throws InterruptedException {
     long endNanos = Clock.system().nanoTime() + atMost.toNanos();
     synchronized (progress) {
@@ -141,8 +141,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     return tables;
   }
 
-  /// A future that is completed when this server leads and has executed all that was committed
-  /// before.
+  /// Returns a future that completes when this server is the leader and has applied all previously
+  /// committed entries.
   CompletableFuture<Void> leaderReady() {
     return leaderReady;
   }
@@ -156,17 +156,18 @@ final class CatalogStateMachine extends BaseStateMachine {
     return checkpointIndex;
   }
 
-  /// Keeps an entry until it is answered.
+  /// Registers an entry that this process is appending, so that its callers get their results when
+  /// it is applied.
   void expect(PendingEntry entry) {
     pending.put(entry.callId(), entry);
   }
 
-  /// Stops keeping an entry, and returns whether it was still kept.
+  /// Unregisters an entry, and returns whether it was still registered.
   boolean release(PendingEntry entry) {
     return pending.remove(entry.callId()) != null;
   }
 
-  /// The entries that are kept.
+  /// Returns the registered entries, whose callers are still waiting.
   List<PendingEntry> unanswered() {
     return List.copyOf(pending.values());
   }
@@ -175,7 +176,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
-    // Its own log writer begins after this.
+    // This server's own log writer starts later, so any that exist now belong to other servers.
     otherLogWriters = logWritersOfThisName();
     getLifeCycle().startAndTransition(this::loadCheckpointMark, IOException.class);
   }
@@ -188,9 +189,10 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
   }
 
-  /// Ratis calls this before it replaces the checkpoints by one that it has received. It would do
-  /// so while the one before is still being loaded, and then count from the newer one over the
-  /// older tables. So this transfer fails, and the leader repeats it.
+  /// Called by Ratis before it replaces the checkpoints with one that it has received. Ratis would
+  /// do that even while the previous checkpoint is still being loaded, and would then replay from
+  /// the newer checkpoint onto the older tables. In that case this method fails the transfer, and
+  /// the leader repeats it.
   @Override
   public void pause() {
     long loadedIndex = checkpointIndex;
@@ -206,7 +208,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
   }
 
-  /// Takes the tables from a snapshot that was installed.
+  /// Replaces the tables with the snapshot that Ratis has just installed.
   @Override
   public void reinitialize() throws IOException {
     try {
@@ -234,14 +236,14 @@ final class CatalogStateMachine extends BaseStateMachine {
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
     TransactionContext transaction = super.startTransaction(request);
-    // Another client counts its calls from the same numbers.
+    // Call ids are unique only within one client.
     if (request.getClientId().equals(client)) {
       transaction.setStateMachineContext(pending.get(request.getCallId()));
     }
     return transaction;
   }
 
-  /// Keeps an entry of an earlier term out of the log. Ratis holds its term still during this call.
+  /// Rejects an entry that was created for an earlier term. The term can't change during this call.
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction)
       throws IOException {
@@ -268,7 +270,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         onDurable.accept(own);
       }
       List<CatalogCore.Outcome> outcomes = List.of();
-      // At a start, Ratis repeats all entries since the checkpoint. The tables have most of them.
+      // At startup, Ratis replays all entries since the checkpoint, most of which the tables
+      // already have.
       if (at.index() > tables.applied().index()) {
         outcomes = core.apply(at, own == null ? EntryCodec.read(body.toByteArray()) : own.entry());
       }
@@ -286,8 +289,9 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
   }
 
-  /// Tables that missed an entry would differ from those of the other masters for good. The failure
-  /// has the catalog opened again, from its newest checkpoint.
+  /// Fails if an entry has been skipped, because the tables would then differ permanently from
+  /// those of the other masters. The failure causes the catalog to be reopened from its newest
+  /// checkpoint.
   private void requireNoGap(long index) {
     long last = tables.applied().index();
     if (index > last + 1) {
@@ -357,25 +361,26 @@ final class CatalogStateMachine extends BaseStateMachine {
     stop(cause);
   }
 
-  /// Why the last checkpoint could not be taken.
+  /// Returns the error from the last checkpoint attempt, if it failed.
   Optional<Exception> checkpointFailure() {
     return Optional.ofNullable(checkpointFailure);
   }
 
-  /// Asks the next checkpoint to leave the entries after `index` in the log. It does so unless the
-  /// checkpoint before it covers some of them, so a reader that has stopped can't fill the disk.
+  /// Asks the next checkpoint to keep the entries after `index` in the log. The request is ignored
+  /// if the previous checkpoint already covers some of them, so a stalled reader can't fill the
+  /// disk.
   void retainLogAfter(long index) {
     retainedAfterIndex = index;
   }
 
-  /// Takes a checkpoint, and returns the index up to which Ratis purges the log.
+  /// Takes a checkpoint, and returns the index up to which Ratis may purge the log.
   ///
-  /// A failure is remembered and not thrown: Ratis would log it, and let this caller and all later
-  /// ones wait until their requests time out.
+  /// A failure is recorded instead of thrown. Ratis would only log it, and leave this caller and
+  /// all later callers waiting until they time out.
   @Override
   public long takeSnapshot() {
     if (tables.applied().index() > getLastAppliedTermIndex().getIndex()) {
-      // The tables are ahead: Ratis still passes over entries that they hold.
+      // Ratis is still replaying entries that the tables already have.
       return checkpointIndex;
     }
     try {
@@ -400,8 +405,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     wakeIdleLogWriter();
   }
 
-  /// Interrupts Ratis' log writer if it is idle. It checks only once a second whether it is to
-  /// stop, and closing waits for it. One that still writes is left alone.
+  /// Interrupts Ratis' log writer if it is idle. The writer checks for shutdown only once a second,
+  /// which would delay closing. A writer that is still writing is left alone.
   private void wakeIdleLogWriter() {
     for (Thread writer : logWriters) {
       if (writer.getState() == Thread.State.TIMED_WAITING) {
@@ -410,7 +415,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
   }
 
-  /// The log writers of all servers of this name in this process: tests open copies of a catalog.
+  /// Finds the log writer threads of all servers with this name in the process. There can be
+  /// several, because tests open copies of a catalog.
   private Set<Thread> logWritersOfThisName() {
     String name = getId() + "@" + getGroupId() + "-SegmentedRaftLogWorker";
     return Thread.getAllStackTraces().keySet().stream()

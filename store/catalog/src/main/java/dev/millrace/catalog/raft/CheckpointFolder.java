@@ -22,13 +22,14 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
-/// The checkpoints of the tables: folders `TERM_INDEX`. A folder of another name is an unfinished
-/// checkpoint, and is removed.
+/// Manages the checkpoints of the tables, each of which is a folder named `TERM_INDEX`. A folder
+/// with any other name is an unfinished checkpoint, and is removed.
 final class CheckpointFolder implements StateMachineStorage {
   private static final Pattern NAME = Pattern.compile("(\\d{1,19})_(\\d{1,19})");
   private static final String UNFINISHED = "unfinished";
 
-  /// The number of older checkpoints that are kept because they may be on their way to a follower.
+  /// The maximum number of older checkpoints that are kept because a follower may be receiving
+  /// them.
   private static final int PINNED = 2;
 
   private final Path folder;
@@ -36,7 +37,8 @@ final class CheckpointFolder implements StateMachineStorage {
   private final Object exporting = new Object();
   private volatile LongSupplier pinnedAbove = () -> Long.MAX_VALUE;
 
-  /// A leader asks for it before each message to a follower, also while a checkpoint is taken.
+  /// A cached description of the latest checkpoint. The leader requests it before each message to a
+  /// follower, even while a checkpoint is being taken.
   private volatile @Nullable SnapshotInfo described;
 
   CheckpointFolder(Path folder) {
@@ -46,7 +48,7 @@ final class CheckpointFolder implements StateMachineStorage {
 
   /// Keeps older checkpoints that a follower may be receiving.
   ///
-  /// @param index the last entry that all followers have, of those that answer
+  /// @param index supplies the last index that all responsive followers have
   void pinAbove(LongSupplier index) {
     pinnedAbove = index;
   }
@@ -73,7 +75,7 @@ final class CheckpointFolder implements StateMachineStorage {
     return found.isEmpty() ? Optional.empty() : Optional.of(found.getLast());
   }
 
-  /// Makes a checkpoint of the tables as they are; does nothing when there is one.
+  /// Takes a checkpoint of the tables, unless one already exists for their current index.
   synchronized Applied take(RocksTables tables) throws IOException {
     Applied at = tables.applied();
     Path target = folder.resolve(at.term() + "_" + at.index());
@@ -94,10 +96,11 @@ final class CheckpointFolder implements StateMachineStorage {
     return at;
   }
 
-  /// Copies the latest checkpoint into a new folder. Commits wait for a checkpoint, and that waits
-  /// for this object's lock. So the files are only linked under the lock, and copied after it.
+  /// Copies the latest checkpoint into a new folder. Commits wait while a checkpoint is taken, and
+  /// taking one needs this object's lock. The files are therefore only hard-linked under the lock,
+  /// and copied afterwards.
   ///
-  /// @return which one, empty when there is none
+  /// @return the exported checkpoint, or empty if there is none
   Optional<Found> export(Path target) throws IOException {
     Path linked = folder.resolveSibling("exporting");
     synchronized (exporting) {
@@ -125,8 +128,8 @@ final class CheckpointFolder implements StateMachineStorage {
     return latest;
   }
 
-  /// Replaces the tables by the latest checkpoint, which a leader sent. The old tables stay open
-  /// until the new ones are verified.
+  /// Replaces the tables with the latest checkpoint, which was received from a leader. The old
+  /// tables stay open until the new ones have been verified.
   ///
   /// @throws MillraceException CORRUPT_CATALOG
   synchronized RocksTables replace(RocksTables old, Path database) throws IOException {
@@ -135,7 +138,7 @@ final class CheckpointFolder implements StateMachineStorage {
       if (isDigest(file)) {
         Files.delete(file);
       } else {
-        Disk.syncFile(file); // Ratis does not
+        Disk.syncFile(file); // Ratis doesn't sync received files
       }
     }
     Disk.syncFolder(received);
@@ -150,7 +153,7 @@ final class CheckpointFolder implements StateMachineStorage {
     Disk.discard(database);
     Files.move(fresh, database, StandardCopyOption.ATOMIC_MOVE);
     for (Path attempt : Disk.list(incoming)) {
-      // A newer one is the next transfer, which has begun already.
+      // A newer folder belongs to the next transfer, which has already begun.
       if (attempt.toFile().lastModified() < folder.toFile().lastModified()) {
         Disk.deleteTree(attempt);
       }
@@ -158,14 +161,15 @@ final class CheckpointFolder implements StateMachineStorage {
     return new RocksTables(database);
   }
 
-  /// Ratis writes such a file beside each one that it receives.
+  /// Whether this is one of the digest files that Ratis writes next to each file it receives.
   private static boolean isDigest(Path file) {
     return file.toString().endsWith(".md5");
   }
 
-  /// Deletes what failed transfers left: Ratis makes a new folder for each try.
+  /// Deletes the leftovers of failed transfers. Ratis creates a new folder for each attempt.
   ///
-  /// @param kept how many of the newest stay, because they may still be under way
+  /// @param kept how many of the newest folders to keep, because their transfers may still be
+  ///   running
   synchronized void dropIncoming(int kept) throws IOException {
     // This runs several times a second, and usually finds nothing.
     String[] names = incoming.toFile().list();

@@ -7,27 +7,27 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/// The messages of one transfer of a checkpoint, with their bytes in a few buffers that are reused.
-/// A message is valid until [#IN_FLIGHT] further ones have been taken. Not thread-safe.
+/// Iterates over the messages of one checkpoint transfer, copying their data into a few reused
+/// buffers. A message stays valid until [#IN_FLIGHT] more have been taken. Not thread-safe.
 ///
-/// Ratis 3.3.0 keeps each message until its time-out has passed, even after the answer
-/// (`StreamObserverWithTimeout`). With a buffer for each message, the leader's heap would have to
-/// hold all that the network carries in that time.
+/// Ratis 3.3.0 holds on to each message until its timeout expires, even after the response has
+/// arrived (`StreamObserverWithTimeout`). With a separate buffer for each message, the leader's
+/// heap would have to hold everything that the network can carry in that time.
 final class CheckpointPieces implements Iterator<InstallSnapshotRequestProto> {
   static final int PIECE_BYTES = (int) ByteUnits.MIB;
 
-  /// Ratis sends a piece only when fewer than this many are unanswered.
+  /// Ratis sends a piece only while fewer than this many are awaiting a response.
   static final int IN_FLIGHT = 4;
 
   private final Iterator<InstallSnapshotRequestProto> source;
 
-  /// There is one buffer more than pieces in flight, because the next piece is taken before Ratis
-  /// waits for an answer.
+  /// There is one more buffer than there are pieces in flight, because Ratis takes the next piece
+  /// before it waits for a response.
   private final byte[][] buffers = new byte[IN_FLIGHT + 1][PIECE_BYTES];
 
   private int nextBuffer;
 
-  /// @param source messages with one part of a file each, of at most [#PIECE_BYTES]
+  /// @param source messages that each contain one file chunk of at most [#PIECE_BYTES]
   CheckpointPieces(Iterator<InstallSnapshotRequestProto> source) {
     this.source = source;
   }

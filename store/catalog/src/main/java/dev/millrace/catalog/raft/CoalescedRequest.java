@@ -5,11 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One request that many callers share, sent once at a time. A caller that arrives during a round
-/// shares the next one: its answer is always to a request that was sent after it arrived.
-/// Thread-safe.
+/// Lets many callers share one request, with at most one request in flight. A caller that arrives
+/// during a request waits for the next, so its response always comes from a request that was sent
+/// after it arrived. Thread-safe.
 ///
-/// @param <A> the answer
+/// @param <A> the type of the response
 final class CoalescedRequest<A> {
   private final Supplier<A> request;
 
@@ -19,7 +19,7 @@ final class CoalescedRequest<A> {
   @GuardedBy("this")
   private boolean asking;
 
-  /// @param request blocks for a limited time
+  /// @param request sends the request. It must not block indefinitely
   CoalescedRequest(Supplier<A> request) {
     this.request = request;
   }

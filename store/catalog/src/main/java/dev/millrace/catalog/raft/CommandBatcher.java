@@ -21,18 +21,18 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Puts commands together into log entries: while one entry is being written, all commands that
-/// arrive wait, and together they make the next entry. It is sent as soon as the one before it is
-/// durable, while that one is executed. If it were sent earlier, the first caller to return with
-/// another command would get an entry, and a sync of the disk, for that command alone. For the same
-/// reason it may [Linger]. Thread-safe.
+/// Batches commands into log entries (group commit). Commands that arrive while one entry is being
+/// written wait, and together form the next entry. That entry is sent as soon as its predecessor is
+/// durable, while the predecessor is being executed. If it were sent any earlier, the first caller
+/// to come back with another command would get an entry and a disk sync all to itself. For the same
+/// reason, an entry may be delayed briefly (see [Linger]). Thread-safe.
 final class CommandBatcher {
   private static final int ENTRY_COMMANDS = 2048;
 
-  /// An entry takes no further command past this size; a single larger one travels alone.
+  /// The size limit for a batch. A single larger command gets an entry to itself.
   private static final long ENTRY_BYTES = 2 * ByteUnits.MIB;
 
-  /// One entry is synced while the one before is executed.
+  /// Two, so that one entry can be synced while the previous entry is executed.
   private static final int ENTRIES_IN_FLIGHT = 2;
 
   private static final int WAITING_COMMANDS = 65_536;
@@ -45,8 +45,8 @@ final class CommandBatcher {
     Check.that(RaftSettings.ENTRY_MAX_BYTES <= CallCodec.CALL_BYTES, "any command fits a call");
   }
 
-  /// Appends an entry to the log. Calls [#entryDurable] when it is on the disk, and [#entryEnded]
-  /// when it was executed or never will be.
+  /// Appends entries to the log. An implementation must call [#entryDurable] when the entry is on
+  /// disk, and [#entryEnded] once it has been executed or has definitely failed.
   interface Log {
     void append(PendingEntry entry);
   }
@@ -77,7 +77,7 @@ final class CommandBatcher {
   @GuardedBy("lock")
   private Linger linger = Linger.NONE;
 
-  /// Ends the linger of the next entry.
+  /// The timer thread that ends the next entry's delay, or null.
   @GuardedBy("lock")
   private @Nullable Thread timer;
 
@@ -88,15 +88,15 @@ final class CommandBatcher {
     this.log = log;
   }
 
-  /// Gives the next entries this format.
+  /// Sets the format in which later entries are written.
   void writeIn(int next) {
     format = next;
   }
 
-  /// Executes a command: returns when it is durable in the log and was executed.
+  /// Submits a command, and returns its result once it is durable in the log and has been executed.
   ///
-  /// @param atMost how long to wait
-  /// @param term as [PendingEntry#term]
+  /// @param atMost the maximum time to wait
+  /// @param term the term in which the command must be appended; see [PendingEntry#term]
   Object execute(CommandId id, CatalogCommand<?> command, Duration atMost, long term) {
     requireInForce(command);
     byte[] encoded = EntryCodec.encode(id, command);
@@ -134,7 +134,8 @@ final class CommandBatcher {
     }
   }
 
-  /// A command that gave up before it was sent was not executed.
+  /// Removes a command from the queue if its caller gave up before it was sent, so that it is never
+  /// executed.
   private void withdraw(PendingCommand pending, MillraceException why) {
     if (why.code() == ErrorCode.TIMEOUT || why.code() == ErrorCode.INTERRUPTED) {
       synchronized (lock) {
@@ -145,7 +146,7 @@ final class CommandBatcher {
     }
   }
 
-  /// An entry is on the disk, and is about to be executed.
+  /// Called when an entry is on disk and about to be executed.
   void entryDurable(PendingEntry entry) {
     synchronized (lock) {
       synced(entry);
@@ -153,7 +154,7 @@ final class CommandBatcher {
     send();
   }
 
-  /// An entry was executed or will never be.
+  /// Called when an entry has been executed, or never will be.
   void entryEnded(PendingEntry entry) {
     synchronized (lock) {
       synced(entry);
@@ -227,7 +228,7 @@ final class CommandBatcher {
     send();
   }
 
-  /// Fails all that wait: none of them was executed.
+  /// Fails all queued commands. None of them has been executed.
   void failWaiting(ErrorCode code, String message) {
     List<PendingCommand> failed;
     synchronized (lock) {

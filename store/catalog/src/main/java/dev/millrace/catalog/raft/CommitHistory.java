@@ -16,18 +16,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which entries this master knows to be committed: one [Run] for each of its last terms. Ratis
-/// forgets that at a restart, and would let a leader overwrite them. Thread-safe.
+/// Records which log entries this master knows to be committed, as one [Run] (a range of indexes)
+/// for each recent term. Ratis forgets this on a restart, and would then let a leader overwrite
+/// those entries. Thread-safe.
 ///
-/// The file is a ring of records of 64 bytes, big-endian:
+/// The file is a ring of 64-byte big-endian records:
 ///
 /// ```
 /// | first index u64 | last index u64 | term u64 | author u64 | zeros | CRC32C u32 |
 /// ```
 ///
-/// An entry is written down before its caller is answered, so the record survives `kill -9`. It
-/// survives a power cut after the next [#sync]. A record that is missing or damaged only means that
-/// less is known.
+/// An entry is recorded before its caller gets a response, so the record survives `kill -9`. It
+/// survives a power cut after the next [#sync]. A missing or damaged record only means that less is
+/// known.
 final class CommitHistory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitHistory.class);
 
@@ -41,7 +42,7 @@ final class CommitHistory implements AutoCloseable {
   @GuardedBy("this")
   private final List<Run> runs = new ArrayList<>();
 
-  /// The place of the newest run in the ring.
+  /// The position of the newest run in the ring.
   @GuardedBy("this")
   private int slot = -1;
 
@@ -84,14 +85,15 @@ final class CommitHistory implements AutoCloseable {
     return (int) crc.getValue();
   }
 
-  /// The run of one entry. Its author is the random id of the Raft client in the leader's process.
+  /// Returns a run that covers a single entry. Its author is the random id of the Raft client in
+  /// the leader's process.
   static Run of(LogEntryProto entry) {
     ByteBuffer client = entry.getStateMachineLogEntry().getClientId().asReadOnlyByteBuffer();
     long author = client.remaining() < Long.BYTES ? Run.NO_AUTHOR : client.getLong();
     return new Run(entry.getIndex(), entry.getIndex(), entry.getTerm(), author);
   }
 
-  /// Notes a committed entry, unless it is known. A failure to write is only logged.
+  /// Records a committed entry, unless it is already known. A failure to write is only logged.
   synchronized void add(Run entry) {
     if (!runs.isEmpty() && entry.last() <= runs.getLast().last()) {
       return;
@@ -118,7 +120,7 @@ final class CommitHistory implements AutoCloseable {
     record.putInt(CRC_OFFSET, checksum(record));
     try {
       if (file == null) {
-        // Not a channel, which an interrupt of Ratis' thread would close.
+        // Avoid a FileChannel, because an interrupt of Ratis' thread would close it.
         file = new RandomAccessFile(path.toFile(), "rw");
       }
       file.seek((long) slot * RECORD_BYTES);
@@ -141,8 +143,9 @@ final class CommitHistory implements AutoCloseable {
     return List.copyOf(runs);
   }
 
-  /// Whether a log that has these entries must lack one that was committed here. Terms never fall
-  /// along a log, and each term has one author.
+  /// Whether a log that contains the run `other` must be missing an entry that was committed here.
+  /// The test relies on two facts: terms never decrease along a log, and each term has a single
+  /// author.
   synchronized boolean contradicts(Run other) {
     for (Run own : runs.reversed()) {
       if (own.term() < other.term()) {
@@ -159,7 +162,7 @@ final class CommitHistory implements AutoCloseable {
     return false;
   }
 
-  /// Makes what was added durable, without holding up [#add].
+  /// Makes the recorded entries durable, without blocking [#add].
   void sync() {
     RandomAccessFile written;
     synchronized (this) {

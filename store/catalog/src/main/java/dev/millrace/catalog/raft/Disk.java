@@ -18,11 +18,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Files and folders, and what their failures mean.
+/// File operations for the catalog, and the mapping from I/O errors to error codes.
 final class Disk {
   private Disk() {}
 
-  /// An I/O failure as Millrace's: ACCESS_DENIED, DISK_FULL or IO_ERROR.
+  /// Converts an I/O error into an ACCESS_DENIED, DISK_FULL or IO_ERROR exception.
   static MillraceException failure(Path path, IOException cause) {
     if (cause instanceof AccessDeniedException denied) {
       return new MillraceException(
@@ -40,7 +40,7 @@ final class Disk {
             cause);
   }
 
-  /// Whether a failure, or one that caused it, says that there is no space.
+  /// Whether a failure or one of its causes reports a full disk.
   static boolean full(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (SystemError.of(cause) == SystemError.NO_SPACE) {
@@ -92,8 +92,8 @@ final class Disk {
         });
   }
 
-  /// Copies the files of one folder into a new one; files that never change (tables and blobs) are
-  /// linked where the file system can.
+  /// Copies a folder's files into a new folder. Immutable files (RocksDB's tables and blobs) are
+  /// hard-linked if the file system allows it.
   static void copyFolder(Path from, Path to) throws IOException {
     Files.createDirectories(to);
     for (Path file : list(from)) {
@@ -126,7 +126,7 @@ final class Disk {
     }
   }
 
-  /// Replaces a small file in one step, durably.
+  /// Replaces a small file atomically and durably.
   static void replace(Path file, byte[] content) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.write(fresh, content);
@@ -135,7 +135,7 @@ final class Disk {
     syncFolder(Objects.requireNonNull(file.toAbsolutePath().getParent()));
   }
 
-  /// Deletes a folder so that a crash leaves all or nothing under its name.
+  /// Deletes a folder atomically: after a crash, it is either complete or gone.
   static void discard(Path folder) throws IOException {
     Path discarded = folder.resolveSibling("discarded");
     deleteTree(discarded);

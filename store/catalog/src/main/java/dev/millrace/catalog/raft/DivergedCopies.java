@@ -17,7 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/// The [DivergedCopy]s of one master. One thread calls [#recover]; the rest is thread-safe.
+/// Tracks one master's [DivergedCopy]s, and retries the recovery of their files. Only one thread
+/// may call [#recover]; the other methods are thread-safe.
 final class DivergedCopies {
   private static final Duration FIRST_BACK_OFF = Duration.ofSeconds(2);
   private static final Duration LONGEST_BACK_OFF = Duration.ofMinutes(10);
@@ -35,7 +36,7 @@ final class DivergedCopies {
     this.config = config;
   }
 
-  /// Finds new copies, and forgets those that were deleted.
+  /// Rescans the catalog's folder for new copies, and forgets those that were deleted.
   void look() {
     List<Path> folders = DivergedCopy.in(config.folder());
     copies.keySet().retainAll(folders);
@@ -52,9 +53,10 @@ final class DivergedCopies {
     return copies.values().stream().map(DivergedCopy::problem).toList();
   }
 
-  /// Stores what is left to store, with a back-off after failures.
+  /// Stores the lost files that haven't been recovered yet, backing off after failures.
   ///
-  /// @param present gives this master's copy when it has all that the cluster has committed
+  /// @param present supplies this master's current catalog, once it has everything that the cluster
+  ///   has committed
   void recover(Supplier<RaftCatalog> present, BiConsumer<StoredVersion, BucketName> store) {
     recovered.retainAll(copies.values());
     if (recovered.containsAll(copies.values())) {

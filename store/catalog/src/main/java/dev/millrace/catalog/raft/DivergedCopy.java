@@ -25,11 +25,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A copy of the catalog with committed entries that the cluster has lost: the folder
-/// `diverged-NUMBER`. It stays, and is reported, until a person deletes it. One thread calls
-/// [#recover]; the rest is thread-safe.
+/// A saved copy of the catalog that contains committed entries which the cluster has lost. It is
+/// stored in the folder `diverged-NUMBER`, and is reported as a problem until an operator deletes
+/// it. Only one thread may call [#recover]; the other methods are thread-safe.
 ///
-/// Its file `lost` lists the versions to be stored again, and `recovered` those that were.
+/// In that folder, the file `lost` lists the versions that must be stored again, and `recovered`
+/// lists those that have been.
 final class DivergedCopy {
   private static final Logger LOG = LoggerFactory.getLogger(DivergedCopy.class);
 
@@ -49,7 +50,7 @@ final class DivergedCopy {
     this.bucket = new BucketName("recovered-" + node.brief() + "-" + number);
   }
 
-  /// The folders of such copies in a catalog's folder.
+  /// Lists the diverged copies in a catalog's folder.
   static List<Path> in(Path catalog) {
     try {
       return Disk.list(catalog).stream()
@@ -68,10 +69,10 @@ final class DivergedCopy {
         false);
   }
 
-  /// Stores the lost versions that were not stored yet.
+  /// Stores the lost versions that haven't been recovered yet.
   ///
-  /// @param present has all that the cluster has committed
-  /// @return whether nothing is left to try again
+  /// @param present the current catalog, with everything that the cluster has committed
+  /// @return true if nothing is left to retry
   boolean recover(RaftCatalog present, BiConsumer<StoredVersion, BucketName> store) {
     String clear =
         "redo any other changes from that period, such as deletions and revocations; then delete %s on that master to clear this problem"
@@ -103,7 +104,7 @@ final class DivergedCopy {
     }
   }
 
-  /// Opens the copy's tables, with all entries of its log.
+  /// Opens the copy's tables, after applying all entries in its log.
   private RocksTables open() throws IOException {
     if (!Files.exists(folder.resolve("raft"))) {
       throw new MillraceException(
@@ -125,8 +126,8 @@ final class DivergedCopy {
     return new RocksTables(database);
   }
 
-  /// Returns the lost versions. They are chosen once: later removals in the cluster must not make
-  /// older versions seem lost.
+  /// Returns the lost versions. The list is fixed on first use, so that later deletions in the
+  /// cluster don't make older versions appear lost.
   private List<ObjectRef> lost(RocksTables tables, RaftCatalog present) throws IOException {
     List<ObjectRef> lost = present.read(view -> LostVersions.of(tables, view));
     Path list = folder.resolve("lost");
@@ -144,7 +145,9 @@ final class DivergedCopy {
         + Text.printable(version.bucket() + "/" + version.key());
   }
 
-  /// @return why each of the others could not be stored
+  /// Stores each lost version that isn't yet listed as recovered.
+  ///
+  /// @return an error message for each version that couldn't be stored
   private List<String> storeAgain(List<ObjectRef> lost, Consumer<ObjectRef> store)
       throws IOException {
     Path list = folder.resolve("recovered");

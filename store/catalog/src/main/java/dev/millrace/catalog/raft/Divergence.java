@@ -15,12 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the masters whose logs contradict what this one knows to be committed. Raft rules that
-/// out, unless a master was set back to an earlier state and then voted. Thread-safe. See
-/// `docs/design/membership-and-repair.md`.
+/// Detects masters whose logs contradict the entries that this master knows to be committed. Raft
+/// rules this out, unless a master was rolled back to an earlier state and then voted. Thread-safe.
+/// See `docs/design/membership-and-repair.md`.
 ///
-/// Such a master is not listened to any more. The side that has a majority goes on, and the others
-/// set their copies aside.
+/// Messages from such a master are ignored. The side that has a quorum carries on, and the other
+/// masters set their copies aside.
 final class Divergence {
   private static final Logger LOG = LoggerFactory.getLogger(Divergence.class);
 
@@ -47,7 +47,7 @@ final class Divergence {
     return diverged.contains(master);
   }
 
-  /// Notes a master whose log has entries that contradict the history.
+  /// Records that a master's log contradicts the commit history.
   void found(MasterId master) {
     if (diverged.add(master)) {
       LOG.error(
@@ -57,7 +57,8 @@ final class Divergence {
     }
   }
 
-  /// Compares the history with those of the masters of this group that are in these states.
+  /// Compares the commit history with that of each master in `states` that belongs to the same Raft
+  /// group.
   void compare(Collection<MasterCalls.State> states) {
     states.stream()
         .flatMap(state -> state.seat().stream())
@@ -65,10 +66,10 @@ final class Divergence {
         .forEach(other -> compare(other.master()));
   }
 
-  /// Compares the history with that of another master.
+  /// Compares the commit history with another master's, and records any contradiction.
   ///
-  /// @return the last term in its history; absent when it does not answer. One of an older version
-  ///   keeps no history, and has nothing to compare in any term
+  /// @return the last term in the other master's history, or empty if it doesn't respond. A master
+  ///   on an older release keeps no history, and gives `Long.MAX_VALUE`
   Optional<Long> compare(MasterId other) {
     if (history.runs().isEmpty()) {
       return Optional.of(0L);
@@ -82,16 +83,16 @@ final class Divergence {
       }
       return Optional.of(theirs.isEmpty() ? 0 : theirs.getLast().term());
     } catch (MillraceException e) {
-      // An older version answers so to a call that it does not know.
+      // An older release responds to an unknown call with UNAVAILABLE.
       return e.code() == ErrorCode.UNAVAILABLE
           ? seatOf(other.node()).map(_ -> Long.MAX_VALUE)
           : Optional.empty();
     }
   }
 
-  /// Forgets the masters that were removed, or have set their copies aside.
+  /// Forgets the diverged masters that have been removed or have set their copies aside.
   ///
-  /// @return those of the others that answer
+  /// @return the remaining diverged masters that respond
   List<NodeId> remaining() {
     diverged.removeIf(master -> !masterPeers.hasRole(master.node()));
     return masters().stream()

@@ -4,12 +4,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import java.time.Duration;
 
-/// The election time-out in force at one master. It is longer than the configured one while the
-/// machine is overloaded, and after elections that gave no leader. Thread-safe.
+/// Computes a master's current election timeout. It is longer than the configured value while the
+/// machine is overloaded, and after elections that produced no leader. Thread-safe.
 ///
-/// No guarantee depends on it: a query is confirmed by a majority, not by a lease ([LeaderTerm]).
+/// Correctness doesn't depend on the timeout, because queries are confirmed by a quorum rather than
+/// by a lease (see [LeaderTerm]).
 final class ElectionTimeout {
-  /// The number of terms without a leader that are usual, because a vote may be split.
+  /// The number of leaderless terms allowed before the timeout grows. A few are normal, because
+  /// votes can be split.
   private static final int FREE_TERMS = 2;
 
   private static final int MAX_DOUBLINGS = 3;
@@ -27,8 +29,8 @@ final class ElectionTimeout {
     this.ledTerm = term;
   }
 
-  /// A term begins only after a majority has answered a pre-vote. So the time-out does not grow
-  /// while the others are off.
+  /// Returns the timeout for a term. A new term begins only after a quorum has responded to a
+  /// pre-vote, so the timeout doesn't grow while the other masters are down.
   synchronized Duration in(long term, boolean hasLeader) {
     if (hasLeader) {
       ledTerm = term;

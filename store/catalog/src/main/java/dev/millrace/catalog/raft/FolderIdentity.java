@@ -19,8 +19,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// Whose catalog a folder holds, so that a log that went missing is noticed: a master that votes
-/// with a forgotten log can lose what the group acknowledged.
+/// The contents of a catalog folder's `identity` file, which records whose catalog it is. It allows
+/// a missing log to be detected, which matters because a master that votes after forgetting its log
+/// can lose acknowledged changes.
 ///
 /// ```
 /// millrace-catalog 2          format
@@ -28,9 +29,9 @@ import java.util.zip.CRC32C;
 /// group   32 hex digits       the Raft group; a restored catalog has a new one
 /// node    32 hex digits
 /// state   MAKING | FOUNDING | RESTORED | READY
-/// life    decimal             see [Lineage]; format 1 has no such line, and is the first
+/// life    decimal             see [Lineage]; absent in format 1, which means the first life
 /// incarnation decimal         see [MasterId]; only in format 3, which masters of a cluster write
-/// crc32c  8 hex digits        of all before this line
+/// crc32c  8 hex digits        covers all previous lines
 /// ```
 ///
 /// @param incarnation 0 outside a cluster
@@ -42,13 +43,14 @@ record FolderIdentity(
   private static final String NAME = "identity";
 
   enum State {
-    /// The folder is being made: nothing in it was acknowledged.
+    /// The folder is being created, and nothing in it has been acknowledged.
     MAKING,
-    /// The log is that of an earlier group. All of it is yet to be executed; then it is dropped.
+    /// A cluster is being founded. The log belongs to an earlier Raft group, and must be fully
+    /// applied and then dropped.
     FOUNDING,
-    /// The tables are those of another catalog, and the log that follows them is yet to be begun.
+    /// The tables come from another catalog, and the new log hasn't been created yet.
     RESTORED,
-    /// The log is there.
+    /// The log exists, and the catalog can be opened normally.
     READY
   }
 
@@ -69,7 +71,7 @@ record FolderIdentity(
     return incarnation > 0;
   }
 
-  /// The seat of this folder's master. Only a master of a cluster has one.
+  /// Returns this master's identity as a voter. Only a cluster's masters have one.
   Seat seat() {
     return new Seat(life, group, new MasterId(node, incarnation));
   }

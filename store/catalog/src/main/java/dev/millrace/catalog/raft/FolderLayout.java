@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 
-/// The catalog's folder, and what must fit together in it before Ratis starts: identity, log,
-/// checkpoints and tables. Anything that was acknowledged and isn't there is found here.
+/// Checks and prepares the catalog's folder before Ratis starts. The identity, log, checkpoints and
+/// tables must be consistent with each other, so any loss of acknowledged data is detected here.
 final class FolderLayout {
   private final CatalogConfig config;
   private final CheckpointFolder checkpoints;
@@ -35,15 +35,15 @@ final class FolderLayout {
     return checkpoints;
   }
 
-  /// The folder of the log's segments, the vote and the voters.
+  /// Returns the folder in which Ratis keeps its log segments, its vote and the list of voters.
   Path current(FolderIdentity identity) {
     UUID group = new UUID(identity.group().high(), identity.group().low());
     return raft().resolve(group.toString()).resolve("current");
   }
 
-  /// A folder that Ratis may open.
+  /// A folder that is ready for Ratis to open.
   ///
-  /// @param logIsThere otherwise Ratis begins one
+  /// @param logIsThere whether a log exists. If not, Ratis creates one
   record Prepared(FolderIdentity identity, boolean logIsThere, RocksTables tables) {}
 
   /// @throws MillraceException CORRUPT_CATALOG, CORRUPT_LOG, HOME_VERSION, DISK_FULL, IO_ERROR
@@ -74,14 +74,14 @@ final class FolderLayout {
     }
   }
 
-  /// Whether this node may have voted among others: one that forgets its vote can vote twice. So
-  /// the log counts as begun, even if nothing was acknowledged yet.
+  /// Whether this node may have voted in a cluster. If so, the log must be kept even if nothing has
+  /// been acknowledged, because a node that forgets its vote could vote twice.
   private boolean hasVoted(FolderIdentity identity) {
     return config.voters() == CatalogConfig.Voters.RECORDED
         && Files.exists(current(identity).resolve("raft-meta"));
   }
 
-  /// Marks the folder as ready. Call it when Ratis has begun its log.
+  /// Marks the folder as ready. Call it once Ratis has created its log.
   void ready(Prepared prepared) {
     if (prepared.identity().state() != FolderIdentity.State.READY) {
       prepared.identity().inState(FolderIdentity.State.READY).write(config.folder());
@@ -134,8 +134,8 @@ final class FolderLayout {
     return found;
   }
 
-  /// Ratis keeps the last configuration of voters in a file without a checksum, and trusts it. The
-  /// only voter is known without it.
+  /// Deletes Ratis' record of the voters, which has no checksum but which Ratis would trust. An
+  /// embedded catalog doesn't need it, being its own only voter.
   private static void forgetVoters(Path current) {
     try {
       Files.deleteIfExists(current.resolve("raft-meta.conf"));
@@ -144,7 +144,8 @@ final class FolderLayout {
     }
   }
 
-  /// Opens the tables, from the checkpoint when they aren't there, and holds them against the log.
+  /// Opens the tables, restoring them from the checkpoint if they are missing or older, and checks
+  /// them against the log.
   private RocksTables tables(Optional<LogExaminer.Finding> log) throws IOException {
     Optional<CheckpointFolder.Found> checkpoint = checkpoints.latest();
     if (!Files.exists(database())) {
@@ -156,8 +157,8 @@ final class FolderLayout {
     }
     RocksTables tables = new RocksTables(database());
     if (checkpoint.isPresent() && checkpoint.get().at().index() > tables.applied().index()) {
-      // The process ended between receiving a checkpoint and using it. Or RocksDB has taken damage
-      // in its manifest for a torn end, and has forgotten its newer files.
+      // Either the process died between receiving a checkpoint and installing it, or RocksDB
+      // mistook damage in its manifest for a torn write and forgot its newer files.
       try (RocksTables older = tables) {
         tables = checkpoints.replace(older, database());
       }
@@ -167,7 +168,8 @@ final class FolderLayout {
       if (log.isPresent()) {
         checkAgainst(log.get(), tables.applied(), checkpoint.map(CheckpointFolder.Found::at));
         if (log.get().firstIndex() > checkpoint.map(found -> found.at().index()).orElse(-1L) + 1) {
-          // Ratis counts from the checkpoint; the tables have what is between it and the log.
+          // Ratis replays from the checkpoint, but the log starts later. The tables cover the gap,
+          // so checkpoint them.
           checkpoints.take(tables);
         }
       }

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Keeps other processes out of a catalog's folder: from before the log is examined and repaired
-/// until the catalog is closed.
+/// Locks a catalog's folder against other processes. It is held from before the log is examined and
+/// repaired until the catalog is closed.
 final class FolderLock implements AutoCloseable {
   private final Path file;
   private final ProcessLock lock;

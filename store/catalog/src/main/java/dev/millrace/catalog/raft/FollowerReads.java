@@ -12,16 +12,18 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Answers queries from the copy of a master that does not lead. It asks the leader which entry the
-/// copy must hold, once for all queries that wait. Thread-safe.
+/// Serves queries from a follower's replica. The follower first asks the leader for the index that
+/// the replica must have applied (the read index), and all waiting queries share that request.
+/// Thread-safe.
 final class FollowerReads {
-  /// How long a quick query waits for the leader, and then for its entry.
+  /// The timeout for each of a quick query's two waits: for the leader's response, and for the
+  /// replica to catch up.
   private static final Duration QUICK_TIMEOUT = Duration.ofMillis(200);
 
-  /// How long no quick query is tried after one has failed.
+  /// How long quick queries are skipped after one has failed.
   private static final Duration BACK_OFF = Duration.ofSeconds(2);
 
-  /// An entry that a copy must hold before it answers.
+  /// The index that a replica must have applied before it can serve a query.
   private record ReadPoint(Replica replica, long index) {}
 
   private final OwnMembership seat;
@@ -36,15 +38,15 @@ final class FollowerReads {
     this.masterPeers = masterPeers;
   }
 
-  /// @param timeout for one call between masters
+  /// @param timeout the timeout for one call between masters
   <R> R query(CatalogQuery<R> query, ReadBarrier barrier, Duration timeout) {
     Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
     return replica.query(
         query, barrier, () -> readIndex(replica, points, timeout.multipliedBy(2)), timeout);
   }
 
-  /// Answers a query from this master's copy, if that can be done quickly. It implements
-  /// [dev.millrace.net.CatalogMaster#queryAsFollower].
+  /// Serves a query from this master's replica if that can be done quickly, and otherwise returns
+  /// empty. Implements [dev.millrace.net.CatalogMaster#queryAsFollower].
   <R> Optional<R> queryQuickly(CatalogQuery<R> query, ReadBarrier barrier) {
     if (Clock.system().nanoTime() - restUntilNanos < 0) {
       return Optional.empty();
@@ -80,7 +82,8 @@ final class FollowerReads {
     return new ReadPoint(replica, masterPeers.ask(leader, MasterCalls.READ_INDEX, replica.seat()));
   }
 
-  /// The state is read after the queries have arrived, so it is as good as an answer to a poll.
+  /// Requests the read index, and sends this master's state along. The state is read after the
+  /// queries arrived, so the leader can treat it as a response to its own poll.
   private ReadPoint askPointWithState() {
     Replica replica = seat.replica().orElseThrow(MasterPeers::notLeader);
     NodeId leader = replica.leader().orElseThrow(MasterPeers::notLeader);

@@ -21,26 +21,27 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stops commands before the disk is full: a log that once failed to write stays failed until it is
-/// opened again. Thread-safe.
+/// Rejects catalog commands before the disk is full, because after a failed write the Raft log
+/// stays unusable until it is reopened. Thread-safe.
 ///
-/// Other programs may fill the disk to its last byte. Therefore a [ReserveFile] holds the space
-/// that opening the catalog and freeing something need. It is released when less than that is free.
-/// It is taken again when there is plenty, and when the catalog is closed, from what is left.
+/// Other programs may fill the disk completely, so a [ReserveFile] holds the space needed to open
+/// the catalog and delete something. The file is released when less than that amount is free. It is
+/// allocated again when there is plenty of space, and at shutdown from whatever space is left.
 final class FreeSpace {
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
 
-  /// What a log and the tables need to start: a piece of a segment, some small files.
+  /// The space that the log and the tables need to start: part of a log segment and some small
+  /// files.
   private static final long START_BYTES = 6 * ByteUnits.MIB;
 
-  /// What the reserve file keeps: the tables' files at a start, and some 100,000 deletes.
+  /// The size of the reserve file, enough for the files that the tables write at startup and about
+  /// 100,000 deletes.
   private static final long RESERVE_FILE_BYTES = 32 * ByteUnits.MIB;
 
-  /// The next piece of the log, which is taken in advance, and some small files.
+  /// The space for the log's next preallocation and some small files.
   private static final long MAINTENANCE_BYTES = 5 * ByteUnits.MIB;
 
-  /// The space that is left at the end to the volumes, for the files that make the next start
-  /// quick.
+  /// The space left for the volumes at shutdown, for the index files that speed up the next start.
   private static final long VOLUMES_BYTES = ByteUnits.MIB / 2;
 
   private static final long LARGEST_RESERVE_BYTES = 256 * ByteUnits.MIB;
@@ -56,8 +57,9 @@ final class FreeSpace {
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
   private final AtomicLong untilMeasured = new AtomicLong();
 
-  /// @param reserveBytes or [CatalogConfig#DEFAULT_FREE_RESERVE]
-  /// @param unflushedBytes what the tables have in memory only, and will write
+  /// @param reserveBytes the space to keep free, or [CatalogConfig#DEFAULT_FREE_RESERVE]
+  /// @param unflushedBytes supplies the amount of table data that is only in memory and has yet to
+  ///   be written
   FreeSpace(Path folder, long reserveBytes, LongSupplier unflushedBytes) {
     this.folder = folder;
     this.reserveBytes =
@@ -77,13 +79,14 @@ final class FreeSpace {
     }
   }
 
-  /// The reserve of a disk of this size. Half of the head-room that volumes leave on a small disk:
-  /// so file bytes are refused first, and a small disk can be used at all.
+  /// Returns the default reserve for a disk of this size. On a small disk it is half of the
+  /// volumes' headroom, so that file data is refused before catalog commands are, and the disk is
+  /// still usable.
   static long reserveOf(long capacityBytes) {
     return Math.min(LARGEST_RESERVE_BYTES, capacityBytes / LARGEST_RESERVE_FRACTION);
   }
 
-  /// Measures the free space; to be called now and then.
+  /// Measures the free space. Must be called periodically.
   void measure() {
     try {
       // Finding the FileStore parses /proc/mounts, but only it can tell an error from a full disk.
@@ -95,7 +98,7 @@ final class FreeSpace {
     untilMeasured.set(Math.max(ByteUnits.MIB, reserveBytes / 8));
   }
 
-  /// Gives the reserve file back when there is too little to open the catalog.
+  /// Releases the reserve file if there is too little free space to open the catalog.
   void makeRoomToStart() {
     if (freeBytes.get() < reserve.wantedBytes()) {
       release(reserve.wantedBytes());
@@ -112,19 +115,19 @@ final class FreeSpace {
     measure();
   }
 
-  /// Takes the reserve again when there is plenty: ordinary commands go on afterwards.
+  /// Allocates the reserve file again, using only space that ordinary commands don't need.
   void restoreReserve() {
     take(freeBytes.get() - reserveBytes);
   }
 
-  /// Takes the reserve again when the catalog is closed, from what is left. The volumes still write
-  /// a little afterwards.
+  /// Allocates the reserve file at shutdown from the remaining space, leaving a little for the
+  /// volumes, which close later.
   void takeReserve() {
     measure();
     take(freeBytes.get() - VOLUMES_BYTES);
   }
 
-  /// Whether anything of the reserve was given back since the start.
+  /// Whether any of the reserve has been released since startup.
   boolean reserveReleased() {
     return released;
   }
@@ -133,39 +136,39 @@ final class FreeSpace {
     try {
       reserve.take(mostBytes);
     } catch (IOException e) {
-      // Other programs were quicker, or the disk can't be written: the reserve stays smaller.
+      // Another program took the space, or the disk is unwritable, so the reserve stays smaller.
       LOG.debug("event=catalog-reserve-short reason=\"{}\"", e.toString());
     }
   }
 
-  /// Free space that a command needs that frees something: for a piece of the log, and for what the
-  /// tables write when their memory is full.
+  /// Returns the free space needed by a command that frees space: enough to extend the log, and to
+  /// flush the tables when their write buffers are full.
   private long neededToFree() {
     return Math.min(MAINTENANCE_BYTES, reserve.wantedBytes() / 8 * 3)
         + Math.min(unflushedBytes.getAsLong(), reserveBytes / 4);
   }
 
-  /// Whether space runs short while the tables hold much in memory. Written now, it does not have
-  /// to be when deletes need the space.
+  /// Whether space is running short while the tables hold a lot of unflushed data. Flushing now
+  /// avoids having to flush later, when deletes need the space.
   boolean shortage() {
     return freeBytes.get() < reserveBytes && unflushedBytes.getAsLong() > SHORTAGE_UNFLUSHED_BYTES;
   }
 
-  /// Whether ordinary commands are admitted.
+  /// Whether there is enough free space for ordinary commands.
   boolean hasRoom() {
     return freeBytes.get() >= reserveBytes;
   }
 
-  /// Whether a log that failed can be opened again.
+  /// Whether there is enough space to reopen a failed log. Releases the reserve file if necessary.
   boolean enoughToStart() {
     makeRoomToStart();
     return freeBytes.get() >= Math.max(START_BYTES, reserve.wantedBytes() / 4 * 3);
   }
 
-  /// Whether a checkpoint can be taken: it writes what the tables still have in memory. Without the
-  /// space RocksDB would fail under way, and take no more entries until it is opened again.
+  /// Whether there is enough space for a checkpoint, which flushes the tables. If RocksDB ran out
+  /// of space while flushing, it would accept no more entries until it was reopened.
   ///
-  /// @param bytes of entries executed since the last one
+  /// @param bytes the size of the entries executed since the last checkpoint
   boolean enoughForCheckpoint(long bytes) {
     return freeBytes.get() >= neededForCheckpoint(bytes);
   }
@@ -182,7 +185,7 @@ final class FreeSpace {
     }
   }
 
-  /// Notes what went into the log, so that the free space is measured again in time.
+  /// Counts bytes written to the log, and measures the free space again after enough of them.
   void wrote(long bytes) {
     if (untilMeasured.addAndGet(-bytes) < 0) {
       measure();
@@ -197,11 +200,12 @@ final class FreeSpace {
     boolean freeing = freeing(command);
     long needed = freeing ? neededToFree() + keptFrom(command) : reserveBytes;
     if (freeBytes.get() < needed) {
-      // The figure may be old: space that was freed is to be used at once.
+      // Measure again, so that recently freed space can be used at once.
       measure();
     }
     if (freeing && freeBytes.get() < needed) {
-      // More than is missing: file systems count in blocks, and other programs write too.
+      // Release a little extra, because file systems allocate whole blocks and other programs write
+      // too.
       release(needed - freeBytes.get() + ByteUnits.MIB);
     }
     if (freeBytes.get() < needed && !(freeing && rootHas(needed))) {
@@ -209,9 +213,9 @@ final class FreeSpace {
     }
   }
 
-  /// Whether this process runs as root, and root has this much. A file system keeps some blocks for
-  /// root (a twentieth of ext4). When programs of root have filled these too, what was released is
-  /// free for root alone.
+  /// Whether this process runs as root and this much space is available to root. File systems
+  /// reserve some blocks for root (5% on ext4). If root's programs have filled those too, the space
+  /// released from the reserve file is available only to root.
   private boolean rootHas(long bytes) {
     try {
       return ProcessUser.isRoot() && Files.getFileStore(folder).getUnallocatedSpace() >= bytes;
@@ -227,8 +231,8 @@ final class FreeSpace {
             .formatted(folder, ByteUnits.format(freeBytes.get()), ByteUnits.format(neededBytes)));
   }
 
-  /// What a command that writes records leaves for deletes. Otherwise an audit log could use up the
-  /// reserve, and no one could free space any more.
+  /// Returns the space that a command that writes records must leave for deletes. Otherwise, the
+  /// audit log could use up the reserve, and nobody could free space any more.
   private long keptFrom(CatalogCommand<?> command) {
     return command instanceof CatalogCommand.ChangeRecords(List<RecordChange> changes)
             && changes.stream().anyMatch(change -> change.value().isPresent())
@@ -236,7 +240,8 @@ final class FreeSpace {
         : 0;
   }
 
-  /// Whether these changes go on when the disk is full, as a sign-in or a revocation must.
+  /// Whether these record changes are small enough to be allowed on a full disk, as a sign-in or a
+  /// revocation must be.
   private static boolean small(List<RecordChange> changes) {
     return RecordChange.valueBytes(changes) <= SMALL_RECORDS_BYTES;
   }

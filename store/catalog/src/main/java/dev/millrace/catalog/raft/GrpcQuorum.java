@@ -21,32 +21,34 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// The masters of a cluster, over gRPC with mutual TLS.
+/// The Raft transport for the masters of a cluster: gRPC with mutual TLS.
 final class GrpcQuorum implements Quorum {
-  /// Connections end after this time, so that renewed certificates are shown and checked.
+  /// Connections are closed at this age, so that renewed certificates are presented and checked.
   private static final Duration CONNECTION_AGE = Duration.ofHours(1);
 
   private static final Duration CONNECTION_GRACE = Duration.ofSeconds(5);
 
-  /// A new master that is silent for so long does not get its seat, and asks again.
+  /// If a joining master is unresponsive for this long, it isn't added as a voter, and must ask
+  /// again.
   private static final Duration JOINER_SILENCE = Duration.ofSeconds(10);
 
-  /// A new master votes when it lacks fewer entries than this. Commands may have to wait for them.
+  /// A joining master becomes a voter once it is fewer than this many entries behind. Commands may
+  /// have to wait for it to receive those entries.
   private static final int JOINER_GAP_ENTRIES = 100;
 
   private static final long MESSAGE_BYTES = 32 * ByteUnits.MIB;
   private static final Duration CHECKPOINT_PIECE_TIME = Duration.ofSeconds(1);
 
-  /// The most appends that are on their way to a follower. Each may be as large as the largest
+  /// The maximum number of appends in flight to one follower. Each may be as large as the largest
   /// entry, and the follower holds them in memory.
   private static final int APPENDS_IN_FLIGHT = 2;
 
-  /// The most entries in one append. Otherwise each append to a follower that catches up is as
-  /// large as the largest entry.
+  /// The maximum number of entries in one append. Without it, every append to a follower that is
+  /// catching up would be as large as the largest entry.
   private static final int APPEND_ENTRIES = 64;
 
-  /// Pauses and their counts after failed appends. With Ratis' own, up to 5 s, a master that is
-  /// back would wait that long for its leader.
+  /// The retry schedule for failed appends, as pairs of pause and count. Ratis' default pauses for
+  /// up to 5 seconds, so a returning master would wait that long to hear from its leader.
   private static final String APPEND_RETRIES = "10ms,5, 400ms,2000000000";
 
   static {
@@ -54,10 +56,11 @@ final class GrpcQuorum implements Quorum {
         RaftSettings.ENTRY_MAX_BYTES + RaftSettings.ENTRY_OVERHEAD_BYTES + ByteUnits.MIB
             <= MESSAGE_BYTES,
         "an entry fits into a message");
-    // A resumed session would not have its certificate checked again.
+    // Disable TLS session resumption, which would skip the certificate check.
     System.setProperty(
         "org.apache.ratis.thirdparty.io.netty.handler.ssl.openssl.sessionCacheClient", "false");
-    // Ratis ends the process when its port is taken. Its class for that also installs a handler.
+    // Stop Ratis from exiting the process when its port is taken. Loading ExitUtils also installs
+    // an uncaught exception handler, so restore the previous handler.
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
     Thread.setDefaultUncaughtExceptionHandler(handler);
@@ -153,7 +156,7 @@ final class GrpcQuorum implements Quorum {
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, time(replication.electionTimeout().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // A leader whose JVM has paused steps down only if it has lost its majority. RatisTimeouts
+    // After a JVM pause, the leader should step down only if it has lost its quorum. RatisTimeouts
     // undoes the other effect of this setting.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, RaftSettings.PAUSE_MAX);
@@ -162,7 +165,7 @@ final class GrpcQuorum implements Quorum {
   }
 
   private static void transfers(RaftProperties properties) {
-    // Otherwise one dead master fills the disks of the others.
+    // Purge even entries that a follower lacks, or one dead master would fill the others' disks.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRIES);
     RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, APPEND_ENTRIES);

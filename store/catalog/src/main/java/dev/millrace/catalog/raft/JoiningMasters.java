@@ -17,8 +17,8 @@ final class JoiningMasters {
 
   private final Map<Start, Long> sinceNanos = new ConcurrentHashMap<>();
 
-  /// Whether a master without a vote is within [#JOIN_TIMEOUT] of the first call for this start of
-  /// it.
+  /// Whether a master that isn't a voter yet is still within [#JOIN_TIMEOUT] of the first call for
+  /// this generation (start) of its node.
   boolean isJoining(NodeId node, int generation, long nowNanos) {
     return generation <= STARTS_OF_A_JOIN
         && nowNanos - sinceNanos.computeIfAbsent(new Start(node, generation), _ -> nowNanos)

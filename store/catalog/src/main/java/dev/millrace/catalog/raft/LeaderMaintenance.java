@@ -7,22 +7,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What the leader does for its group without being asked, a step at each tick of a [Ticker]. Not
-/// thread-safe.
+/// The leader's periodic upkeep of its Raft group: it helps lagging followers, hands over
+/// leadership if its own disk is damaged or full, and removes voters that are no longer masters. A
+/// [Ticker] runs the steps. Not thread-safe.
 final class LeaderMaintenance {
-  /// A follower that lacks entries and gets none for this many steps is sent a new one: Ratis does
-  /// not fill a follower of an idle group (RATIS-2523). The wait doubles after each time.
+  /// If a lagging follower makes no progress for this many steps, the leader appends a no-op entry,
+  /// because Ratis doesn't catch up a follower while the group is idle (RATIS-2523). The wait
+  /// doubles each time.
   private static final int STEPS_BEFORE_TOUCH = 4;
 
-  /// After this many steps the leader looks for the reason in its own log. Ratis tells no one when
-  /// it can't read a closed segment.
+  /// After this many steps without progress, the leader checks its own log for damage. Ratis
+  /// doesn't report it when it can't read a closed segment.
   private static final int STEPS_BEFORE_PROBE = 12;
 
-  /// A voter without the role keeps its seat for this many steps: the map may be of an earlier
-  /// term.
+  /// A voter that lacks the master role is removed only after this many steps, because the cluster
+  /// map may be from an earlier term.
   private static final int STEPS_WITHOUT_ROLE = 12;
 
-  /// How long a follower that lacks entries has stayed at one index.
+  /// Tracks how long a lagging follower has been stuck at one index.
   private static final class Stall {
     final long matchIndex;
     int steps;
@@ -40,8 +42,8 @@ final class LeaderMaintenance {
   private final MasterPeers masterPeers;
   private final OwnMembership seat;
 
-  /// The stalls of the followers. They are kept for the whole term, because Ratis leaves a follower
-  /// out while it restarts its sender.
+  /// The stall of each follower. Entries are kept for the whole term, because Ratis omits a
+  /// follower from its list while it restarts that follower's appender.
   private final Map<MasterId, Stall> stalls = new HashMap<>();
 
   private int stepsWithoutRole;
@@ -77,7 +79,8 @@ final class LeaderMaintenance {
     List<Replica.Follower> lagging =
         replica.followers().stream().filter(follower -> follower.matchIndex() < committed).toList();
     for (Replica.Follower follower : lagging) {
-      // Ratis forgets the index when it restarts a sender that failed: that is no progress.
+      // Only a higher index counts as progress. Ratis resets the index when it restarts a failed
+      // appender.
       help(
           follower,
           stalls.merge(
@@ -90,7 +93,8 @@ final class LeaderMaintenance {
   private void help(Replica.Follower follower, Stall stall) {
     stall.steps++;
     stall.stepsAnswering = follower.answers() ? stall.stepsAnswering + 1 : 0;
-    // A sender that fails on the log sends no heartbeats either, so its follower seems silent.
+    // An appender that can't read the log sends no heartbeats either, so its follower looks
+    // unresponsive. Ask the follower directly.
     if (!stall.probed
         && stall.steps % STEPS_BEFORE_PROBE == 0
         && masterPeers.state(follower.id().node()).join().isPresent()) {

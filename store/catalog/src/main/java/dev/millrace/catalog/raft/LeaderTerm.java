@@ -28,15 +28,16 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// One term of this master as the leader: its commands, and the barrier before its queries.
-/// Thread-safe.
+/// One term of this master as the leader. It executes commands, and provides the read barrier that
+/// makes queries linearizable. Thread-safe.
 ///
-/// Ratis' own linearizable reads are stale in a partition. Here the leader notes its commit index
-/// and then asks the other voters for their terms. A vote raises the voter's term before it counts.
-/// So if a majority is still in this term, no other leader had committed anything when the index
-/// was noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
+/// Ratis' own linearizable reads can be stale during a network partition. Instead, the leader notes
+/// its commit index and then asks the other voters for their terms. A voter raises its term before
+/// its vote counts, so if a quorum is still in this term, no other leader had committed anything
+/// when the index was noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
 final class LeaderTerm implements Term, CatalogMaster {
-  /// How long a query waits for the voters that were quickest before, until all are asked.
+  /// How long a query waits for the voters that were fastest last time, before it asks all the
+  /// others.
   private static final Duration HEDGE = Duration.ofMillis(50);
 
   private final QuorumPolls<MasterId> polls = new QuorumPolls<>(HEDGE);
@@ -78,7 +79,7 @@ final class LeaderTerm implements Term, CatalogMaster {
     return replica.catalog().read(CatalogCore::lastMillis);
   }
 
-  /// Whether the term lasts, as far as this master knows.
+  /// Whether this master still leads in this term, as far as it knows.
   boolean lasts() {
     return !closed && replica.leadingTerm().equals(OptionalLong.of(number));
   }
@@ -110,7 +111,7 @@ final class LeaderTerm implements Term, CatalogMaster {
     };
   }
 
-  /// Adds an entry that changes nothing.
+  /// Appends a no-op entry.
   void touch(String reason) {
     sender.execute(new CatalogCommand.Touch(Optional.of(reason)));
   }
@@ -139,8 +140,8 @@ final class LeaderTerm implements Term, CatalogMaster {
     return replica.query(query, barrier, this::readIndex, replica.timeout());
   }
 
-  /// An entry that includes all that was acknowledged before this call. One poll serves all callers
-  /// that wait.
+  /// Returns an index that covers everything acknowledged before this call. Concurrent callers
+  /// share one poll of the voters.
   long readIndex() {
     try {
       return readIndexes.next().get();
@@ -151,8 +152,8 @@ final class LeaderTerm implements Term, CatalogMaster {
     }
   }
 
-  /// An entry that includes all that was acknowledged before a follower had this state. No one else
-  /// is asked when the two are a majority.
+  /// Returns an index that covers everything acknowledged before the follower was in the given
+  /// state. If the follower and this leader form a quorum, no other voter is polled.
   long readIndex(State follower) {
     MasterId voter = follower.seat().orElseThrow(MasterPeers::notLeader).master();
     if (!follows(voter, follower)) {
@@ -165,7 +166,7 @@ final class LeaderTerm implements Term, CatalogMaster {
     return announced(voter, confirmed ? index : readIndex());
   }
 
-  /// Returns the read index for a follower, which will wait until it has executed that entry.
+  /// Returns the read index for a follower, which will wait until it has applied that entry.
   long readIndex(MasterId follower) {
     return announced(follower, readIndex());
   }
@@ -186,9 +187,11 @@ final class LeaderTerm implements Term, CatalogMaster {
     confirmBy(replica.voterSet(), _ -> true);
   }
 
-  /// Returns when some of the voters are a majority that is still in this term.
+  /// Checks that a quorum of `voters` is still in this term, counting only those that match
+  /// `counted`.
   ///
-  /// @throws MillraceException NOT_LEADER, UNAVAILABLE
+  /// @throws MillraceException NOT_LEADER if the term has ended, or UNAVAILABLE if no quorum
+  ///   confirms it
   void confirmBy(VoterSet voters, Predicate<MasterId> counted) {
     requireLasting();
     Set<MasterId> agreeing = poll(voters, counted, this::follows);
@@ -205,16 +208,16 @@ final class LeaderTerm implements Term, CatalogMaster {
     }
   }
 
-  /// Whether a majority has room on its disks without this master. Their terms do not matter: one
-  /// of them may be taking over just now.
+  /// Whether the other masters include a quorum with free disk space. Their terms are ignored,
+  /// because one of them may be taking over right now.
   boolean othersHaveRoom() {
     VoterSet voters = replica.voterSet();
     return voters.isMajority(
         poll(voters, voter -> !voter.equals(replica.self().id()), (_, state) -> state.hasRoom()));
   }
 
-  /// This master and the voters whose states meet a condition. Returns as soon as they are a
-  /// majority.
+  /// Returns the counted voters whose state meets a condition, which this master is assumed to
+  /// meet. Returns as soon as they form a quorum.
   private Set<MasterId> poll(
       VoterSet voters, Predicate<MasterId> counted, BiPredicate<MasterId, State> condition) {
     return polls.run(
@@ -229,7 +232,7 @@ final class LeaderTerm implements Term, CatalogMaster {
         voters::isMajority);
   }
 
-  /// Whether a state is that of this very voter, in this term.
+  /// Whether a state was reported by this exact voter incarnation, in this term.
   boolean follows(MasterId voter, State state) {
     return state.term() == number && state.seat().equals(Optional.of(seatOf(voter)));
   }

@@ -21,10 +21,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 
-/// Ratis' transport for a group of one: no port, no thread, no peer. Commands reach the server by
-/// method calls; a message to another server is a bug. See decision 1.
+/// A Ratis transport for a group with a single member, which opens no port and starts no thread.
+/// Commands reach the server through method calls, and any message to another server is a bug. See
+/// decision 1.
 ///
-/// Public with a public constructor because Ratis makes it by its name.
+/// The class and its constructor are public because Ratis instantiates it by name.
 public final class LocalRpcType implements RpcType {
   @Override
   public String name() {

@@ -44,15 +44,15 @@ final class LogExaminer {
   private long lastIndex = -1;
   private long lastTerm = 0;
 
-  /// @param folder Ratis' `current`
+  /// @param folder the folder `current`, in which Ratis keeps the log
   LogExaminer(Path folder) {
     this.folder = folder;
   }
 
-  /// What the log holds.
+  /// The range of indexes in the log.
   ///
-  /// @param firstIndex -1 when there is no entry
-  /// @param lastIndex -1 when there is no entry
+  /// @param firstIndex -1 if the log is empty
+  /// @param lastIndex -1 if the log is empty
   record Finding(long firstIndex, long lastIndex) {
     boolean empty() {
       return lastIndex < 0;
@@ -82,7 +82,7 @@ final class LogExaminer {
     }
   }
 
-  /// Reads all entries of a log that was examined, in order.
+  /// Passes each entry to `reader`, in order. The log must have been examined first.
   void forEach(Consumer<LogEntryProto> reader) throws IOException {
     for (Segment segment : segments()) {
       SegmentFile file = new SegmentFile(segment.path());
@@ -191,8 +191,8 @@ final class LogExaminer {
     Disk.syncFolder(folder);
   }
 
-  /// Ratis keeps its term and vote as text without a checksum: what can be derived from the log is
-  /// checked.
+  /// Checks Ratis' term and vote file against the log. The file has no checksum, so only what the
+  /// log implies can be verified.
   private void checkVote() throws IOException {
     Path file = folder.resolve("raft-meta");
     if (!Files.exists(file)) {

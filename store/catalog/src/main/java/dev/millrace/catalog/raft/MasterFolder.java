@@ -16,8 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/// What is done to a master's folder while no Raft server has it open. Each step can be repeated
-/// after a crash. Not thread-safe.
+/// Operations on a master's catalog folder while no Raft server has it open, such as founding a
+/// cluster or starting a new incarnation. Each step is safe to repeat after a crash. Not
+/// thread-safe.
 final class MasterFolder {
   private static final long FIRST_INCARNATION = 1;
 
@@ -31,7 +32,7 @@ final class MasterFolder {
     this.layout = new FolderLayout(config.withRecordedVoters());
   }
 
-  /// @throws MillraceException CORRUPT_CATALOG, also when the folder is empty
+  /// @throws MillraceException CORRUPT_CATALOG if the identity file is damaged or missing
   static FolderIdentity identity(Path folder) {
     return FolderIdentity.read(folder)
         .orElseThrow(() ->
@@ -56,14 +57,15 @@ final class MasterFolder {
     return new CommitHistory(layout.raft());
   }
 
-  /// Makes this node the only voter of a group that begins with all that the folder holds.
+  /// Makes this node the only voter of a new Raft group, whose initial state is everything in the
+  /// folder.
   void found(Lineage lineage) {
     FolderIdentity was = identity(folder);
     if (was.state() != FolderIdentity.State.FOUNDING) {
       if (was.inCluster()) {
         settle(was);
       }
-      // Damage is found before anything changes.
+      // Check for damage before changing anything.
       try (RocksTables tables = layout.prepare().tables()) {
         if (was.inCluster() && tables.applied().index() < 0) {
           throw holdsNothing(folder);
@@ -86,7 +88,7 @@ final class MasterFolder {
     try (RocksTables tables = new RocksTables(layout.database())) {
       executeLog(layout.raft(), tables);
       Disk.discard(layout.raft());
-      // Term 0: the new log's first election makes term 1.
+      // Use term 0, so that the new log's first election starts term 1.
       tables.renumber(new Applied(0, Math.max(0, tables.applied().index())));
       layout.checkpoints().format();
       layout.checkpoints().take(tables);
@@ -96,7 +98,7 @@ final class MasterFolder {
     founding.inState(FolderIdentity.State.RESTORED).write(folder);
   }
 
-  /// Executes all entries of a log that the tables lack, committed or not.
+  /// Applies all log entries that the tables lack, whether or not they were committed.
   static void executeLog(Path raft, RocksTables tables) throws IOException {
     CatalogCore core = new CatalogCore(tables);
     for (Path group : Disk.list(raft)) {
@@ -114,10 +116,10 @@ final class MasterFolder {
     }
   }
 
-  /// Whose folder it is, if it may vote under that name.
+  /// Returns the folder's identity, after checking that it is safe to vote under it.
   ///
-  /// @param lineage the highest that is known of the cluster
-  /// @throws MillraceException of kind CORRUPT when it may not
+  /// @param lineage the cluster's highest known lineage
+  /// @throws MillraceException of kind CORRUPT if it isn't safe
   FolderIdentity check(long lineage) {
     FolderIdentity identity = identity(folder);
     if (!identity.inCluster() || identity.life() < lineage) {
@@ -138,7 +140,8 @@ final class MasterFolder {
     return identity;
   }
 
-  /// Settles the vote and the voters, and deletes what failed transfers left.
+  /// Reconciles Ratis' vote and voter files with their checked copies, and deletes the leftovers of
+  /// failed transfers.
   void settle(FolderIdentity identity) {
     if (Files.isDirectory(layout.current(identity))) {
       votes(identity).settle(identity.seat().master());
@@ -150,9 +153,10 @@ final class MasterFolder {
     }
   }
 
-  /// Begins empty under a new name. What was there is kept in `set-aside` until the next time.
+  /// Starts an empty catalog under a new identity. The old contents are kept in `set-aside` until
+  /// the next time this happens.
   ///
-  /// @param diverged whether to keep it as a [DivergedCopy] instead
+  /// @param diverged whether to keep the old contents as a [DivergedCopy] instead
   void beginAs(ClusterId cluster, Seat seat, boolean diverged) {
     Path unfinished = folder.resolve(DivergedCopy.PREFIX + "unfinished");
     boolean kept = diverged || Files.exists(unfinished);
@@ -161,7 +165,7 @@ final class MasterFolder {
       if (!kept) {
         Disk.deleteTree(aside);
       }
-      // The identity goes first: without it, the rest never votes again.
+      // Move the identity file first: without it, the remaining files can never be used to vote.
       for (Path part :
           List.of(
               FolderIdentity.file(folder),

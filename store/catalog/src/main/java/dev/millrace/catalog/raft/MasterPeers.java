@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// This master's requests to the other masters. Each of them has at most one request about its
-/// state under way, however many queries wait and however slow it is. Thread-safe.
+/// Sends this master's requests to the other masters. At most one state request per master is in
+/// flight, however many queries are waiting and however slow that master is. Thread-safe.
 final class MasterPeers {
   private final ClusterView view;
   private final Peers peers;
@@ -46,7 +46,7 @@ final class MasterPeers {
     return view.map();
   }
 
-  /// The other nodes that have the role, with or without a seat.
+  /// Returns the other nodes that have the master role, whether or not they are voters.
   List<NodeId> others() {
     return map().with(Role.MASTER).stream()
         .map(Member::id)
@@ -62,12 +62,13 @@ final class MasterPeers {
     return peers.call(node, procedure, request, timeout.get());
   }
 
-  /// Waits long enough to get past one master that is silent.
+  /// Calls the leader, with a timeout long enough to get past one unresponsive master.
   <Q, A> A askLeader(Procedure<Q, A> procedure, Q request) {
     return peers.callLeader(procedure, request, timeout.get().multipliedBy(2));
   }
 
-  /// A master's state at a moment after this call; empty when it does not answer in time.
+  /// Returns a master's state as of some moment after this call, or empty if it doesn't respond in
+  /// time.
   CompletableFuture<Optional<State>> state(NodeId node) {
     return states.computeIfAbsent(node, _ -> new CoalescedRequest<>(() -> askState(node))).next();
   }
@@ -80,7 +81,7 @@ final class MasterPeers {
     }
   }
 
-  /// The states of those of these masters that answer.
+  /// Returns the state of each of these masters that responds.
   Map<NodeId, State> states(Collection<NodeId> nodes) {
     Map<NodeId, CompletableFuture<Optional<State>>> asked = new HashMap<>();
     nodes.forEach(node -> asked.put(node, state(node)));
@@ -89,10 +90,10 @@ final class MasterPeers {
     return answers;
   }
 
-  /// Waits for what another thread does for this one.
+  /// Waits for an asynchronous operation.
   ///
-  /// @param what is being done
-  /// @throws MillraceException UNAVAILABLE when it failed or takes longer, INTERRUPTED
+  /// @param what describes the operation in error messages
+  /// @throws MillraceException UNAVAILABLE if it fails or times out, or INTERRUPTED
   static <A> A await(String what, CompletableFuture<A> result, Duration atMost) {
     try {
       return result.get(atMost.toNanos(), TimeUnit.NANOSECONDS);

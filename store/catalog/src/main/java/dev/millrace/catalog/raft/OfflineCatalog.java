@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// A catalog folder in the making, without Raft: entries are executed straight on its tables. Until
-/// [#finish] it can't be opened as a catalog. Not thread-safe.
+/// A catalog folder under construction, whose entries are applied directly to the tables without
+/// Raft. It can't be opened as a catalog until [#finish] has been called. Not thread-safe.
 final class OfflineCatalog implements AutoCloseable {
   private final CatalogConfig config;
   private final RocksTables tables;
@@ -26,9 +26,9 @@ final class OfflineCatalog implements AutoCloseable {
     this.core = new CatalogCore(tables);
   }
 
-  /// Begins one in the configuration's folder, which must not hold a catalog.
+  /// Starts a catalog in the configured folder, which must not already contain one.
   ///
-  /// @param checkpoint the tables to begin with
+  /// @param checkpoint the checkpoint to use as the initial tables, if any
   static OfflineCatalog begin(CatalogConfig config, Optional<Path> checkpoint) {
     Path folder = config.folder();
     FolderLayout layout = new FolderLayout(config);
@@ -82,15 +82,15 @@ final class OfflineCatalog implements AutoCloseable {
     return core.apply(new Applied(tables.applied().term(), index), entry);
   }
 
-  /// Makes the folder a catalog, which begins a log of its own.
+  /// Turns the folder into a catalog, which will start a new log when it is opened.
   ///
-  /// @param life above that of every other catalog of this home, or copy of one
-  /// @return the index of the last entry it holds
+  /// @param life must be higher than the life of every other catalog or catalog copy of this home
+  /// @return the index of the last entry applied
   long finish(long life) {
     FolderLayout layout = new FolderLayout(config);
     long index = Math.max(0, tables.applied().index());
     try {
-      // Term 0: the new log's first election makes term 1.
+      // Use term 0, so that the new log's first election starts term 1.
       tables.renumber(new Applied(0, index));
       layout.checkpoints().take(tables);
       FolderIdentity.fresh(config.ids(), config.self(), FolderIdentity.State.RESTORED, life)

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this master among the voters: opens its copy of the catalog, opens it again after a
-/// failure, replaces it when it is unfit, and asks the leader for a seat until it has one. See
-/// decision 26.
+/// Keeps this master among the voters. It opens the local replica of the catalog, reopens it after
+/// a failure, replaces it if it is unfit for use, and asks the leader to make it a voter (to grant
+/// it a *seat*) until it is one. See decision 26.
 ///
 /// ```
 /// CLOSED ──opened──► OPEN ──claim granted──► SEATED ──failure──► CLOSED
@@ -31,14 +31,15 @@ import org.slf4j.LoggerFactory;
 ///                                     of an older lineage
 /// ```
 ///
-/// [#open], [#step] and [#close] are for one thread at a time; the rest is thread-safe.
+/// [#open], [#step] and [#close] must not be called concurrently. The other methods are
+/// thread-safe.
 final class OwnMembership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnMembership.class);
   private static final String DIVERGED = "it has committed changes that another master lacks";
 
   private static final Duration LONGEST_BACK_OFF = Duration.ofSeconds(4);
 
-  /// A copy that worked for so long is opened again without a back-off.
+  /// A replica that has run for this long is reopened without a backoff.
   private static final Duration STABLE_AFTER = Duration.ofSeconds(30);
 
   private final CatalogConfig config;
@@ -51,10 +52,10 @@ final class OwnMembership implements AutoCloseable {
 
   private volatile @Nullable Replica replica;
 
-  /// Why a new incarnation is wanted.
+  /// The reason why the replica must be replaced by a new incarnation, or null if there is none.
   private volatile @Nullable String unfit;
 
-  /// Tells whether the copy in the folder has diverged. It is null before the copy was opened.
+  /// Tracks whether the replica in the folder has diverged. Null until the replica is first opened.
   private volatile @Nullable Divergence divergence;
 
   private volatile String whyClosed = "";
@@ -99,7 +100,7 @@ final class OwnMembership implements AutoCloseable {
             delay);
   }
 
-  /// Whether nothing is known against this copy.
+  /// Whether the replica has neither been retired nor found to have diverged.
   boolean isFit() {
     return unfit == null && !isDiverged();
   }
@@ -109,7 +110,7 @@ final class OwnMembership implements AutoCloseable {
     return known != null && !known.masters().isEmpty();
   }
 
-  /// Asks for this copy to be replaced as soon as a majority stands without it.
+  /// Requests that this replica be replaced as soon as the other masters form a quorum without it.
   void retire(String reason) {
     unfit = reason;
   }
@@ -126,14 +127,15 @@ final class OwnMembership implements AutoCloseable {
     }
   }
 
-  /// Keeps something for a person to read, until the process ends.
+  /// Records a message for the operator, which is reported until the process exits.
   void report(String what) {
     notice = what;
   }
 
-  /// Tries to open the copy.
+  /// Tries to open the replica.
   ///
-  /// @throws MillraceException what neither time nor other masters can repair
+  /// @throws MillraceException only for failures that neither waiting nor the other masters can
+  ///   repair
   void open() {
     lastTryNanos = clock.nanoTime();
     try {
@@ -149,7 +151,8 @@ final class OwnMembership implements AutoCloseable {
       }
       long doubtfulTerm = folder.votes(identity).doubtfulTerm().orElse(0);
       long highestTerm = others.stream().mapToLong(State::term).max().orElse(doubtfulTerm);
-      // Without a new incarnation the term is kept: a term that is too high costs only an election.
+      // If no new incarnation is granted, keep the term. A term that is too high only costs an
+      // election.
       if (doubtfulTerm > highestTerm + 1
           && reincarnate(
               "its vote file names term " + doubtfulTerm + ", the others know " + highestTerm)) {
@@ -174,7 +177,7 @@ final class OwnMembership implements AutoCloseable {
     }
   }
 
-  /// What is known of the copy stays known when it is opened again.
+  /// Returns the divergence tracker, which is kept when the replica is reopened.
   private Divergence watch(FolderIdentity identity) {
     Divergence known = divergence;
     if (known == null) {
@@ -184,7 +187,7 @@ final class OwnMembership implements AutoCloseable {
     return known;
   }
 
-  /// Sets this copy aside if a master that contradicts it leads a majority without this one.
+  /// Sets this replica aside if a master that contradicts it leads a quorum without this master.
   private boolean yieldToDiverged(Divergence known) {
     for (NodeId other : known.remaining()) {
       if (reincarnate(
@@ -198,8 +201,8 @@ final class OwnMembership implements AutoCloseable {
     return false;
   }
 
-  /// Compares the histories once in each term. Two leaders may have had the same term, and then the
-  /// entries of one need not displace those of the other.
+  /// Compares commit histories with the leader once per term. Two leaders may have had the same
+  /// term, in which case one's entries wouldn't necessarily displace the other's.
   private void compareWithLeader(Replica open, Divergence known) {
     long term = open.term();
     if (term > comparedTerm
@@ -264,7 +267,7 @@ final class OwnMembership implements AutoCloseable {
     close();
   }
 
-  /// Begins with an empty folder under a new name, if the leader gives one.
+  /// Starts over with an empty folder and a new incarnation, if the leader grants one.
   private boolean reincarnate(String reason) {
     return reincarnate(
         reason,
@@ -294,8 +297,8 @@ final class OwnMembership implements AutoCloseable {
     return true;
   }
 
-  /// Whether the group that gave a new seat lacks entries that this copy knows to be committed. The
-  /// copy may be unfit for another reason, too.
+  /// Whether the group that granted the new incarnation lacks entries that this replica knows to be
+  /// committed. This can be so even if the replica is being replaced for another reason.
   private boolean lacksCommitted(Seat granted) {
     if (divergence == null && CatalogFolder.lineage(config.folder()).isPresent()) {
       FolderIdentity identity = MasterFolder.identity(config.folder());
@@ -322,7 +325,7 @@ final class OwnMembership implements AutoCloseable {
     } else if (recorded.isEmpty() || open.leader().isEmpty()) {
       MasterCalls.Claim claim =
           new MasterCalls.Claim(open.seat(), open.self().raft(), recorded.isPresent());
-      // One try at each master: a search for the leader would keep this thread from its other work.
+      // Try each master once. Searching for the leader would keep this thread from its other work.
       for (NodeId other : masterPeers.others()) {
         try {
           if (!masterPeers.ask(other, MasterCalls.CLAIM_SEAT, claim)) {

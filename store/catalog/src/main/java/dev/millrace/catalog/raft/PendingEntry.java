@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A log entry whose callers wait in this process.
+/// A log entry that this process is appending, and whose callers are waiting for its results.
 final class PendingEntry {
   /// The term of commands that may be appended in any term.
   static final long ANY_TERM = 0;
@@ -27,7 +27,7 @@ final class PendingEntry {
   private final int format;
   private final List<PendingCommand> commands;
 
-  /// @param callId unique in this process
+  /// @param callId an id that is unique within this process
   PendingEntry(long callId, EntryTime time, int format, List<PendingCommand> commands) {
     this.format = format;
     this.callId = callId;
@@ -43,12 +43,12 @@ final class PendingEntry {
     return callId;
   }
 
-  /// The only term in which it may be appended, or [#ANY_TERM].
+  /// The only term in which the entry may be appended, or [#ANY_TERM].
   long term() {
     return commands.getFirst().term;
   }
 
-  /// A command on its way, and its caller.
+  /// A submitted command whose caller is waiting for the result.
   static final class PendingCommand {
     private final CommandId id;
     private final CatalogCommand<?> command;
@@ -57,7 +57,7 @@ final class PendingEntry {
     private final CountDownLatch answered = new CountDownLatch(1);
     private final AtomicReference<@Nullable Answer> answer = new AtomicReference<>();
 
-    /// @param encoded with its id
+    /// @param encoded the serialized command, including its id
     PendingCommand(CommandId id, CatalogCommand<?> command, byte[] encoded, long term) {
       this.term = term;
       this.id = id;
@@ -79,7 +79,7 @@ final class PendingEntry {
       return encoded.length;
     }
 
-    /// Answers the caller, and returns whether this was the first answer.
+    /// Delivers the result to the caller, and returns whether it was the first result.
     private boolean answer(Answer given) {
       boolean first = answer.compareAndSet(null, given);
       answered.countDown();
@@ -90,9 +90,9 @@ final class PendingEntry {
       return answer(new Answer.Failed(code, message));
     }
 
-    /// Waits for the answer, in the caller's thread.
+    /// Blocks the caller until the result arrives.
     ///
-    /// @throws MillraceException the command's refusal, or why it was not decided
+    /// @throws MillraceException if the command was refused, or no decision was reached
     Object await(Duration timeout) {
       try {
         if (!answered.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -112,8 +112,8 @@ final class PendingEntry {
     }
   }
 
-  /// The entry as the state machine executes it: the callers' own objects, which need not be
-  /// decoded. Decoding would give equal ones (a test checks that).
+  /// Returns the entry for the state machine, built from the callers' own command objects to save
+  /// decoding them. A test checks that decoding gives equal objects.
   EntryCodec.Entry entry() {
     List<CatalogCommand<?>> own = new ArrayList<>(commands.size());
     List<CommandId> ids = new ArrayList<>(commands.size());
@@ -147,7 +147,7 @@ final class PendingEntry {
     }
   }
 
-  /// Tells those callers that have no answer yet why there will be none.
+  /// Fails the callers that have no result yet.
   ///
   /// @return whether there were any
   boolean fail(ErrorCode code, String message) {

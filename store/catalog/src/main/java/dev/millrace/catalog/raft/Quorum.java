@@ -7,10 +7,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 
-/// Says with whom a Raft server votes, and over which transport. It keeps the classes of the
-/// network away from an embedded node.
+/// Determines a Raft server's fellow voters and the transport used to reach them. This interface
+/// keeps the networking classes out of an embedded node.
 interface Quorum {
-  /// One voter without a port.
+  /// Returns the configuration for a single voter that opens no port.
   static Quorum alone(Consumer<String> told) {
     return new Quorum() {
       @Override
@@ -38,24 +38,24 @@ interface Quorum {
 
   RaftPeer self(FolderIdentity identity);
 
-  /// Whether this server is known to be the only voter. Otherwise it begins with an empty group,
-  /// and learns the voters from its folder or from a leader.
+  /// Whether this server is known to be the only voter. If not, it starts with an empty group, and
+  /// learns the voters from its folder or from a leader.
   boolean beginsAlone(FolderIdentity identity);
 
-  /// A server with these properties and the transport.
+  /// Returns a server builder with these properties and this transport.
   RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)
       throws IOException;
 
-  /// Shows a line to the person who waits for the start.
+  /// Shows a progress message to the user who is waiting for startup.
   default void tell(String line) {}
 
-  /// This server may have begun or ceased to lead. Must not block.
+  /// Called when this server may have gained or lost leadership. Must not block.
   default void roleChanged() {}
 
-  /// This entry is committed, and about to be executed. Of Raft's own entries only the term and the
-  /// index are given.
+  /// Called when an entry is committed and about to be executed. Raft's internal entries have only
+  /// their term and index set.
   default void committed(LogEntryProto entry) {}
 
-  /// Ratis has recorded this entry as the one that names the voters.
+  /// Called when Ratis has recorded a configuration entry, which lists the voters.
   default void votersChanged(LogEntryProto entry) {}
 }

@@ -14,27 +14,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Finds a majority with few questions. A poll first asks those who made the last majority. It asks
-/// the others when these are not enough, or are late. Every poll needs its own answers.
-/// Thread-safe.
+/// Polls voters until a quorum agrees, using few requests. A poll first asks the voters that formed
+/// the last quorum, and asks the others only if those are too few or too slow. Responses are never
+/// reused between polls. Thread-safe.
 ///
-/// @param <V> a voter
+/// @param <V> the type that identifies a voter
 final class QuorumPolls<V> {
-  /// One poll in this many asks all at once, and so finds the voters that are quickest now.
+  /// One poll in this many asks all voters at once, to find out which are currently fastest.
   static final int ALL_EVERY = 256;
 
   private final Duration hedge;
   private final AtomicLong count = new AtomicLong();
   private volatile Set<V> lastMajority = Set.of();
 
-  /// @param hedge how long an answer may take before the others are asked
+  /// @param hedge how long to wait for a response before asking the other voters
   QuorumPolls(Duration hedge) {
     this.hedge = hedge;
   }
 
-  /// The voters that agree: a majority, or else all of them.
+  /// Returns the voters that agree, stopping as soon as they form a quorum.
   ///
-  /// @param question ends within a time limit; a failure counts as no
+  /// @param question asks one voter, and must complete within a time limit. A failure counts as
+  ///   disagreement
   Set<V> run(
       List<V> voters,
       Function<V, CompletableFuture<Boolean>> question,

@@ -36,8 +36,8 @@ import org.rocksdb.Checkpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The catalog of a node that is its only master: a Raft group of one, in this process, without a
-/// port. Thread-safe.
+/// The catalog of a standalone node: an in-process Raft group with a single member and no port.
+/// Thread-safe.
 ///
 /// ```
 /// open ──► RUNNING ──log failed──► DOWN ──space is back──► RUNNING
@@ -46,23 +46,24 @@ import org.slf4j.LoggerFactory;
 ///             └──► DOWN for good
 /// ```
 ///
-/// While DOWN, commands and queries fail with the reason; a housekeeping thread tries again twice a
-/// second, except after damage, which a person must look at.
+/// While it is DOWN, commands and queries fail with the reason. A housekeeping thread tries to
+/// reopen it twice a second, except after damage, which needs an operator.
 ///
-/// A [ReplicatedCatalog] uses one as its own copy, with another [Quorum]. That one stays DOWN: its
-/// owner decides under which name it may vote again.
+/// A [ReplicatedCatalog] also uses this class for its local replica, with a different [Quorum].
+/// That instance stays DOWN after a failure, because its owner must decide under which incarnation
+/// it may vote again.
 public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(RaftCatalog.class);
   private static final long HOUSEKEEPING_MILLIS = 500;
 
-  /// A master writes its tables to files after this many entries. After a kill it executes the
-  /// later ones again, and can't lead before that is done.
+  /// A master flushes its tables after this many entries. After a crash it must replay the later
+  /// entries, and can't become the leader until it has.
   static final int FLUSH_ENTRIES = 500;
 
   private sealed interface State {
     record Running(RaftDivision division) implements State {}
 
-    /// @param failed what ran before, to be closed
+    /// @param failed the failed server, if it still has to be closed
     record Down(@Nullable RaftDivision failed, MillraceException why) implements State {
       boolean forGood() {
         return why.code().kind() == ErrorCode.Kind.CORRUPT
@@ -86,14 +87,14 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   private final Condition changed = lock.newCondition();
   private final AtomicLong executedBytes = new AtomicLong();
 
-  /// The state is replaced under the lock, read without it.
+  /// Replaced under the lock, but read without it.
   private volatile State state;
 
   private long lastCheckpointNanos;
   private long flushedIndex;
 
-  /// Opens the catalog in the configuration's folder, or makes a new one there, and waits until it
-  /// answers.
+  /// Opens the catalog in the configured folder, creating it if necessary, and waits until it is
+  /// ready for requests.
   ///
   /// @throws MillraceException HOME_IN_USE, HOME_VERSION, CONFIGURATION, CORRUPT_CATALOG,
   ///   CORRUPT_LOG, DISK_FULL, IO_ERROR
@@ -101,7 +102,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return open(config, _ -> {});
   }
 
-  /// Opens the catalog, and tells the progress of a start that takes long.
+  /// Opens the catalog, and reports progress to `told` if startup is slow.
   public static RaftCatalog open(CatalogConfig config, Consumer<String> told) {
     return open(config, Quorum.alone(told));
   }
@@ -152,7 +153,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
         ErrorCode.UNAVAILABLE, "catalog: " + why + ": try again in a moment");
   }
 
-  /// A failure from inside Raft as one of Millrace's.
+  /// Converts a failure from inside Ratis into a `MillraceException`.
   static MillraceException asMillrace(Path where, @Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof MillraceException known) {
@@ -181,7 +182,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return execute(id, command, atMost, PendingEntry.ANY_TERM);
   }
 
-  /// @param term as [PendingEntry#term]
+  /// @param term the term in which the command must be appended; see [PendingEntry#term]
   @SuppressWarnings("unchecked") // a command's outcome is of the type it names
   <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost, long term) {
     try {
@@ -193,8 +194,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return (R) batcher.execute(id, command, atMost, term);
   }
 
-  /// A failure before the command was sent. A code of kind USER would be taken for the command's
-  /// own refusal, which counts whatever became of an earlier attempt.
+  /// Converts a failure that occurred before the command was sent. An error code of kind USER would
+  /// be mistaken for a refusal of the command itself, which is treated as final regardless of any
+  /// earlier attempt.
   private static MillraceException undecided(MillraceException why) {
     return why.code().kind() == ErrorCode.Kind.USER
         ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why)
@@ -217,12 +219,12 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return running().division();
   }
 
-  /// Gives the next entries this format.
+  /// Sets the format in which later entries are written.
   void writeIn(int format) {
     batcher.writeIn(format);
   }
 
-  /// Whether the disk has room for ordinary commands.
+  /// Whether the disk has enough free space for ordinary commands.
   boolean hasRoom() {
     return space.hasRoom();
   }
@@ -253,7 +255,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
             .append(entry)
             .whenComplete((done, failure) -> {
               if (failure != null && division.machine().release(entry)) {
-                // A caller that has its answer may close the catalog before this is noted.
+                // Log only if a caller was still waiting. One that has its result may have closed
+                // the catalog already.
                 if (failUndecided(entry)) {
                   LOG.warn("event=catalog-entry-unanswered reason=\"{}\"", failure.toString());
                 }
@@ -276,7 +279,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
-  /// Called when a division can't go on, by one of its own threads, which must not block here.
+  /// Called when the Raft server can't continue. It runs on one of the server's own threads, and
+  /// must not block.
   private void failed(Throwable failure) {
     lock.lock();
     try {
@@ -323,7 +327,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       case State.Running running -> {
         checkpointWhenDue(running.division());
         if (inCluster()) {
-          // A follower is not asked before an entry comes, so it makes room for deletes in advance.
+          // A follower can't refuse an entry, so it makes space for deletes in advance.
           space.makeRoomToStart();
           flushWhenDue(running.division().machine().tables());
         }
@@ -380,7 +384,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
-  /// Waits until the state changes or it is time to look again. Called under the lock.
+  /// Waits until the state changes or the housekeeping interval has passed. The caller must hold
+  /// the lock.
   private void rest() throws InterruptedException {
     State before = state;
     long leftNanos = TimeUnit.MILLISECONDS.toNanos(HOUSEKEEPING_MILLIS);
@@ -409,12 +414,12 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return running().division().lineage();
   }
 
-  /// The last identifier in use: new ones must sort after it, whatever the clock says.
+  /// Returns the highest id in use. New ids must sort after it, whatever the clock says.
   public Id128 lastId() {
     return read(CatalogCore::lastId);
   }
 
-  /// The latest time that any entry has had.
+  /// Returns the latest timestamp of any entry.
   public long lastMillis() {
     return read(CatalogCore::lastMillis);
   }
@@ -440,15 +445,16 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return executedBytes.get();
   }
 
-  /// Reads the rows themselves, as [#query] sees them: for checks and tools.
+  /// Reads the raw rows, in the same state that [#query] sees. Intended for checks and tools.
   public <R> R read(Function<CatalogView, R> reader) {
     State.Running running = running();
-    // Linearizable as it is: a single voter acknowledges a command when it was executed here, and
-    // no one else acknowledges any. Several voters need a barrier first.
+    // No barrier is needed with a single voter, which alone acknowledges commands, and only after
+    // executing them here. With several voters, the caller needs a read barrier first.
     return running.division().tables().read(reader);
   }
 
-  /// Takes a checkpoint now, if anything changed since the last one, and drops the log before it.
+  /// Takes a checkpoint now if anything has changed since the last checkpoint, and purges the log
+  /// up to it.
   ///
   /// @throws MillraceException DISK_FULL, IO_ERROR, UNAVAILABLE
   public void checkpoint() {
@@ -467,7 +473,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     running().division().tables().verify();
   }
 
-  /// Executes what is in the log already, then stops. Commands that wait fail with UNAVAILABLE.
+  /// Executes the entries that are already in the log, and then stops. Queued commands fail with
+  /// UNAVAILABLE.
   @Override
   public void close() {
     State last;
@@ -510,8 +517,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
-  /// Whether the reserve must be made at closing. After mere reading it need not, unless opening
-  /// the catalog has used it.
+  /// Whether the reserve file must be allocated on closing. This is unnecessary if the catalog was
+  /// only read, unless opening it used the reserve.
   private boolean reserveIsDue() {
     return executedBytes.get() > 0 || space.reserveReleased();
   }

@@ -45,8 +45,8 @@ import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A running Raft server with its tables, from one start to the next: [RaftCatalog] makes a new one
-/// when a log failed.
+/// One running Ratis server and its tables. [RaftCatalog] replaces it with a new instance after the
+/// log has failed.
 final class RaftDivision implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftDivision.class);
 
@@ -64,12 +64,12 @@ final class RaftDivision implements AutoCloseable {
   private final AtomicLong lastAnswered = new AtomicLong();
   private final AtomicLong otherCalls = new AtomicLong(Long.MIN_VALUE);
 
-  /// Starts a server and, if it is known to be the only voter, waits until it leads.
+  /// Starts a server. If it is known to be the only voter, this waits until it is the leader.
   ///
-  /// @param onDurable hears of each entry of this process that is on the disk and about to be
+  /// @param onDurable called for each of this process's entries once it is on disk and about to be
   ///   executed
-  /// @param onAnswered hears of each entry whose callers were answered
-  /// @param onFailure hears of a failure after which this division is of no use
+  /// @param onAnswered called for each entry once its callers have their results
+  /// @param onFailure called for a failure that makes this server unusable
   /// @throws MillraceException CORRUPT_CATALOG, CORRUPT_LOG, HOME_VERSION, DISK_FULL, IO_ERROR
   static RaftDivision open(
       CatalogConfig config,
@@ -151,7 +151,7 @@ final class RaftDivision implements AutoCloseable {
     } catch (MillraceException e) {
       throw e;
     } catch (RuntimeException e) {
-      // Ratis' own assertions over what it read.
+      // Ratis throws these when what it has read fails its assertions.
       throw refused(layout.raft(), e);
     } finally {
       if (!started && made != null) {
@@ -243,9 +243,9 @@ final class RaftDivision implements AutoCloseable {
     return machine.getLastAppliedTermIndex().getIndex();
   }
 
-  /// Appends an entry; its callers are answered by the state machine.
+  /// Appends an entry. The state machine delivers the results to its callers.
   ///
-  /// @return fails when the entry may not have been appended
+  /// @return a future that fails if the entry may not have been appended
   CompletableFuture<Void> append(PendingEntry entry) {
     machine.expect(entry);
     RaftClientRequest request =
@@ -274,7 +274,7 @@ final class RaftDivision implements AutoCloseable {
                 : reply.getException());
   }
 
-  /// Takes a checkpoint now, or none when nothing was executed since the last one.
+  /// Takes a checkpoint now, unless nothing has been executed since the last checkpoint.
   ///
   /// @throws MillraceException DISK_FULL, IO_ERROR, INTERRUPTED
   void checkpoint() {
@@ -291,7 +291,8 @@ final class RaftDivision implements AutoCloseable {
     }
   }
 
-  /// Ratis' timer follows the wall clock, so one time-out may only mean that the clock has jumped.
+  /// Requests a checkpoint, and retries once after a timeout. Ratis' timer uses the wall clock, so
+  /// a timeout may only mean that the clock jumped.
   private RaftClientReply askForCheckpoint() throws IOException {
     for (boolean first = true; ; first = false) {
       try {

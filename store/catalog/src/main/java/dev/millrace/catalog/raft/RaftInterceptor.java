@@ -22,11 +22,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// Checks every message that comes to the Raft port. Ratis itself would serve its admin and client
-/// protocols there, trust any sender's name, and answer messages that are meant for another server.
-/// The last matters most: a new incarnation has the address of the old one, and must not vote or
-/// acknowledge in its place. Ratis would also overwrite committed entries for a leader that lacks
-/// them ([Divergence]). Thread-safe.
+/// A gRPC interceptor that checks every message that arrives on the Raft port. Without it, Ratis
+/// would serve its admin and client protocols there, trust any sender's name, and respond to
+/// messages addressed to another server. The last matters most: a new incarnation has the same
+/// address as the old one, and must not vote or acknowledge entries in its place. Ratis would also
+/// let a leader that lacks committed entries overwrite them (see [Divergence]). Thread-safe.
 final class RaftInterceptor implements ServerInterceptor {
   private final String self;
   private final Predicate<Identity> admitted;
@@ -34,19 +34,20 @@ final class RaftInterceptor implements ServerInterceptor {
 
   private volatile RaftServer.@Nullable Division raft;
 
-  /// The transfer that began last. Ratis counts the pieces of all transfers as one, and the files
-  /// of earlier ones are deleted, so only this one can become a whole checkpoint.
+  /// The id of the most recently started checkpoint transfer, the only one that can complete. Ratis
+  /// counts the pieces of all transfers together, and the files of earlier transfers are deleted.
   @GuardedBy("this")
   private String transfer = "";
 
-  /// @param admitted asked at each message, so that a removed node loses its open connections
+  /// @param admitted tells whether a node may connect. It is checked for each message, so that a
+  ///   removed node loses its open connections
   RaftInterceptor(MasterId self, Predicate<Identity> admitted, Divergence divergence) {
     this.divergence = divergence;
     this.self = self.toString();
     this.admitted = admitted;
   }
 
-  /// Lets entries and checkpoints in from now on. To be called when Ratis has started.
+  /// Starts admitting entries and checkpoints. Call it once Ratis has started.
   void started(RaftServer.Division division) {
     raft = division;
   }
@@ -93,10 +94,10 @@ final class RaftInterceptor implements ServerInterceptor {
     return true;
   }
 
-  /// Each piece of a checkpoint names its sender's voters. Ratis adopts them and writes them to
-  /// their file without a lock, even when it refuses the piece. A transfer that was given up may
-  /// still arrive beside the next one, or after it. So pieces pass one at a time, and late ones
-  /// lose their voters.
+  /// Passes checkpoint pieces to Ratis one at a time, and strips the voter list from outdated
+  /// pieces. Each piece carries its sender's voters, which Ratis adopts and writes to a file
+  /// without locking, even if it rejects the piece. This matters because pieces of an abandoned
+  /// transfer may still arrive during or after the next transfer.
   private synchronized boolean deliverPiece(
       RaftProtos.InstallSnapshotRequestProto piece,
       Consumer<RaftProtos.InstallSnapshotRequestProto> ratis) {
@@ -141,12 +142,12 @@ final class RaftInterceptor implements ServerInterceptor {
         && keepsCommitted(MasterId.parse(header.getRequestorId().toStringUtf8()), message);
   }
 
-  /// Whether a message leaves all committed entries in their positions.
+  /// Whether a message can be accepted without overwriting any committed entry.
   private boolean keepsCommitted(MasterId sender, Object message) {
     boolean checked =
         switch (message) {
           case RaftProtos.AppendEntriesRequestProto append -> check(sender, append);
-          // A checkpoint does not show which entries it holds, so its sender is asked.
+          // A checkpoint doesn't show which entries it includes, so ask the sender for its history.
           case RaftProtos.InstallSnapshotRequestProto piece ->
               piece.getSnapshotChunk().getRequestIndex() > 0
                   || divergence.compare(sender).isPresent();
@@ -155,7 +156,10 @@ final class RaftInterceptor implements ServerInterceptor {
     return checked && !divergence.has(sender);
   }
 
-  /// @return false when it can't be checked yet
+  /// Checks an append against the commit history, and records the leader as diverged if they
+  /// conflict.
+  ///
+  /// @return false if Ratis hasn't started, so the check can't be made yet
   private boolean check(MasterId leader, RaftProtos.AppendEntriesRequestProto append) {
     RaftServer.Division started = raft;
     if (started == null) {
@@ -170,7 +174,7 @@ final class RaftInterceptor implements ServerInterceptor {
             || append.getEntriesList().stream()
                 .map(CommitHistory::of)
                 .anyMatch(history::contradicts);
-    // The leader of an earlier term may lack what was committed later. Ratis refuses it.
+    // A leader of an earlier term may legitimately lack later commits. Ratis rejects it anyway.
     if (contradicts && append.getLeaderTerm() >= started.getInfo().getCurrentTerm()) {
       divergence.found(leader);
     }

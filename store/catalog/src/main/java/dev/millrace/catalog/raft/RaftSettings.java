@@ -11,13 +11,13 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// Ratis' settings, each with its reason: its defaults are not all safe.
+/// The Ratis configuration, with the reason for each setting. Not all of Ratis' defaults are safe.
 final class RaftSettings {
-  /// The largest log entry: a command of this size travels alone. The manifest of a file of 1 TiB
-  /// has about 3 MiB, a job over 100,000 inputs about 10 MiB.
+  /// The maximum size of a log entry, and therefore of a command. For comparison, the manifest of a
+  /// 1 TiB file is about 3 MiB, and a job with 100,000 inputs about 10 MiB.
   static final int ENTRY_MAX_BYTES = (int) (16 * ByteUnits.MIB);
 
-  /// What Ratis adds to an entry: term, index, client and call.
+  /// The allowance for the fields that Ratis adds to an entry: term, index, client id and call id.
   static final int ENTRY_OVERHEAD_BYTES = (int) (64 * ByteUnits.KIB);
 
   /// Ratis keeps up to two segments on the heap.
@@ -45,10 +45,11 @@ final class RaftSettings {
         properties, raftFolder.resolveSibling("raft-removed").toFile());
     log(properties);
     snapshots(properties, checkpointEntries);
-    // A server that was suspended (SIGSTOP, a sleeping laptop) goes on; by default it closes itself
-    // for good after 60 s.
+    // Let a suspended server (SIGSTOP, a sleeping laptop) continue. By default, it shuts down
+    // permanently after a pause of 60 seconds.
     RaftServerConfigKeys.setCloseThreshold(properties, PAUSE_MAX);
-    // Each call names the last answered one, which is then forgotten; this is for the others.
+    // Each call names the last completed call, which Ratis then evicts. This expiry covers the
+    // rest.
     RaftServerConfigKeys.RetryCache.setExpiryTime(
         properties, TimeDuration.valueOf(RETRY_CACHE_SECONDS, TimeUnit.SECONDS));
     return properties;
@@ -57,7 +58,7 @@ final class RaftSettings {
   private static void log(RaftProperties properties) {
     SizeInBytes entry = SizeInBytes.valueOf(ENTRY_MAX_BYTES + ENTRY_OVERHEAD_BYTES);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
-    // Ratis refuses a buffer that is less than an entry and its length and checksum.
+    // Ratis requires the buffer to hold an entry plus its length and checksum.
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(entry.getSize() + ByteUnits.KIB));
     RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(QUEUE_BYTES));
@@ -69,10 +70,10 @@ final class RaftSettings {
     // An entry counts only when it is on the disk.
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-    // Never go on after damage: LogExaminer has told a torn tail from it before Ratis starts.
+    // Never continue after damage. LogExaminer has already removed any torn final write.
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-    // An entry of its own for every commit index would double the log.
+    // A separate entry for each commit index would double the size of the log.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
   }
@@ -82,12 +83,13 @@ final class RaftSettings {
     RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, checkpointEntries);
     RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
     RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 1);
-    // Closing is quick: the tables write what they have, and the log has the rest.
+    // Skip the checkpoint at shutdown, to close quickly. The tables flush what they have, and the
+    // log has the rest.
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
   }
 
-  /// A single voter need not listen for others before it elects itself, nor step down for a pause
-  /// in which no one else could have been elected.
+  /// Configures a single voter. It needn't wait for others before electing itself, or step down
+  /// after a pause, since nobody else could have been elected.
   static void alone(RaftProperties properties) {
     electAtOnce(properties);
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, PAUSE_MAX);

@@ -34,17 +34,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives and takes the seats of voters during one term, one change at a time. Thread-safe.
+/// Adds and removes Raft voters during one term of this leader, one change at a time. Thread-safe.
 final class RaftVoters implements Voters {
-  /// A busy machine misses a heartbeat at times. That is no reason to advise its removal.
+  /// How many election timeouts a voter must be unresponsive for before it is reported. A busy
+  /// machine occasionally misses a heartbeat, which is no reason to advise removing it.
   private static final int REPORTED_SILENCE = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftVoters.class);
 
-  /// A master that was removed gets no seat for so long, unless it has lost its role meanwhile.
+  /// A removed master can't become a voter again for this long, unless it has lost its master role
+  /// in the meantime.
   private static final Duration REMOVED_FOR = Duration.ofSeconds(30);
 
-  /// How long a removal waits for another change. A gateway asks a second time.
+  /// How long a removal waits for another change to finish. If that isn't enough, the gateway asks
+  /// a second time.
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(4);
 
   private final LeaderTerm term;
@@ -53,7 +56,8 @@ final class RaftVoters implements Voters {
   private final NodeId self;
   private final Clock clock = Clock.system();
 
-  /// Voters whose nodes got a new incarnation. They may still answer, but are about to end.
+  /// The voters whose nodes have been given a new incarnation. They may still respond, but are
+  /// about to stop.
   private final Set<MasterId> leaving = ConcurrentHashMap.newKeySet();
 
   private final Set<NodeId> renewed = ConcurrentHashMap.newKeySet();
@@ -72,7 +76,8 @@ final class RaftVoters implements Voters {
     this.self = replica.self().id().node();
   }
 
-  /// A name that this node never had: it is made of the index of a new entry.
+  /// Grants a node an incarnation number that it has never had, derived from the index of a new log
+  /// entry.
   synchronized Seat newIncarnation(NodeId node, Endpoint raft) {
     joiningMaster(node, raft);
     term.confirmBy(
@@ -89,15 +94,15 @@ final class RaftVoters implements Voters {
     return term.seatOf(new MasterId(node, term.appliedIndex() + 1));
   }
 
-  /// Whether a master has needed yet another incarnation since the last call. What this leader sent
-  /// it may have been damaged.
+  /// Whether any master has needed a second incarnation in this term since the last call, which
+  /// suggests that the data this leader sent it was damaged.
   boolean takeRenewedTwice() {
     return renewedTwice.getAndSet(false);
   }
 
-  /// Makes a master a voter, in place of its earlier incarnation.
+  /// Makes a master a voter, replacing its earlier incarnation if there is one.
   ///
-  /// @return false when it needs a new incarnation
+  /// @return false if the master needs a new incarnation first
   boolean claim(NodeId node, Claim claim) {
     MasterId id = claim.seat().master();
     Member member = joiningMaster(node, claim.raft());
@@ -117,7 +122,7 @@ final class RaftVoters implements Voters {
       return false;
     }
     requireNoChange(changing.get());
-    // Ratis would seat a master whose sender has failed on the log, and never fill it.
+    // Check the log first. If it is unreadable, Ratis would add the voter but never catch it up.
     checkLogAfter(replica.catalog().division().machine().checkpointIndex());
     List<Master> next = new ArrayList<>(voters.without(node));
     next.add(new Master(id, claim.raft(), member.addresses().data()));
@@ -125,8 +130,9 @@ final class RaftVoters implements Voters {
     return true;
   }
 
-  /// Reads the log as for a follower. The tables hold what a damaged entry did, so a checkpoint
-  /// replaces it, here and for the follower.
+  /// Checks that the log after `index` can be read, as replication would need. If an entry is
+  /// damaged, a checkpoint replaces it, both here and for the follower. This works because the
+  /// tables already contain the entry's effects.
   synchronized void checkLogAfter(long index) {
     replica
         .unreadableAfter(index)
@@ -137,12 +143,13 @@ final class RaftVoters implements Voters {
         });
   }
 
-  /// What [#checkLogAfter] has found.
+  /// Returns a description of the damage that [#checkLogAfter] found, if any.
   Optional<String> damage() {
     return Optional.ofNullable(damage);
   }
 
-  /// Only the process that the map names may have a node's seat. Another one runs in a copied home.
+  /// Checks that the cluster map expects this node at this Raft address. A process at another
+  /// address is running from a copied home, and must not become a voter.
   private Member joiningMaster(NodeId node, Endpoint raft) {
     return masterPeers
         .map()
@@ -155,7 +162,7 @@ final class RaftVoters implements Voters {
             refused(node, "the cluster expects no master at " + raft, "see 'millrace nodes'"));
   }
 
-  /// Lets removed masters apply again.
+  /// Expires old removals, so that those masters can become voters again.
   void forgetRemovals() {
     removedNanos
         .entrySet()
@@ -166,7 +173,7 @@ final class RaftVoters implements Voters {
 
   @Override
   public void remove(NodeId node) {
-    // The node that replaces this one may be getting its vote.
+    // Wait first, because this node's replacement may be being added as a voter right now.
     requireNoChange(!lastChangeEndsInTime());
     term.confirm();
     VoterSet voters = replica.voterSet();
@@ -231,9 +238,9 @@ final class RaftVoters implements Voters {
         ErrorCode.PRECONDITION_FAILED, "master " + node.brief() + ": " + why + ": " + remedy);
   }
 
-  /// Lets the fittest other voter lead. Does nothing when none answers.
+  /// Transfers leadership to the most suitable other voter. Does nothing if none responds.
   ///
-  /// @throws MillraceException UNAVAILABLE when that one did not take over
+  /// @throws MillraceException UNAVAILABLE if the chosen voter doesn't take over
   void handOver() {
     List<MasterStatus> candidates =
         list().stream().filter(voter -> voter.answers() && !voter.leads()).toList();
@@ -266,7 +273,8 @@ final class RaftVoters implements Voters {
     return list(1);
   }
 
-  /// @param silence from which a voter counts as not answering, see [Replica.Follower#silence]
+  /// @param silence the threshold at which a voter counts as unresponsive; see
+  ///   [Replica.Follower#silence]
   private List<MasterStatus> list(int silence) {
     term.requireLasting();
     long committed = replica.commitIndex();
@@ -340,7 +348,7 @@ final class RaftVoters implements Voters {
     return problems;
   }
 
-  /// Whether a new node is still in the time that it needs to get its first vote.
+  /// Whether a new master isn't a voter yet, but is still within the time allowed for joining.
   private boolean isJoining(Member master, List<MasterStatus> voters) {
     return voters.stream().noneMatch(voter -> node(voter).equals(master.id()))
         && joiningMasters.isJoining(master.id(), master.generation(), clock.nanoTime());

@@ -3,10 +3,11 @@ package dev.millrace.catalog.raft;
 import org.apache.ratis.util.OpenCloseState;
 import org.slf4j.LoggerFactory;
 
-/// The threads of a Ratis server.
+/// The thread group of a Ratis server, which logs an expected exception instead of printing it.
 ///
-/// After a failed write, Ratis closes its log while other threads still use it. They end with an
-/// exception, which would appear on a command's terminal before the message that names the disk.
+/// After a failed write, Ratis closes its log while other threads are still using it. Those threads
+/// die with an exception, which would otherwise appear on the user's terminal before the message
+/// that identifies the disk.
 final class RatisThreads extends ThreadGroup {
   RatisThreads() {
     super("ratis");

@@ -10,16 +10,18 @@ import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
-/// Makes a running Ratis follow an [ElectionTimeout]. From it Ratis derives how long a follower
-/// waits for its leader and refuses other candidates, a candidate for votes, and a leader for a
-/// majority. Thread-safe.
+/// Makes a running Ratis server use an adaptive [ElectionTimeout]. Ratis uses the timeout for how
+/// long a follower waits for its leader and rejects other candidates, how long a candidate waits
+/// for votes, and how long a leader waits for a quorum. Thread-safe.
 final class RatisTimeouts implements DivisionProperties {
-  /// A leader that has lost its majority does not stand again for this many configured time-outs.
-  /// When its log is the longest of those who are left, no one else can be elected meanwhile.
+  /// After losing its quorum, a leader doesn't stand for election for this many configured
+  /// timeouts. If it has the longest log among the remaining masters, nobody can be elected during
+  /// that time.
   private static final int STEP_DOWN_TIMEOUTS = 4;
 
-  /// Ratis asks for the minimum and then for the maximum. If that were less by then, its follower's
-  /// thread would die.
+  /// The minimum timeout last returned to this thread. Ratis reads the minimum and then the
+  /// maximum, and its follower thread would die if the maximum had dropped below that minimum in
+  /// between.
   private final ThreadLocal<Integer> lastMinimum =
       ThreadLocal.withInitial(() -> 0); // house: Ratis passes nothing from one call to the next
 
@@ -39,7 +41,7 @@ final class RatisTimeouts implements DivisionProperties {
       field(raft, "divisionProperties").set(raft, new RatisTimeouts(raft, configured, clock));
       field(raft, "leaderStepDownWaitTime")
           .set(raft, time(configured.multipliedBy(STEP_DOWN_TIMEOUTS)));
-      // The first election would use fixed time-outs of its own.
+      // Otherwise, the first election would use its own fixed timeouts.
       ((AtomicBoolean) field(raft, "firstElectionSinceStartup").get(raft)).set(false);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("bug: this version of Ratis keeps its time-outs elsewhere", e);

@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A master's running copy of the catalog: what its Raft server knows and can be told, in
-/// Millrace's terms. Thread-safe.
+/// A master's running replica of the catalog. It wraps the Ratis server's state and controls in
+/// Millrace's own types. Thread-safe.
 final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
-  /// A master that the leader sends its log to; it may not be a voter yet.
+  /// A master to which the leader replicates its log. It may not be a voter yet.
   ///
-  /// @param silence the time since its last answer, in longest election time-outs
+  /// @param silence the time since its last response, as a multiple of the maximum election timeout
   /// @param matchIndex the last entry that it is known to have
   record Follower(MasterId id, double silence, long matchIndex) {
     boolean answers() {
@@ -74,7 +74,7 @@ final class Replica implements AutoCloseable {
 
   /// Opens the replica, without waiting for a leader.
   ///
-  /// @throws MillraceException as [RaftCatalog#open]
+  /// @throws MillraceException for the same reasons as [RaftCatalog#open]
   Replica(
       CatalogConfig config,
       Replication replication,
@@ -134,9 +134,11 @@ final class Replica implements AutoCloseable {
     return info.getCurrentTerm();
   }
 
-  /// The term in which it leads and has executed all that earlier leaders committed.
+  /// Returns the current term if this replica is the leader and has applied everything that earlier
+  /// leaders committed.
   OptionalLong leadingTerm() {
-    // In this order: a leader that steps down raises its term before it gives up its role.
+    // The order of these reads matters: a leader that steps down raises its term before it gives up
+    // its role.
     long term = division.machine().getLastAppliedTermIndex().getTerm();
     return info.isLeaderReady() && term() == term && failure().isEmpty()
         ? OptionalLong.of(term)
@@ -168,8 +170,8 @@ final class Replica implements AutoCloseable {
     return division.tables().applied().index();
   }
 
-  /// Answers a query after a read barrier. It reuses `barrier` if this replica has passed it.
-  /// Otherwise it gets the entry to wait for from `readIndex`, and notes that in `barrier`.
+  /// Runs a query after a read barrier. If this replica has already passed `barrier`, its index is
+  /// reused. Otherwise, the index comes from `readIndex` and is recorded in `barrier`.
   <R> R query(CatalogQuery<R> query, ReadBarrier barrier, LongSupplier readIndex, Duration atMost) {
     ReadBarrier.Point point =
         barrier
@@ -180,7 +182,7 @@ final class Replica implements AutoCloseable {
     return queryAt(point.index(), query, atMost);
   }
 
-  /// Answers a query as soon as the tables hold an entry.
+  /// Runs a query as soon as the entry at `index` has been applied.
   <R> R queryAt(long index, CatalogQuery<R> query, Duration atMost) {
     try {
       if (!division.machine().awaitApplied(index, atMost)) {
@@ -212,9 +214,9 @@ final class Replica implements AutoCloseable {
         .toList();
   }
 
-  /// The followers, or none unless this replica leads. Ratis gives names and indexes in two calls,
-  /// so in the moment of a change they may be missing or mixed up: nothing that must be right
-  /// depends on them.
+  /// Returns the followers, or an empty list if this replica isn't the leader. Ratis provides their
+  /// ids and indexes in two separate calls, so during a change they may be missing or mismatched.
+  /// Correctness must not depend on the result.
   List<Follower> followers() {
     long[] matches = info.getFollowerMatchIndices();
     List<ServerRpcProto> heard = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
@@ -232,9 +234,10 @@ final class Replica implements AutoCloseable {
     return followers;
   }
 
-  /// Replaces the voters, if they still are the expected ones.
+  /// Replaces the voters with `next`, provided that they are still `expected`.
   CompletableFuture<Void> changeVoters(List<Master> expected, List<Master> next) {
-    // A sole voter may have moved since it was recorded.
+    // Use this replica's current address, because a sole voter may have moved since it was
+    // recorded.
     List<RaftPeer> peers =
         next.stream()
             .map(voter -> GrpcQuorum.peer(voter.id().equals(self.id()) ? self : voter))
@@ -261,7 +264,8 @@ final class Replica implements AutoCloseable {
     return transfer(RaftPeerId.valueOf(successor.toString()));
   }
 
-  /// Whether it was elected, even if it has not been able to commit anything since.
+  /// Whether this replica has been elected leader, even if it hasn't been able to commit anything
+  /// since.
   boolean isElected() {
     return info.isLeader();
   }
@@ -288,9 +292,9 @@ final class Replica implements AutoCloseable {
     }
   }
 
-  /// Reads the log after an entry, as for a follower.
+  /// Checks that the committed log entries after `index` can be read.
   ///
-  /// @return the first entry that can't be read
+  /// @return the index of the first unreadable entry, if any
   OptionalLong unreadableAfter(long index) {
     RaftLog log = raft.getRaftLog();
     long last = commitIndex();
@@ -305,7 +309,7 @@ final class Replica implements AutoCloseable {
     return OptionalLong.empty();
   }
 
-  /// Why this replica has stopped working.
+  /// Returns the failure that stopped this replica, if any.
   Optional<MillraceException> failure() {
     return division
         .machine()
@@ -317,8 +321,8 @@ final class Replica implements AutoCloseable {
                 : Optional.of(MasterPeers.unavailable("the Raft server of this one has stopped")));
   }
 
-  /// Brings the copy of the vote and the history up to date, and deletes what failed transfers
-  /// left.
+  /// Syncs the commit history, updates the checked copy of the vote, and deletes the leftovers of
+  /// failed transfers.
   void keepFiles() {
     history.sync();
     try {
@@ -336,7 +340,7 @@ final class Replica implements AutoCloseable {
         catalog) {
       keepFiles();
     } catch (MillraceException e) {
-      // The next start settles the difference.
+      // The next start reconciles the vote with its copy.
       LOG.info("event=master-vote-not-copied reason=\"{}\"", e.getMessage());
     }
   }

@@ -38,15 +38,16 @@ import org.rocksdb.Checkpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The catalog at one master of a cluster. Commands are executed by the leader; queries are
-/// answered by any master, after a majority has confirmed the leader. Thread-safe.
+/// The catalog on one master of a cluster. The leader executes commands. Any master can serve a
+/// query, once a quorum has confirmed the leader. Thread-safe.
 ///
-/// Its folder was made a master's by [CatalogFolder#found], or is empty. A master whose folder is
-/// empty or unfit gets its copy and its seat from the leader, by itself.
+/// The folder must either have been set up by [CatalogFolder#found] or be empty. A master whose
+/// folder is empty or unusable automatically gets a copy from the leader and becomes a voter.
 public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCatalog.class);
 
-  /// The start and the end of a term wake the thread that manages its duties. This is the fallback.
+  /// The fallback polling interval for the thread that manages the leader's background tasks.
+  /// Normally, the start or end of a term wakes it.
   private static final Duration DUTIES_POLL = Duration.ofSeconds(2);
 
   private record Leading(LeaderTerm term, RaftVoters seats, Ticker maintenance) {}
@@ -65,13 +66,14 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private volatile @Nullable Leading leading;
   private volatile Function<Term, Registration> dutiesOfTerm = _ -> Registration.of();
 
-  // Only for the thread of the duties, and for closing after it has ended.
+  // Used only by the dutyTicker's thread, and by close() after that thread has ended.
   private @Nullable LeaderTerm onDuty;
   private Registration duties = Registration.of();
 
   /// Opens the catalog, without waiting for a leader.
   ///
-  /// @throws MillraceException as [RaftCatalog#open], unless other masters can repair it
+  /// @throws MillraceException for the same reasons as [RaftCatalog#open], unless the other masters
+  ///   can repair the problem
   public static ReplicatedCatalog open(
       CatalogConfig config,
       Replication replication,
@@ -124,10 +126,12 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
                 MasterCalls.CLAIM_SEAT, (node, claim) -> leading().seats().claim(node, claim)));
   }
 
-  /// Runs duties in each term in which this master leads. To be called once.
+  /// Registers the background tasks to run in each term in which this master is the leader. Call it
+  /// only once.
   ///
-  /// @param dutiesOfTerm begins them, and returns what ends them. Both happen on one thread, so the
-  ///   duties of two terms never overlap. If it fails, it is called again while the term lasts
+  /// @param dutiesOfTerm starts the tasks, and returns a registration that stops them. Both happen
+  ///   on one thread, so the tasks of two terms never overlap. If it fails, it is retried for as
+  ///   long as the term lasts
   public void start(Function<Term, Registration> dutiesOfTerm) {
     this.dutiesOfTerm = dutiesOfTerm;
     dutyTicker.start();
@@ -245,10 +249,10 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return replica.seat().equals(asked) ? replica.committed() : List.of();
   }
 
-  /// Stores the versions again that the cluster has lost and this master has kept aside, if there
-  /// are any. To be called again and again, by one thread.
+  /// Stores again any versions that the cluster has lost, but that this master has in a diverged
+  /// copy. Call it periodically, from a single thread.
   ///
-  /// @param store reads a version, and stores it in a bucket that may be missing
+  /// @param store reads a version and stores it in the given bucket, which may not exist yet
   public void recoverLost(BiConsumer<StoredVersion, BucketName> store) {
     try {
       seat.divergedCopies().recover(this::upToDate, store);
@@ -257,21 +261,22 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     }
   }
 
-  /// Exports a checkpoint with all that was acknowledged before the call, also at a follower.
+  /// Exports a checkpoint that includes everything acknowledged before the call, even on a
+  /// follower.
   public void exportCurrent(Path folder) {
     var _ = upToDate().exportCheckpoint(folder);
   }
 
   private RaftCatalog upToDate() {
     RaftCatalog catalog = replica().catalog();
-    var _ = query(new CatalogQuery.ListLeases()); // answered when this copy has caught up
+    var _ = query(new CatalogQuery.ListLeases()); // waits until this replica catches up
     return catalog;
   }
 
   private long readIndex(MasterCalls.Seat requester) {
     LeaderTerm term = leading().term();
     if (!requester.equals(term.seatOf(requester.master()))) {
-      throw MasterPeers.notLeader(); // of the requester's group
+      throw MasterPeers.notLeader(); // not the leader of the requester's group
     }
     return term.readIndex(requester.master());
   }
@@ -281,7 +286,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return seat.replica().flatMap(Replica::leader);
   }
 
-  /// The voters, in whichever term this master leads.
+  /// Returns an interface for managing the voters, which works whenever this master is the leader.
   public Voters voters() {
     return new Voters() {
       @Override
@@ -311,7 +316,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     };
   }
 
-  /// The feature format of this master's copy; 0 while it is empty or closed.
+  /// Returns the feature format of this master's replica, or 0 while the replica is empty or
+  /// closed.
   public int storedFormat() {
     try {
       return replica().catalog().read(StoredFormat::of);
@@ -320,7 +326,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     }
   }
 
-  /// The last identifier in use in this master's copy.
+  /// Returns the highest id in use in this master's replica.
   public Id128 lastId() {
     return replica().catalog().lastId();
   }
@@ -353,7 +359,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return seat.replica().map(replica -> replica.catalog().executedBytes()).orElse(0L);
   }
 
-  /// Ends the duties, hands over if it leads, and stops.
+  /// Stops the background tasks, hands over leadership if this master is the leader, and shuts
+  /// down.
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {

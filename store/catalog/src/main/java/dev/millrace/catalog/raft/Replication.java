@@ -9,14 +9,14 @@ import dev.millrace.net.trust.PeerTrust;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// How a master speaks Raft with the others.
+/// The settings for a master's Raft communication with the other masters.
 ///
 /// @param bindHost the address that the Raft port listens on
-/// @param addresses where the others reach this node
-/// @param electionTimeout a follower that hears no leader for one to two of these stands for
-///   election, unless [ElectionTimeout] makes it longer
-/// @param trust anchored at the masters' authority
-/// @param slowness of this node; must not block
+/// @param addresses the addresses at which the others reach this node
+/// @param electionTimeout a follower stands for election after hearing nothing from a leader for
+///   between one and two times this value, unless [ElectionTimeout] lengthens it
+/// @param trust verifies peers against the masters' certificate authority
+/// @param slowness reports how slow this node is. It must not block
 public record Replication(
     String bindHost,
     Addresses addresses,
@@ -30,7 +30,7 @@ public record Replication(
     Check.that(electionTimeout.isPositive(), "election time-out %s", electionTimeout);
   }
 
-  /// How long a master waits for another one's answer.
+  /// How long a master waits for another master's response.
   Duration timeout(Clock clock) {
     Duration election = electionTimeout.multipliedBy(2);
     return clock.stretch(election.compareTo(MIN_TIMEOUT) > 0 ? election : MIN_TIMEOUT);

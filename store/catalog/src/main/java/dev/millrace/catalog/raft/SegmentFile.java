@@ -16,23 +16,26 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
-/// A segment of Ratis' log, read without Ratis (its `SegmentedRaftLogFormat`, 3.3.0):
+/// Parses a segment of Ratis' log without using Ratis. The layout is that of
+/// `SegmentedRaftLogFormat` in Ratis 3.3.0:
 ///
 /// ```
 /// | "RaftLog1" | entry | entry | ... | 00 00 00 ... |
 /// entry: | length, varint | LogEntryProto | CRC32C of the two, 4 bytes big-endian |
 /// ```
 ///
-/// The zeros are space taken in advance. An entry never begins with a zero byte.
+/// The trailing zeros are preallocated space. An entry never begins with a zero byte.
 final class SegmentFile {
   private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
   private static final int CRC_BYTES = 4;
   private static final int VARINT_MAX_BYTES = 5;
 
-  /// What a disk writes at once: after a power cut a sector has its old bytes or its new ones.
+  /// The unit that a disk writes atomically. After a power cut, a sector has either its old or its
+  /// new contents.
   private static final int SECTOR_BYTES = 512;
 
-  /// Field 1 (term), varint: how every entry's message begins, since terms begin with 1.
+  /// The protobuf tag for field 1 (the term). Every entry begins with it, because terms start at 1
+  /// and so are never omitted.
   private static final byte TERM_TAG = 0x08;
 
   private final Path path;
@@ -60,7 +63,8 @@ final class SegmentFile {
         && Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length);
   }
 
-  /// Whether the file was made and never written: no bytes, or a torn header and zeros.
+  /// Whether the file was created but never fully initialized: it is empty, or has a partial header
+  /// followed by zeros.
   boolean neverWritten() {
     int matching = 0;
     while (matching < Math.min(bytes.length, HEADER.length)
@@ -102,7 +106,7 @@ final class SegmentFile {
     }
   }
 
-  /// Where an entry would lie if the length before it is right.
+  /// The range that an entry would occupy if its length prefix is correct.
   private record Extent(int body, long end) {}
 
   private @Nullable Extent extentAt(int offset) {
@@ -145,10 +149,10 @@ final class SegmentFile {
     return OptionalLong.empty();
   }
 
-  /// Whether the broken bytes from `offset` on look like a write that was cut short: a sector that
-  /// they should fill has its old zeros still, or the file ends inside them. Bytes that are all
-  /// there and don't fit their checksum were written whole and damaged afterwards. (An entry that
-  /// holds a whole sector of zeros and is damaged looks torn too; sealed bytes have none.)
+  /// Whether the invalid bytes at `offset` look like a torn write: either the file ends within the
+  /// entry, or one of its sectors is still all zeros. An entry that is complete but fails its
+  /// checksum was damaged after being written. A damaged entry that really contains a whole sector
+  /// of zeros also looks torn, but encrypted data has no such sectors.
   boolean tornAt(int offset) {
     int lastWritten = bytes.length;
     while (lastWritten > offset && bytes[lastWritten - 1] == 0) {
@@ -162,7 +166,8 @@ final class SegmentFile {
     }
     Extent extent = extentAt(offset);
     if (extent == null) {
-      // Not even a length: nothing but a stray byte, or the beginning of one.
+      // There isn't even a valid length. It is torn if only a stray byte or a partial length was
+      // written.
       return lastWritten - offset <= VARINT_MAX_BYTES;
     }
     if (extent.end() > bytes.length) {
@@ -187,8 +192,9 @@ final class SegmentFile {
     return true;
   }
 
-  /// Whether only the entry's length is damaged: with the length of the bytes that are there, its
-  /// checksum matches. (The checksum covers the length; its last bytes may be zeros.)
+  /// Whether only the entry's length prefix is damaged, meaning that its checksum matches once the
+  /// actual length is substituted. The checksum covers the length, and its own last bytes may be
+  /// zeros.
   private boolean lengthDamaged(int offset, int lastWritten) {
     for (int end = lastWritten; end <= Math.min(bytes.length, lastWritten + CRC_BYTES); end++) {
       for (int varint = 1; varint <= VARINT_MAX_BYTES; varint++) {
@@ -222,7 +228,7 @@ final class SegmentFile {
     return Arrays.copyOf(bytes, length);
   }
 
-  /// What the intact entry at an offset holds.
+  /// Parses the intact entry at an offset.
   LogEntryProto content(int offset) throws IOException {
     return LogEntryProto.parseDelimitedFrom(
         new ByteArrayInputStream(bytes, offset, length() - offset));

@@ -13,11 +13,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes a leader step down whose disk or line holds the cluster back. Ratis commits nothing that
-/// the leader's own log lacks, and its heartbeats need no disk, so no one else would be elected.
-/// The steps need a thread of their own, which never waits for the log. See decision 192.
+/// Makes a leader step down if its disk or network link is holding the cluster back. Otherwise it
+/// would stay the leader: Ratis commits nothing that the leader's own log lacks, but its heartbeats
+/// don't need the disk, so no election would start. The steps must run on their own thread, which
+/// never waits for the log. See decision 192.
 record SlowLeader(OwnMembership seat, MasterPeers masterPeers, Supplier<Slowness> slowness) {
-  /// A majority must be this many times as quick. So a load that slows all changes no leader.
+  /// A quorum of the other masters must be this many times as fast, so that a load that slows all
+  /// masters doesn't change the leader.
   private static final int FACTOR = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(SlowLeader.class);
@@ -47,8 +49,8 @@ record SlowLeader(OwnMembership seat, MasterPeers masterPeers, Supplier<Slowness
     try {
       MasterPeers.await("the hand-over", replica.handOver(successor.get().id()), replica.timeout());
     } catch (MillraceException _) {
-      // Ratis refuses a hand-over before the first commit of a term. Merely stepping down is the
-      // second choice, because this master would be the first to stand again.
+      // Ratis refuses a handover before the term's first commit. Simply stepping down is only the
+      // fallback, because this master would be the first to stand again.
       if (replica.isElected()) {
         MasterPeers.await("stepping down", replica.stepDown(), replica.timeout());
       }

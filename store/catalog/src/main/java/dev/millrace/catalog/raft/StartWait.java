@@ -3,19 +3,19 @@ package dev.millrace.catalog.raft;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Decides how long the only voter waits for its own election. After a kill it first executes the
-/// end of its log again, which may take any time. Not thread-safe.
+/// Decides how long a sole voter waits to be elected at startup. After a crash it first replays the
+/// end of its log, which may take arbitrarily long. Not thread-safe.
 final class StartWait {
   /// The time between two calls of [#goesOn].
   static final Duration STEP = Duration.ofSeconds(5);
 
-  /// A start fails after this many steps in which there was nothing to execute.
+  /// Startup fails after this many steps in which there was nothing to replay.
   static final int IDLE_STEPS = 12;
 
   private final Consumer<String> told;
   private int idleSteps;
 
-  /// @param told gets lines for the person who waits
+  /// @param told receives progress messages for the waiting user
   StartWait(Consumer<String> told) {
     this.told = told;
   }

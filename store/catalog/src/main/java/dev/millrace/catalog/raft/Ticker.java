@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A thread that takes a step at once, then after each pause or when it is woken. It is never
-/// interrupted: that would close the files of a Raft server in the middle of a step.
+/// A thread that runs a step immediately, and again after each pause or when it is woken. It is
+/// never interrupted, because an interrupt in the middle of a step would close the Raft server's
+/// files.
 final class Ticker implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);
   static final Duration PAUSE = Duration.ofMillis(250);
@@ -24,7 +25,7 @@ final class Ticker implements Registration {
     this(name, PAUSE, step);
   }
 
-  /// @param pause after a step that succeeded. A failed step is retried after [#PAUSE]
+  /// @param pause the pause after a successful step. A failed step is retried after [#PAUSE]
   Ticker(String name, Duration pause, Runnable step) {
     this.pause = pause;
     thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> run(name, step));
@@ -58,7 +59,7 @@ final class Ticker implements Registration {
     woken.release();
   }
 
-  /// Waits for the end of the step that is being taken.
+  /// Stops the thread, after waiting for the current step to finish.
   @Override
   public void close() {
     closed = true;

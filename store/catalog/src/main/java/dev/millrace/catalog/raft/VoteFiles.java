@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checked copies of the two files that Ratis trusts without a checksum, the vote and the voters,
-/// and the mark that distinguishes the Raft folder from a copy of it. Each is its content and a
-/// CRC32C. Thread-safe.
+/// Protects the two files that Ratis trusts without a checksum, the vote and the voters, by keeping
+/// checksummed copies of them. It also keeps a marker that distinguishes the original Raft folder
+/// from a copy. Each file consists of its content and a CRC32C. Thread-safe.
 final class VoteFiles {
   private static final Logger LOG = LoggerFactory.getLogger(VoteFiles.class);
 
-  /// A term, and the candidate that got this master's vote in it; empty for none.
+  /// A term, and the candidate that this master voted for in it, or an empty string if it didn't
+  /// vote.
   record Vote(long term, String votedFor) {
     private byte[] text() {
       return ("term=" + term + "\nvotedFor=" + votedFor + "\n").getBytes(UTF_8);
@@ -54,7 +55,7 @@ final class VoteFiles {
   @GuardedBy("this")
   private @Nullable Vote copied;
 
-  /// @param current the folder of Ratis' own files
+  /// @param current the folder that contains Ratis' own files
   VoteFiles(Path raft, Path current) {
     vote = current.resolve("raft-meta");
     voters = current.resolve("raft-meta.conf");
@@ -64,7 +65,8 @@ final class VoteFiles {
     identityFile = raft.resolve("birthmark");
   }
 
-  /// Records the inode and the birth time of an empty file that never changes.
+  /// Creates an empty file that never changes, and records its inode and creation time, which
+  /// copying the folder wouldn't preserve.
   void markBirth() throws IOException {
     Disk.replace(born, new byte[0]);
     writeChecked(identityFile, birth());
@@ -75,7 +77,8 @@ final class VoteFiles {
         .getBytes(UTF_8);
   }
 
-  /// Whether these are the files that were marked. A copy may lack what the original acknowledged.
+  /// Whether the folder is the original rather than a copy. A copy may lack entries that the
+  /// original acknowledged.
   boolean areOriginal() {
     try {
       return Files.exists(born) && Arrays.equals(readChecked(identityFile).orElse(null), birth());
@@ -97,7 +100,8 @@ final class VoteFiles {
     }
   }
 
-  /// The term of Ratis' file, if it is further above the copy's than one election explains.
+  /// Returns the term in Ratis' vote file if it is suspiciously high: more than one above the term
+  /// in the checked copy.
   OptionalLong doubtfulTerm() {
     long term = term(read(vote).flatMap(Vote::parse));
     return term > term(readChecked(voteCopy).flatMap(Vote::parse)) + 1
@@ -109,9 +113,9 @@ final class VoteFiles {
     return found.map(Vote::term).orElse(0L);
   }
 
-  /// Makes Ratis' files trustworthy, before it starts. Where the two votes differ, the higher term
-  /// is kept, and the vote in it counts as cast. The voters are taken from the copy: if that is
-  /// older, the log still has the newer entry.
+  /// Reconciles Ratis' files with their copies before Ratis starts. If the two votes differ, the
+  /// higher term is kept, and this master is treated as having already voted in it. The voters are
+  /// restored from the copy; if that is outdated, the log still has the newer entry.
   synchronized void settle(MasterId self) {
     Optional<Vote> own = read(vote).flatMap(Vote::parse);
     Optional<Vote> copy = readChecked(voteCopy).flatMap(Vote::parse);

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The voters in force.
+/// The current Raft voters.
 ///
-/// @param previous those before a change that is under way; otherwise empty
+/// @param previous the old voters during a membership change, and otherwise empty
 record VoterSet(List<Master> current, List<Master> previous) {
   VoterSet {
     current = List.copyOf(current);
@@ -32,7 +32,8 @@ record VoterSet(List<Master> current, List<Master> previous) {
     return current.stream().filter(voter -> !voter.id().node().equals(node)).toList();
   }
 
-  /// Whether these are a majority; during a change, of both the old and the new voters.
+  /// Whether these masters form a quorum. During a change, they must be a majority of both the old
+  /// and the new voters.
   boolean isMajority(Set<MasterId> some) {
     return isMajority(some, current) && (previous.isEmpty() || isMajority(some, previous));
   }

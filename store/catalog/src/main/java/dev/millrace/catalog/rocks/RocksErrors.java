@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// Converts the failures of RocksDB to those of Millrace.
+/// Converts RocksDB's exceptions into `MillraceException`s.
 final class RocksErrors {
   private RocksErrors() {}
 

@@ -11,21 +11,21 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// RocksDB's list of its files. It consists of blocks of records, and a record begins with its
-/// checksum, its length and its type.
+/// Checks RocksDB's manifest, the list of its files. The manifest consists of blocks of records,
+/// and each record starts with a checksum, a length and a type.
 final class RocksManifest {
   private static final int BLOCK_BYTES = 32_768;
   private static final int LENGTH_OFFSET = 4;
   private static final int TYPE_OFFSET = 6;
   private static final int HEADER_BYTES = 7;
 
-  /// The higher types belong to write-ahead logs.
+  /// The highest record type that is valid in a manifest. Higher types belong to write-ahead logs.
   private static final int LAST_TYPE = 4;
 
   private RocksManifest() {}
 
-  /// RocksDB acts on a record's type before it verifies the checksum, and some wrong types send it
-  /// into an endless loop. It finds other damage itself.
+  /// Checks that each record has a valid type. RocksDB acts on the type before it verifies the
+  /// checksum, and some invalid types send it into an endless loop. It detects other damage itself.
   ///
   /// @throws MillraceException CORRUPT_CATALOG
   static void checkRecordTypes(Path folder) throws IOException {

@@ -54,51 +54,54 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// The tables as RocksDB column families. See decision 10.
+/// Stores the catalog's tables as RocksDB column families. See decision 10.
 ///
-/// RocksDB's own write-ahead log is off: the Raft log is the log. What is on disk is therefore the
-/// state after some earlier entry, whole in all column families (atomic flush), with the index of
-/// that entry in it; the entries after it are executed again from the Raft log.
+/// RocksDB's write-ahead log is disabled, because the Raft log serves that purpose. The files on
+/// disk therefore hold the state after some earlier entry, together with that entry's index. Atomic
+/// flushes keep all column families consistent, and the later entries are replayed from the Raft
+/// log.
 ///
-/// Opening tables that exist creates no column family, and accepts an unknown one that is empty. A
-/// table that is missing is empty until its first row is written. So a version with other tables
-/// can open them until a newer feature format is in force.
+/// Opening an existing database creates no column families, and tolerates an unknown one if it is
+/// empty. A missing table reads as empty, and is created by its first write. Releases with
+/// different tables can therefore open the same database until a newer feature format is in force.
 ///
-/// [#write] and the other `CatalogTables` methods are for one thread; [#read] is for any. Reading
-/// verifies every block's checksum: damage fails with CORRUPT_CATALOG and is never answered.
+/// Only one thread may call [#write] and the other `CatalogTables` methods, but any thread may call
+/// [#read]. Reads verify each block's checksum, so damaged data causes CORRUPT_CATALOG and is never
+/// returned.
 public final class RocksTables implements CatalogTables, AutoCloseable {
-  /// Memory for changes that are not yet in a file, over all tables.
+  /// The memory for unflushed changes, across all tables.
   private static final long WRITE_BUFFER_BYTES = 64 * ByteUnits.MIB;
 
-  /// Flushed files of a table that are merged at a time. With half as many, and half the memory for
-  /// changes, merging took 13 % of the processors of a node that stored small objects; so 1 %.
+  /// The number of a table's flushed files that are compacted together. With half as many files and
+  /// half the write buffer, compaction used 13% of the CPU on a node that stored small objects;
+  /// with these settings it uses 1%.
   private static final int FILES_MERGED = 8;
 
-  /// The size of the block cache of all tables together. A page of a listing with a delimiter looks
-  /// into as many blocks as it has entries: with a quarter of this one of a million keys took three
-  /// times as long.
+  /// The size of the block cache that all tables share. A page of a delimited listing reads one
+  /// block per entry. With a quarter of this cache, listing a million keys took three times as
+  /// long.
   private static final long BLOCK_CACHE_BYTES = 128 * ByteUnits.MIB;
 
   private static final int BLOOM_BITS_PER_KEY = 10;
   private static final int OPEN_FILES = 256;
   private static final long FILE_BYTES = 64 * ByteUnits.MIB;
 
-  /// The space that is taken in advance for the list of files. The usual 4 MiB are much on a disk
-  /// that is full.
+  /// The space preallocated for RocksDB's manifest. The default of 4 MiB is too much for a nearly
+  /// full disk.
   private static final long MANIFEST_BYTES = 64 * ByteUnits.KIB;
 
-  /// A row with inline content is in a file of such rows, which compaction does not copy again and
-  /// again.
+  /// Rows of at least this size, such as those with inline content, are stored in blob files, so
+  /// that compaction doesn't copy them repeatedly.
   private static final long BLOB_BYTES = ByteUnits.KIB;
 
-  /// The share of those files, oldest first, whose rows compaction moves to new files.
+  /// The fraction of the blob files, oldest first, whose rows compaction moves to new files.
   private static final double BLOB_AGE_CUTOFF = 0.05;
 
   private static final byte[] APPLIED_KEY = "applied".getBytes(UTF_8);
   private static final byte[] FORMAT_KEY = "format".getBytes(UTF_8);
   private static final byte[] FORMAT = {0, 0, 0, 1};
 
-  /// No key of the default family sorts before this one, so it gives a cursor without rows.
+  /// An upper bound below every key in the default column family, used to create an empty cursor.
   private static final byte[] BEFORE_ALL = {0};
 
   private final Path folder;
@@ -120,7 +123,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     RocksDB.loadLibrary();
   }
 
-  /// Opens the tables in `folder`, which is made when it isn't there.
+  /// Opens the tables in `folder`, creating it if necessary.
   ///
   /// @throws MillraceException CORRUPT_CATALOG, HOME_VERSION, IO_ERROR, DISK_FULL
   public RocksTables(Path folder) {
@@ -134,7 +137,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
       latest = own(new ReadOptions());
       LRUCache cache = own(new LRUCache(BLOCK_CACHE_BYTES));
       plain = own(familyOptions(CompressionType.LZ4_COMPRESSION, cache));
-      // Sealed bytes and random ids: nothing to gain.
+      // Encrypted bytes and random ids don't compress.
       sealed =
           own(familyOptions(CompressionType.NO_COMPRESSION, cache))
               .setEnableBlobFiles(true)
@@ -205,7 +208,8 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
   }
 
-  /// Files but no CURRENT: it was lost, and opening would begin an empty catalog.
+  /// Fails if there are table files but no CURRENT file. CURRENT must have been lost, and RocksDB
+  /// would otherwise start an empty catalog.
   private void refuseLost(boolean fresh) throws IOException {
     if (!fresh) {
       return;
@@ -318,9 +322,9 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     return new Cursor(table, latest, end);
   }
 
-  /// Reads from one state, while writing goes on.
+  /// Runs `reader` on a consistent snapshot, without blocking writes.
   ///
-  /// @throws MillraceException UNAVAILABLE when closed; what the reader throws
+  /// @throws MillraceException UNAVAILABLE if the tables are closed, or whatever the reader throws
   public <R> R read(Function<CatalogView, R> reader) {
     lifetime.readLock().lock();
     try {
@@ -390,7 +394,8 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
         ByteBuffer.allocate(16).putLong(after.term()).putLong(after.index()).array());
   }
 
-  /// Sets the entry that the state is said to follow: for a catalog that begins a log of its own.
+  /// Overwrites the recorded term and index of the last applied entry, for a catalog that is
+  /// starting a new log.
   public void renumber(Applied as) {
     try (WriteBatch batch = new WriteBatch()) {
       putApplied(batch, as);
@@ -423,8 +428,8 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
   }
 
-  /// Makes a folder that holds the present state: links to the table files, copies of the rest.
-  /// `target` must not be there. For the writing thread.
+  /// Creates a checkpoint of the current state in `target`, which must not exist. Table files are
+  /// hard-linked, and other files are copied. Only the writing thread may call this.
   public Applied checkpoint(Path target) {
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       Applied at = applied;
@@ -451,7 +456,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
   }
 
-  /// Reads what the check of the tables leaves out: the files of large rows.
+  /// Reads all blob files, which RocksDB's checksum verification skips.
   private void verifyBlobs() throws RocksDBException {
     ColumnFamilyHandle versions = families.getOrDefault(Table.VERSIONS, defaultFamily);
     try (ReadOptions options = new ReadOptions().setFillCache(false);
@@ -463,7 +468,8 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
   }
 
-  /// Waits for readers, then closes. What is only in memory goes to files where it can.
+  /// Waits for readers, and then closes the database. Unflushed data is written to disk if
+  /// possible.
   @Override
   public void close() {
     lifetime.writeLock().lock();

@@ -4,33 +4,33 @@ import dev.millrace.base.Text;
 import java.io.IOException;
 import java.util.Optional;
 
-/// A way to tell a person.
+/// A way of delivering alerts to an operator, such as email or a chat webhook.
 public interface AlertChannel {
-  /// An alert that has begun or ended.
+  /// A message that an alert has begun or ended.
   ///
-  /// @param text one printable line
-  /// @param advice what to do about one that has begun
+  /// @param text a single printable line
+  /// @param advice what the operator should do, shown only when the alert begins
   record Notice(String key, String text, boolean begun, String advice) {
     /// An alert about the store.
     public static Notice ofStore(String key, String text, boolean begun) {
       return new Notice(key, text, begun, "see 'millrace health'");
     }
 
-    /// The line for people.
+    /// Returns the notice as one human-readable line.
     String line() {
       return begun ? "Millrace: " + text + ": " + advice : "Millrace: resolved: " + text;
     }
   }
 
-  /// One word, under which the catalog remembers what was sent.
+  /// A one-word name, under which the catalog records what has been sent on this channel.
   String name();
 
-  /// Sends a notice, within a deadline.
+  /// Sends a notice. An implementation must not block indefinitely.
   ///
-  /// @throws IOException when it may not have arrived
+  /// @throws IOException if the notice may not have been delivered
   void send(Notice notice) throws IOException;
 
-  /// Sends a notice that says that it is a test. Returns why it may not have arrived.
+  /// Sends a test notice. Returns an error message if it may not have been delivered.
   default Optional<String> test() {
     try {
       send(Notice.ofStore("test", "this is a test of the alerts", true));

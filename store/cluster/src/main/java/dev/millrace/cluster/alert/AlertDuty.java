@@ -26,22 +26,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells a channel once when an alert begins, and once when it ends. The catalog remembers what was
-/// sent, so a restart or a new leader repeats nothing. A notice that fails is sent again at the
-/// next step. Not thread-safe. See decision 60.
+/// The background task that notifies a channel once when an alert begins, and once when it ends.
+/// The catalog records what was sent, so nothing is repeated after a restart or a leader change. A
+/// notice that fails is retried at the next step. Not thread-safe. See decision 60.
 public final class AlertDuty {
   private static final Logger LOG = LoggerFactory.getLogger(AlertDuty.class);
   private static final String KIND = "alerts";
 
-  /// A change counts when this many steps in a row have seen it. So a restart is not reported.
+  /// A change is reported only after this many consecutive steps have seen it, so that a node's
+  /// restart raises no alert.
   public static final int STEPS = 4;
 
-  /// Notices that have no end. It remembers by itself what a channel has got.
+  /// A source of one-off notices, which have no matching "resolved" notice. It tracks for itself
+  /// which notices each channel has received.
   @FunctionalInterface
   public interface Outbox {
-    /// Sends what a channel has not got.
+    /// Sends the notices that a channel hasn't received yet.
     ///
-    /// @param sender returns false when a notice may not have arrived
+    /// @param sender sends one notice, and returns false if it may not have been delivered
     void send(String channel, Predicate<AlertChannel.Notice> sender);
   }
 
@@ -52,7 +54,7 @@ public final class AlertDuty {
   private @Nullable Map<String, String> told;
   private boolean failing;
 
-  /// @param rules gives the alerts that hold now, from those that were told
+  /// @param rules computes the active alerts, given the alerts that have already been reported
   public AlertDuty(
       Catalog catalog, AlertChannel channel, UnaryOperator<Map<String, String>> rules) {
     this.catalog = catalog;
@@ -91,7 +93,7 @@ public final class AlertDuty {
         });
   }
 
-  /// Looks at the alerts once.
+  /// Evaluates the alerts once, and sends any notices that are due.
   public void step() {
     Map<String, String> known = told == null ? load() : told;
     told = known;
@@ -103,7 +105,7 @@ public final class AlertDuty {
     for (String key : changed) {
       String text = now.getOrDefault(key, known.getOrDefault(key, ""));
       if (changing.merge(key, 1, Integer::sum) < STEPS) {
-        DutyRun.skipped(); // It is not known yet whether the channel takes the notice.
+        DutyRun.skipped(); // Nothing was sent, so don't report success.
       } else if (send(AlertChannel.Notice.ofStore(key, text, now.containsKey(key)))) {
         changing.remove(key);
         known.compute(key, (_, _) -> now.get(key));
@@ -140,8 +142,8 @@ public final class AlertDuty {
     return alerts;
   }
 
-  /// Saves what the channel was told. Before an upgrade is finished this fails, and only this
-  /// process remembers.
+  /// Records the alerts that the channel has been told about. This fails until an upgrade is
+  /// finished, in which case only this process remembers them.
   private void save(Map<String, String> alerts) {
     StringBuilder text = new StringBuilder();
     alerts.forEach((key, sentence) -> text.append(key).append(' ').append(sentence).append('\n'));

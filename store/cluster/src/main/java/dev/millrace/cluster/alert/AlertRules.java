@@ -14,26 +14,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a person must be told of. Each alert has a key and a sentence. Pure.
+/// Computes the active alerts, as a map from each alert's key to its message. Has no side effects.
 ///
-/// An alert that holds ends only when its cause is known to be gone. So a new leader that has not
-/// counted yet, or has not heard of a node, ends none.
+/// An active alert ends only when its cause is known to be gone. A new leader that hasn't finished
+/// counting copies, or hasn't heard from a node, therefore doesn't end any.
 public final class AlertRules {
   private static final String FILES = "files-endangered";
   private static final String MACHINE = "machine-lost/";
   private static final String DISK = "disk-full/";
   private static final String ABSENT = "disk-absent/";
 
-  /// A disk is nearly full below this share of its room, and until it is above the second.
+  /// A disk becomes nearly full when its free share drops below `FULL_BELOW`, and stays so until it
+  /// reaches `FULL_UNTIL`.
   private static final double FULL_BELOW = 0.10;
 
   private static final double FULL_UNTIL = 0.15;
 
   private AlertRules() {}
 
-  /// The alerts that hold in a cluster.
+  /// Returns the active alerts of a cluster.
   ///
-  /// @param before the alerts that hold so far
+  /// @param before the previously active alerts
   public static Map<String, String> ofCluster(ClusterStatus status, Map<String, String> before) {
     Map<String, String> alerts = new TreeMap<>();
     addFiles(status.redundancy(), before, alerts);
@@ -58,7 +59,7 @@ public final class AlertRules {
     return alerts;
   }
 
-  /// The alerts that hold in a home that is not a part of a cluster.
+  /// Returns the active alerts of a standalone node.
   public static Map<String, String> ofMachine(
       List<NodeInfo> nodes, Redundancy ledger, Map<String, String> before) {
     Map<String, String> alerts = new TreeMap<>();
@@ -74,7 +75,8 @@ public final class AlertRules {
     return alerts;
   }
 
-  /// A count that is not final takes unknown copies for good, so its losses are real.
+  /// Adds the alert for lost or endangered files. An unfinished count assumes that unchecked copies
+  /// are good, so any losses that it reports are real.
   private static void addFiles(
       Redundancy ledger, Map<String, String> before, Map<String, String> alerts) {
     if (ledger.lost() > 0 || (!ledger.counting() && ledger.atRisk() > 0)) {
@@ -86,7 +88,8 @@ public final class AlertRules {
     }
   }
 
-  /// The id of an absent disk may not be known, so its path is the key. A key has no spaces.
+  /// Adds an alert for each absent disk. The key uses the path, because the disk's id may be
+  /// unknown. Spaces are escaped, because keys can't contain them.
   private static void addAbsent(
       String node, String machine, List<DiskInfo> disks, Map<String, String> alerts) {
     for (DiskInfo disk : disks) {

@@ -13,10 +13,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Hands notices to the machine's mail program, which knows the server and its password.
+/// Sends notices through the machine's `sendmail` program, which holds the mail server's address
+/// and password.
 ///
-/// @param address one plain address
-/// @param sendmail a program with the options of `sendmail`
+/// @param address a single plain email address
+/// @param sendmail a program that accepts the options of `sendmail`
 public record Mail(String address, Path sendmail) implements AlertChannel {
   public static final Path SENDMAIL = Path.of("/usr/sbin/sendmail");
 
@@ -24,7 +25,8 @@ public record Mail(String address, Path sendmail) implements AlertChannel {
   private static final int REASON_BYTES = 500;
   private static final int MAX_ADDRESS_CHARACTERS = 320;
 
-  /// Whether a text is one plain address, which can't add a header or name a file or a program.
+  /// Whether the text is a single plain address, which can't inject a header or name a file or a
+  /// program.
   public static boolean isAddress(String text) {
     return text.length() <= MAX_ADDRESS_CHARACTERS && text.matches("\\w[\\w.+-]*(@[\\w.-]+)?");
   }
@@ -68,7 +70,8 @@ public record Mail(String address, Path sendmail) implements AlertChannel {
     }
   }
 
-  /// Returns false when the program has ended without reading the mail.
+  /// Writes the mail to the program's input. Returns false if the program exited without reading
+  /// it.
   private static boolean write(Process process, String mail) {
     try (OutputStream input = process.getOutputStream()) {
       input.write(mail.getBytes(UTF_8));

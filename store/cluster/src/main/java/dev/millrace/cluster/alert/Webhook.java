@@ -9,11 +9,11 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Posts notices to a chat service. Redirects are not followed. Each notice is posted once, because
-/// [AlertDuty] repeats one that has failed.
+/// Posts notices to a chat service. It follows no redirects, and doesn't retry, because [AlertDuty]
+/// resends a failed notice.
 ///
-/// @param address may contain a secret, so no message has it
-/// @param variables the environment, which may name a proxy
+/// @param address the webhook's URL. It may contain a secret, so it never appears in messages
+/// @param variables the environment variables, which may configure a proxy
 public record Webhook(
     URI address, WebhookFormat format, Function<String, Optional<String>> variables)
     implements AlertChannel {

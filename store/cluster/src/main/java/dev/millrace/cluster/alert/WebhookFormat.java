@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The request that a chat service expects for a notice. The name of a file in a notice never
-/// becomes a mention or a disguised link. Pure.
+/// Formats a notice as the request that a chat service expects. Text is escaped so that a file name
+/// in a notice can't become a mention or a disguised link.
 public enum WebhookFormat {
   SLACK,
   TEAMS,
@@ -16,10 +16,11 @@ public enum WebhookFormat {
   GOOGLE_CHAT,
   NTFY;
 
-  /// Discord takes 2,000 characters, and escaping can double them. ntfy takes 4,096 bytes.
+  /// The length limit for Discord and ntfy. Discord accepts 2,000 characters, and escaping can
+  /// double the length. ntfy accepts 4,096 bytes.
   private static final int SHORT_CHARACTERS = 950;
 
-  /// A text run shows its text without Markdown.
+  /// The template for Teams. It uses a `TextRun`, whose text isn't interpreted as Markdown.
   private static final String CARD =
       """
       {"type":"message","attachments":[{"contentType":"application/vnd.microsoft.card.adaptive",\

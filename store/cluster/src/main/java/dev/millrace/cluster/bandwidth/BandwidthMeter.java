@@ -18,10 +18,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// Measures the rate and the round trip from one member to another, over their data ports and with
-/// their encryption. One measurement fills the line for about a second. Thread-safe.
+/// Measures the bandwidth and round-trip time from one member to another, over their data ports and
+/// including encryption. A measurement saturates the link for about a second. Thread-safe.
 public final class BandwidthMeter {
-  /// What a line carried in one direction.
+  /// The bandwidth measured in one direction, and the round-trip time.
   public record Measurement(long bytesPerSecond, long roundTripMicros) {}
 
   private static final Procedure<NodeId, Measurement> MEASURE =
@@ -38,13 +38,15 @@ public final class BandwidthMeter {
 
   private static final int ROUND_TRIPS = 9;
 
-  /// While one sender waits for its answer, the others keep the line full.
+  /// The number of concurrent senders. While one waits for its response, the others keep the link
+  /// busy.
   private static final int SENDERS = 4;
 
   private static final int MIN_BYTES = 16 << 10;
   private static final int MAX_BYTES = 1 << 20;
 
-  /// Opens the connections and empties the buffers of switches. It also gives the size of a call.
+  /// The duration of the warm-up, which opens the connections, gets past the buffers in switches,
+  /// and determines the payload size.
   private static final Duration WARM_UP = Duration.ofMillis(300);
 
   private static final Duration MEASURED = Duration.ofMillis(700);
@@ -67,7 +69,8 @@ public final class BandwidthMeter {
         procedures.serve(MEASURE, (_, to) -> measureFromHere(to)));
   }
 
-  /// Makes one member send to another. Fails as [Peers#call], also for a node of release 0.3.
+  /// Measures the link by having one member send data to another. Fails like [Peers#call],
+  /// including for a node that runs release 0.3.
   public Measurement measure(NodeId from, NodeId to) {
     if (from.equals(to)) {
       throw MillraceException.invalid(
@@ -82,7 +85,7 @@ public final class BandwidthMeter {
     long roundTripNanos =
         LongStream.generate(() -> send(to, Bytes.EMPTY)).limit(ROUND_TRIPS).min().orElseThrow();
     long firstRate = rate(to, 2 * MIN_BYTES, WARM_UP);
-    // A call of this size takes a tenth of a second beside the other senders' calls.
+    // Choose a size at which each call takes a tenth of a second while all senders are active.
     int callBytes = Math.clamp(firstRate / (10L * SENDERS), MIN_BYTES, MAX_BYTES);
     return new Measurement(rate(to, callBytes, MEASURED), roundTripNanos / 1000);
   }

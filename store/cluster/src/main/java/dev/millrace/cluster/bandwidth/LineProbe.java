@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// One thread calls [#step]; the rest is thread-safe. See decision 193.
 public final class LineProbe {
-  /// A line below 20 Mbit/s is reported.
+  /// A link slower than this (20 Mbit/s) is reported.
   private static final long SLOW_BYTES_PER_SECOND = 2_500_000;
 
   /// Asks a peer for the bytes per second that it achieves in one direction.
@@ -92,7 +92,7 @@ public final class LineProbe {
   private long restEndNanos;
   private int busySteps;
 
-  /// @param requests gives the number of requests for chunks that this node is serving
+  /// @param requests supplies the number of chunk requests that this node is serving
   public LineProbe(
       ClusterView view,
       Peers peers,
@@ -113,12 +113,13 @@ public final class LineProbe {
     return procedures.serve(CROSS_CHECK, this::crossCheck);
   }
 
-  /// The bytes per second that the line carries, if it is slow.
+  /// Returns the link's bandwidth in bytes per second if it is slow, and otherwise empty.
   public OptionalLong slowLine() {
     return slowLine;
   }
 
-  /// What a crawling line costs a leader, in terms of a slow disk.
+  /// Expresses an extremely slow ("crawling") link in the same terms as a slow disk, for deciding
+  /// whether a leader should step down.
   public Slowness slowness() {
     return crawls() ? new Slowness(MEASURED, true) : Slowness.NONE;
   }
@@ -127,7 +128,7 @@ public final class LineProbe {
     return slowLine.orElse(Long.MAX_VALUE) < LocalProblems.CRAWL_BYTES_PER_SECOND;
   }
 
-  /// Measures when there is a reason.
+  /// Measures the link if it is known or suspected to be slow, and wasn't measured recently.
   public void step() {
     if (clock.nanoTime() - restEndNanos < 0
         || !(slowLine.isPresent() || slowInCrossCheck || isSuspect())) {
@@ -181,12 +182,13 @@ public final class LineProbe {
         : rate;
   }
 
-  /// Returns bytes per second. If the network is not the bottleneck, the link is no slower than it
-  /// was.
+  /// Returns the measured rate in bytes per second if the network was the bottleneck. Otherwise,
+  /// the link is assumed to be no slower than before.
   private long networkRate(Result result) {
     long rate = result.bytesPerSecond();
     List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();
-    // One silent peer may hang, and a link that carries nothing is cut.
+    // Require two peers and some traffic. A single silent peer may be hung, and a link that carries
+    // nothing is down rather than slow.
     boolean congested = all.size() == SOURCES && result.carriedBytes() >= PIECE_BYTES;
     boolean blamed =
         !all.isEmpty()
@@ -220,7 +222,8 @@ public final class LineProbe {
         || transfers.measure(nodes, direction.opposite()).bytesPerSecond() > rate * MUCH_FASTER;
   }
 
-  /// Measures for a peer. It tries a third machine first, which is quick if this link is fine.
+  /// Measures this node's link on behalf of a peer. It tries a third machine first, which is quick
+  /// if the link is fine.
   long crossCheck(NodeId caller, Direction direction) {
     Optional<NodeId> third =
         otherMachines().filter(it -> !host(it).equals(host(caller))).findFirst();
@@ -239,8 +242,8 @@ public final class LineProbe {
     return rate;
   }
 
-  /// One open node on each other machine. Those that crawl or seem unreachable come last, but are
-  /// included because a congested link makes all peers seem unreachable.
+  /// Returns one live node on each other machine. Nodes that are extremely slow or seem unreachable
+  /// come last. They are still included, because a congested link makes all peers seem unreachable.
   private Stream<NodeId> otherMachines() {
     Set<NodeId> unreachable = view.unreachable();
     Set<NodeId> crawling = view.partitions().crawling();

@@ -30,7 +30,8 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
   /// The network is the bottleneck when pieces take this many times as long as empty calls.
   private static final int CONTRAST = 3;
 
-  /// A transfer that fills a slow link starves the calls, so they must not wait for its end.
+  /// The timeout for one call. Other traffic that saturates a slow link starves these calls, and
+  /// they must not wait for it to end.
   private static final Duration CALL_WITHIN = Duration.ofSeconds(3);
 
   enum Direction {
@@ -46,13 +47,15 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     }
   }
 
-  /// The quickest calls to one peer. A slow link delays every piece, and a busy CPU only some.
+  /// The fastest data call and the fastest empty call to one peer. The minimum is used because a
+  /// slow link delays every call, while a busy CPU delays only some.
   record Timing(NodeId peer, long pieceNanos, long emptyNanos) {
     boolean refused() {
       return pieceNanos == Long.MAX_VALUE;
     }
 
-    /// A full queue on the link delays empty calls too, and so hides the contrast.
+    /// Whether even the fastest piece took the whole measurement period. A full queue on the link
+    /// delays empty calls too, which hides the contrast between the two.
     boolean starved() {
       return !refused() && pieceNanos >= MEASURED.toNanos();
     }

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Gatherers;
 
-/// Asks the members of a cluster about their duties. Thread-safe.
+/// Collects the status of background tasks (duties) from the members of a cluster. Thread-safe.
 public final class ClusterDuties {
   private static final Procedure<Done, Bytes> STATES =
       new Procedure<>(Service.API, "duties", Codec.NOTHING, Codec.BYTES);
@@ -34,7 +34,8 @@ public final class ClusterDuties {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
   private static final int CALLS_AT_ONCE = 64;
 
-  /// An open node that has not answered this many times in a row gets a reminder.
+  /// `health` shows a reminder about a live node that has failed to respond this many times in a
+  /// row.
   static final int MISSED_ANSWERS = 6;
 
   private record Heard(NodeDuties duties, int missed) {}
@@ -42,7 +43,8 @@ public final class ClusterDuties {
   private final ClusterView view;
   private final Peers peers;
 
-  /// A member that starts again, or changes its state, is another key.
+  /// The last response from each member. A member that restarts or changes state becomes a
+  /// different key, which discards its entry.
   private final Map<Member, Heard> heard = new ConcurrentHashMap<>();
 
   public ClusterDuties(ClusterView view, Peers peers) {
@@ -56,7 +58,7 @@ public final class ClusterDuties {
         STATES, (_, _) -> Bytes.copyOf(DutyState.write(duties.states()).getBytes(UTF_8)));
   }
 
-  /// Asks all members, and waits for their answers. It needs no leader.
+  /// Queries all members, and waits for their responses. It needs no leader.
   public List<NodeDuties> askAll() {
     return view.map().members().stream()
         .gather(Gatherers.mapConcurrent(CALLS_AT_ONCE, this::ask))
@@ -76,7 +78,7 @@ public final class ClusterDuties {
     }
   }
 
-  /// Keeps [#lastHeard] up to date, at the leading master.
+  /// Starts the leader's background task that keeps [#lastHeard] up to date.
   public Registration start(Duties duties) {
     return duties.startEach(Duty.DUTY_REPORTS, this::polls);
   }
@@ -93,7 +95,8 @@ public final class ClusterDuties {
     return polls;
   }
 
-  /// A duty that kept failing stays a problem while its node is open and does not answer.
+  /// Polls one member. If it doesn't respond, its last known states are kept, so that a failing
+  /// task is still reported.
   private void poll(Member member) {
     NodeDuties answer = ask(member);
     Heard before = of(member);
@@ -111,7 +114,7 @@ public final class ClusterDuties {
         member, new Heard(NodeDuties.unknown(member.id(), "the node was not asked yet"), 0));
   }
 
-  /// The last answers of the other members, and this node's present states. Does not block.
+  /// Returns the other members' last responses, and this node's current states. Does not block.
   public List<NodeDuties> lastHeard(Duties own) {
     return view.map().members().stream()
         .map(member ->
@@ -121,8 +124,9 @@ public final class ClusterDuties {
         .toList();
   }
 
-  /// Names the open nodes whose duties are unknown. `health` names the other ones anyway. These are
-  /// not problems, because a cluster must stay healthy during an upgrade.
+  /// Returns a reminder for each live node whose task status is unknown; `health` reports the other
+  /// nodes anyway. They are reminders rather than problems, because a cluster must stay healthy
+  /// during an upgrade.
   public List<Problem> reminders() {
     List<Problem> reminders = new ArrayList<>();
     for (Member member : view.map().members()) {

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What `health` and the alerts say about the duties of some nodes. Pure.
+/// Derives `health` problems and alerts from the status of the nodes' background tasks. Has no side
+/// effects.
 public record DutyHealth(List<NodeDuties> nodes) {
   private static final String ALERT = "duty/";
 
@@ -41,8 +42,8 @@ public record DutyHealth(List<NodeDuties> nodes) {
     return problems;
   }
 
-  /// The alerts that hold. One that was told ends only when its duty is known to work or to be
-  /// gone, so a restart or a new leader ends none.
+  /// Returns the active alerts. An alert in `told` ends only when its task is known to be working
+  /// or gone, so a restart or a new leader doesn't end any.
   public Map<String, String> alerts(Map<String, String> told) {
     Map<String, String> alerts = new TreeMap<>();
     for (NodeDuties node : nodes) {

@@ -5,10 +5,10 @@ import dev.millrace.net.duty.DutyState;
 import java.util.List;
 import java.util.Optional;
 
-/// The duties of one node.
+/// The status of one node's background tasks.
 ///
-/// @param states as they were last heard
-/// @param unknown why their present states are not known
+/// @param states the last known states
+/// @param unknown the reason why the current states are unknown, or empty if they are known
 public record NodeDuties(NodeId node, List<DutyState> states, Optional<String> unknown) {
 
   public NodeDuties {

@@ -1,4 +1,7 @@
-/// The duties of all nodes: how they are collected, and what `health` and the alerts say of them.
+/// Monitors the background tasks (duties) of all nodes.
+///
+/// Start with `ClusterDuties`, which asks each member for the states of its tasks and returns them
+/// as `NodeDuties`. `DutyHealth` turns those into problems for `millrace health`, and into alerts.
 @NullMarked
 package dev.millrace.cluster.duty;
 

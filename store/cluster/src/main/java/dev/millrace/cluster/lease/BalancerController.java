@@ -30,21 +30,21 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// Grants and renews the lease of the primary balancer during one term. Thread-safe. See decision
-/// 36.
+/// Grants and renews the primary balancer's lease. It runs on the leader for one term. Thread-safe.
+/// See decision 36.
 ///
-/// The holder keeps its epoch until the lease goes to another candidate. That happens when the
-/// lease has lapsed, when the holder has no job and the auxiliary is in a better place, or when the
-/// holder can't reach all nodes and the auxiliary can.
+/// The holder keeps its epoch until the lease passes to the *auxiliary*, which is the best other
+/// candidate. That happens when the lease lapses, when the holder has no jobs and the auxiliary is
+/// better placed, or when the auxiliary can reach all nodes and the holder can't.
 public final class BalancerController implements Registration {
   static final Duration LEASE = Duration.ofMillis(1500);
 
-  /// How late a holder may be whose process still sends pulses. Its machine is only busy, and a
-  /// takeover would add to the load.
+  /// How late a renewal may be if the holder's node is still sending heartbeats. Its machine is
+  /// merely busy, and a takeover would add to the load.
   static final Duration GRACE = Duration.ofSeconds(5);
 
-  /// A restored catalog may have an older epoch than the workers have seen. So each lineage begins
-  /// its own range.
+  /// Each lineage starts its own range of epochs, because a restored catalog may have an older
+  /// epoch than the workers have seen.
   static final long EPOCHS_PER_LINEAGE = 100_000;
 
   private static final Problem OLD_FORMAT =
@@ -63,7 +63,7 @@ public final class BalancerController implements Registration {
           "start a node with the worker role, or join one with 'millrace token --roles worker'",
           true);
 
-  /// The holder as the lease names it, so that the next leader knows it too.
+  /// The holder's details, which are stored in the lease so that the next leader knows them too.
   private record Holder(NodeId node, long nonce, long pid, long sinceMillis) {
     static Holder parse(String text) {
       String[] fields = text.split("/", -1);
@@ -98,9 +98,9 @@ public final class BalancerController implements Registration {
   @GuardedBy("this")
   private long auxiliarySinceMillis;
 
-  /// Reads the lease, and begins to answer.
+  /// Reads the lease from the catalog, and starts serving requests.
   ///
-  /// @param format the feature format in force
+  /// @param format supplies the feature format in force
   public BalancerController(
       Term term,
       IntSupplier format,
@@ -150,7 +150,8 @@ public final class BalancerController implements Registration {
     return new LeaseResponse(0, auxiliary);
   }
 
-  /// A master of an older version would execute the commands of every epoch.
+  /// Whether the cluster's format supports fencing. A master on an older release would execute
+  /// commands from any epoch.
   private boolean canFence() {
     return format.getAsInt() >= FeatureFormat.JOBS;
   }
@@ -159,7 +160,7 @@ public final class BalancerController implements Registration {
     return leases.find(Lease.BALANCER).map(Lease::epoch).orElse(0L);
   }
 
-  /// The last holder in this lineage, also when its lease has lapsed.
+  /// Returns the last holder in this lineage, even if its lease has lapsed.
   private synchronized Optional<Holder> holder() {
     return leases
         .find(Lease.BALANCER)
@@ -184,7 +185,7 @@ public final class BalancerController implements Registration {
             .member(holder.node())
             .filter(member -> member.liveness() == Liveness.OPEN)
             .isPresent();
-    // Another nonce shows that the holder has handed over, or has started again.
+    // A different nonce means that the holder has given up the lease or restarted.
     boolean gaveUp =
         candidates
             .lastRequest(holder.node())
@@ -211,9 +212,10 @@ public final class BalancerController implements Registration {
     return primary().map(Holder::node);
   }
 
-  /// Checks that a node got this epoch, and that no later one was granted in this term.
+  /// Checks that the node was granted this epoch, and that no later epoch has been granted in this
+  /// term.
   ///
-  /// @throws MillraceException STALE_EPOCH
+  /// @throws MillraceException STALE_EPOCH if not
   public synchronized void requirePrimary(NodeId caller, long epoch) {
     if (epoch != epoch() || !holder().map(Holder::node).equals(Optional.of(caller))) {
       throw new MillraceException(
@@ -257,7 +259,8 @@ public final class BalancerController implements Registration {
         .orElse(List.of());
   }
 
-  /// The workers that lose their tasks, and reminders of why no job can run.
+  /// Returns problems about workers that keep losing tasks, and reminders that explain why no job
+  /// can run.
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(workerProblems());
     if (!canFence()) {

@@ -15,16 +15,18 @@ import java.util.function.BooleanSupplier;
 /// One epoch of the balancer's lease, as its holder sees it. Thread-safe.
 ///
 /// ```
-/// valid ⇄ paused     paused while no renewal that was sent in the last second has been answered
+/// valid ⇄ paused     paused unless a renewal sent within the last second has succeeded
 ///    ↘   ↙
-///    ended           the lease went to another node, or this node stops
+///    ended           the lease has passed to another node, or this node is stopping
 /// ```
 public final class HeldLease {
-  /// Two thirds of the lease, so that the holder pauses before the leader may replace it. An
-  /// overloaded holder may be later, and is then refused for its epoch.
+  /// Two thirds of the lease's length, so that the holder pauses before the leader may replace it.
+  /// An overloaded holder may pause too late, in which case its commands are rejected because of
+  /// their epoch.
   static final Duration VALID_FOR = BalancerController.LEASE.multipliedBy(2).dividedBy(3);
 
-  /// How long a command waits for the end of a pause. It covers an election of the masters.
+  /// How long a command waits for a paused lease to be renewed. It is long enough for the masters
+  /// to hold an election.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final long epoch;
@@ -36,7 +38,7 @@ public final class HeldLease {
   @GuardedBy("this")
   private boolean ended;
 
-  /// @param sentNanos when the request was sent that got the lease
+  /// @param sentNanos the time at which the request that obtained the lease was sent
   HeldLease(long epoch, long sentNanos, Clock clock) {
     this.epoch = epoch;
     this.renewedNanos = sentNanos;
@@ -66,7 +68,7 @@ public final class HeldLease {
     return ended;
   }
 
-  /// Waits for the end, and returns whether it has come.
+  /// Waits up to `atMost` for the lease to end, and returns whether it has.
   public boolean awaitEnd(Duration atMost) {
     return await(this::ended, atMost);
   }
@@ -87,9 +89,10 @@ public final class HeldLease {
     }
   }
 
-  /// A catalog whose commands carry this epoch, and wait during a pause. After the end they are
-  /// sent at once: a node that stops still records its last tasks, and one that was replaced is
-  /// refused. Closing it does nothing.
+  /// Wraps a catalog so that its commands carry this epoch, and wait while the lease is paused.
+  /// Once the lease has ended, commands are sent without waiting: a node that is stopping can still
+  /// record its last tasks, while a node that was replaced is rejected. Closing the wrapper has no
+  /// effect.
   public Catalog fence(Catalog catalog) {
     return new Catalog() {
       @Override

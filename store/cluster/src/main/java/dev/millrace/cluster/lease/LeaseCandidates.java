@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/// The nodes that ask for the balancer's lease, and the order in which they get it. Pure; not
+/// Tracks the nodes that request the balancer's lease, and ranks them. Does no I/O. Not
 /// thread-safe.
 final class LeaseCandidates {
   /// A node that has not asked for this long is not a candidate.
@@ -27,7 +27,7 @@ final class LeaseCandidates {
   private final NodeId leader;
   private final Supplier<Partitions> partitions;
 
-  /// The candidates in the order of their first requests, which decides between equals.
+  /// The candidates in the order of their first requests, which breaks ties.
   private final Map<NodeId, Heard> candidates = new LinkedHashMap<>();
 
   LeaseCandidates(NodeId leader, Supplier<Partitions> partitions) {
@@ -43,7 +43,7 @@ final class LeaseCandidates {
     return Optional.ofNullable(candidates.get(node)).map(Heard::request);
   }
 
-  /// The best candidate, leaving out the one that has the lease.
+  /// Returns the best candidate other than the current holder.
   Optional<Member> next(ClusterMap map, BiPredicate<NodeId, LeaseRequest> hasLease, long nowNanos) {
     candidates.values().removeIf(heard -> nowNanos - heard.atNanos() >= IDLE_TIMEOUT.toNanos());
     return candidates.entrySet().stream()
@@ -54,7 +54,7 @@ final class LeaseCandidates {
                 .thenComparing(preference(map)));
   }
 
-  /// Whether a candidate is in a better place than the holder.
+  /// Whether a candidate is better placed to be the primary than the holder is.
   boolean outranks(Member candidate, NodeId holder, ClusterMap map) {
     return candidate.liveness() == Liveness.OPEN
         && map.member(holder)
@@ -62,8 +62,8 @@ final class LeaseCandidates {
             .isPresent();
   }
 
-  /// Whether the holder must give way although it has jobs: some gateways or workers can't reach
-  /// it.
+  /// Whether the holder must give way even though it has jobs, because some gateways or workers
+  /// can't reach it.
   boolean displaces(Member candidate, NodeId holder) {
     Partitions cuts = partitions.get();
     return candidate.liveness() == Liveness.OPEN

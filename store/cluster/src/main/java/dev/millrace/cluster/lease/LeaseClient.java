@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's part in the election of the primary balancer: it asks for the lease, and renews it. Not
-/// thread-safe.
+/// Takes part in the election of the primary balancer on behalf of one node, by requesting and
+/// renewing the lease. Not thread-safe.
 public final class LeaseClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
 
-  /// The pause between the requests of the primary, and of the auxiliary.
+  /// The interval between requests from the primary and from the auxiliary (the next in line).
   static final Duration RENEWAL = Duration.ofMillis(250);
 
   /// The pause between the requests of any other candidate.
@@ -32,8 +32,8 @@ public final class LeaseClient implements AutoCloseable {
   private long nonce;
   private @Nullable HeldLease lease;
 
-  /// @param leader sends a request to the leading master
-  /// @param elected told of each new epoch of this node; must not block
+  /// @param leader sends a request to the leader
+  /// @param elected called whenever this node is granted a new epoch. It must not block
   public LeaseClient(
       Function<LeaseRequest, LeaseResponse> leader,
       Consumer<HeldLease> elected,
@@ -97,7 +97,7 @@ public final class LeaseClient implements AutoCloseable {
     }
   }
 
-  /// Ends the present epoch. The lease lapses by itself.
+  /// Ends the current epoch locally. The leader isn't told, and the lease simply lapses.
   @Override
   public void close() {
     endLease();

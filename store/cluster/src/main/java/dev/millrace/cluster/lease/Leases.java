@@ -13,17 +13,17 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leases during one term. A change of holder goes through the log, and a renewal stays in
-/// memory. Not thread-safe. The caller confirms the term after a request has arrived and before it
-/// answers, so that a deposed leader renews nothing.
+/// The leader's table of leases for one term. A change of holder goes through the Raft log, while
+/// renewals are kept only in memory. Not thread-safe. The caller must confirm the term between
+/// receiving a request and responding to it, so that a deposed leader can't renew anything.
 ///
-/// An earlier leader may have renewed a lease just before this term began. So each lease counts as
-/// renewed when it is read from the catalog.
+/// A previous leader may have renewed a lease just before this term began, so each lease counts as
+/// renewed at the moment it is read from the catalog.
 final class Leases {
   private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
 
-  /// @param recorded false when the command that records the lease failed. It may still be
-  ///   executed, so its epoch is used up, and the next grant goes through the log
+  /// @param recorded false if the command that records the lease failed. The command may still be
+  ///   executed, so its epoch is used up, and the next grant must go through the log
   private record Held(Lease lease, long renewedNanos, boolean recorded) {}
 
   private final Catalog catalog;
@@ -45,7 +45,7 @@ final class Leases {
     return inForce(name, Duration.ZERO);
   }
 
-  /// Whether the lease has a holder whose renewal is late by `grace` at most.
+  /// Whether the lease has a holder whose renewal is at most `grace` late.
   boolean inForce(String name, Duration grace) {
     Held now = held.get(name);
     return now != null
@@ -53,9 +53,10 @@ final class Leases {
         && clock.nanoTime() - now.renewedNanos() < now.lease().length().plus(grace).toNanos();
   }
 
-  /// Renews the lease for its holder, or grants it with a new epoch when it is not in force.
+  /// Renews the lease if `holder` already holds it, or grants it with a new epoch if it isn't in
+  /// force.
   ///
-  /// @return absent when it is in force for another holder
+  /// @return the lease, or empty if it is in force for another holder
   Optional<Lease> acquire(String name, String holder, Duration length) {
     Held now = held.get(name);
     if (now != null && inForce(name)) {
@@ -64,7 +65,7 @@ final class Leases {
     return Optional.of(assign(name, Optional.of(holder), length));
   }
 
-  /// Renews an existing lease for its holder, also after it has lapsed.
+  /// Renews an existing lease for its holder, even if it has lapsed.
   Lease renew(String name) {
     Held now = Objects.requireNonNull(held.get(name));
     if (!now.recorded()) {
@@ -74,7 +75,8 @@ final class Leases {
     return now.lease();
   }
 
-  /// Changes the holder at once. The present one must be done with its duty.
+  /// Changes the holder immediately. The current holder must already have stopped the work that the
+  /// lease protects.
   Lease assign(String name, Optional<String> holder, Duration length) {
     return assign(name, holder, length, 0);
   }

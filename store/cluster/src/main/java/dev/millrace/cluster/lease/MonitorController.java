@@ -26,14 +26,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Answers the monitors during one term. Each machine has one lease, which tells the state of its
-/// monitor. Thread-safe.
+/// Serves the machines' monitors (supervisor processes). It runs on the leader for one term. Each
+/// machine has one lease, which represents the state of its monitor. Thread-safe.
 ///
 /// ```
-/// running     the monitor holds it, and renews it with each report
-/// silent      it has lapsed; the first sibling that asks gets it
-/// restarting  a sibling holds it, until the monitor reports or the lease lapses
-/// stopped     the monitor gave it back
+/// running     the monitor holds the lease, and renews it with each report
+/// silent      the lease has lapsed; the first sibling (another monitor) to ask gets it
+/// restarting  a sibling holds the lease, until the monitor reports or the lease lapses
+/// stopped     the monitor has released the lease
 /// ```
 public final class MonitorController implements Registration {
   /// A monitor that has not reported for this long is silent.
@@ -52,7 +52,7 @@ public final class MonitorController implements Registration {
   @GuardedBy("this")
   private final Map<String, ProcessTable> tables = new HashMap<>();
 
-  /// Reads the leases, and begins to answer.
+  /// Reads the leases from the catalog, and starts serving requests.
   public MonitorController(Term term, ClusterView view, Procedures procedures, Clock clock) {
     this.term = term;
     this.view = view;
@@ -66,7 +66,7 @@ public final class MonitorController implements Registration {
             procedures.serve(MonitorCalls.LEAVE, (caller, _) -> leave(confirmed(caller))));
   }
 
-  /// The caller's machine, once the term is known to last.
+  /// Confirms the leader's term, and returns the name of the caller's machine.
   private String confirmed(NodeId caller) {
     term.confirm();
     return view.map()
@@ -81,7 +81,7 @@ public final class MonitorController implements Registration {
   private synchronized List<MonitorStatus> report(String machine, MonitorCalls.Report report) {
     String name = leaseOf(machine);
     long presented = report.startedUnder();
-    // The monitor holds the lease already when the answer to its first report was lost.
+    // The monitor may already hold the lease, if the response to its first report was lost.
     if (presented != 0
         && leases
             .find(name)
@@ -118,7 +118,7 @@ public final class MonitorController implements Registration {
     return Done.DONE;
   }
 
-  /// The monitors of the machines that have a node in the map, by name.
+  /// Returns the monitors of the machines in the cluster map, sorted by machine name.
   public synchronized List<MonitorStatus> monitors() {
     Map<String, MonitorStatus> monitors = new TreeMap<>();
     for (Member member : view.map().members()) {
@@ -148,8 +148,8 @@ public final class MonitorController implements Registration {
     return lease.isHeldBy(machine) ? State.RUNNING : State.RESTARTING;
   }
 
-  /// Crash loops, and monitors that do not report. A missing monitor endangers no file, so it is
-  /// only a reminder.
+  /// Reports nodes in a crash loop, and monitors that have stopped reporting. A missing monitor
+  /// puts no file at risk, so it is only a reminder.
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
     for (MonitorStatus monitor : monitors()) {

@@ -29,18 +29,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The decision about one HELLO. It is pure: a refusal is thrown, and changes nothing.
+/// Decides whether to admit a node, given its HELLO message. It has no side effects: a refusal is
+/// thrown as an exception.
 ///
-/// @param from its key is proven
-/// @param running those of its [#rivals] that have just answered a probe
-/// @param nowMillis the leader's time when the HELLO came
+/// @param from the node's identity, whose key has been verified
+/// @param running the [#rivals] that have just responded to a probe
+/// @param nowMillis the leader's time when the HELLO arrived
 /// @param format the feature format in force
 record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis, int format) {
 
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|::1|(0:){7}1");
 
-  /// The members that must not be running when a process starts: its own node, and those with one
-  /// of its ports. The address of a node that is off may be used again.
+  /// Returns the members that must not be running when this process starts: the same node, and any
+  /// node that uses one of its ports. The address of a stopped node may be reused.
   static List<Member> rivals(List<Member> members, Identity from, Hello hello) {
     return isStarting(hello)
         ? members.stream()
@@ -60,7 +61,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
         List.of(one.control(), one.data()), List.of(other.control(), other.data()));
   }
 
-  /// The registry with the node in it.
+  /// Returns the registry with the node admitted, or throws the reason for refusing it.
   Registry decide(Registry registry) {
     if (hello.lowestVersion() > Call.VERSION || hello.highestVersion() < Call.VERSION) {
       throw refusal(
@@ -80,7 +81,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
     Optional<Row> own =
         registry.row(from.node()).filter(row -> row.member().curveKey().equals(from.curveKey()));
     return switch (hello.claim()) {
-      // A node that has a row has missed its WELCOME, and needs no second use of the token.
+      // A node that is already registered has missed its WELCOME, so don't use up the token again.
       case Hello.Join join -> own.isPresent() ? registry : join(registry, join);
       case Hello.Rejoin member ->
           grant(
@@ -181,7 +182,8 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
     }
   }
 
-  /// Only a new node is refused, while a person is at it. A member with a wrong clock is outvoted.
+  /// Checks the clock of a new node, while an operator is present to fix it. Existing members
+  /// aren't checked, because a wrong clock is outvoted.
   private void checkClock() {
     Duration ahead = Duration.ofMillis(hello.clockMillis()).minusMillis(nowMillis);
     if (ahead.abs().compareTo(Clock.TOLERANCE) > 0) {

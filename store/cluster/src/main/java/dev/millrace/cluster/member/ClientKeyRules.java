@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The life of client keys, as pure functions of the registry.
+/// Adds and revokes client keys, as pure functions of the registry.
 final class ClientKeyRules {
   static final int KEYS = 256;
 

@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Reads the clocks of the members that vote on the time: all masters, and storage nodes until
-/// there are three. It needs no leader, so it works before the first election. Thread-safe.
+/// Reads the clocks of the members that vote on the time. These are all the masters, plus enough
+/// storage nodes to make three voters. It needs no leader, so it works before the first election.
+/// Thread-safe.
 public final class ClockPoll implements Registration {
   private static final Procedure<Done, Long> READ =
       new Procedure<>(
@@ -41,10 +42,11 @@ public final class ClockPoll implements Registration {
   private static final Duration READ_EVERY = Duration.ofSeconds(3);
   private static final Duration READ_WITHIN = Duration.ofSeconds(10);
 
-  /// A member that does not answer keeps its vote for this long.
+  /// How long a member's last reading counts if the member stops responding.
   private static final Duration VALID_FOR = Duration.ofMinutes(1);
 
-  /// @param atNanos when the answer came, so a delay never makes a clock seem ahead
+  /// @param atNanos when the response arrived, so that network delay never makes a clock appear to
+  ///   be ahead
   private record Answer(long millis, long atNanos) {}
 
   private final ClusterView view;
@@ -61,9 +63,10 @@ public final class ClockPoll implements Registration {
     this.served = procedures.serve(READ, (_, _) -> clock.machineMillis());
   }
 
-  /// Counts the answers so far, and asks for new ones without waiting for them.
+  /// Holds a vote on the readings received so far, and requests new readings without waiting for
+  /// them.
   ///
-  /// @param expectedMillis gives what the clocks would show if none had jumped
+  /// @param expectedMillis supplies the time that the clocks would show if none had jumped
   public Optional<ClockVote> vote(LongSupplier expectedMillis) {
     answers.put(view.self(), new Answer(clock.machineMillis(), clock.nanoTime()));
     long now = clock.nanoTime();

@@ -12,16 +12,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// What a person should know about the clocks.
+/// Builds the `health` problems that concern clocks.
 public final class ClockProblems {
-  /// A machine that is off for a night causes a smaller doubt.
+  /// The smallest clock discrepancy that is considered serious. Switching a machine off overnight
+  /// causes a smaller one.
   private static final long NOTABLE_MILLIS = Duration.ofDays(1).toMillis();
 
   private ClockProblems() {}
 
-  /// Names the clocks that differ from those of most nodes. The leader's may be one of them.
+  /// Reports the clocks that differ from those of most nodes, which may include the leader's.
   ///
-  /// @param ahead how far the clock of each node is ahead of `leaderMillis`
+  /// @param ahead how far each node's clock is ahead of `leaderMillis`
   static List<Problem> of(Map<Member, Duration> ahead, long leaderMillis) {
     Duration usual =
         usual(
@@ -42,10 +43,10 @@ public final class ClockProblems {
     return problems;
   }
 
-  /// Tells of a jump that is not confirmed, and of dates that an earlier one has left.
+  /// Reports an unconfirmed clock jump, and any future dates left by an earlier jump.
   ///
   /// @param peakMillis the latest date that the catalog has ever given to a change
-  /// @param datesGoBack whether the format in force lets the catalog leave that date
+  /// @param datesGoBack whether the format in force lets the catalog return to earlier dates
   public static List<Problem> ofStore(Clock clock, long peakMillis, boolean datesGoBack) {
     long latest = clock.latestMillis();
     long now = clock.currentMillis();
@@ -84,7 +85,8 @@ public final class ClockProblems {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /// The difference with which most clocks agree. Between equals, the leader is trusted.
+  /// Returns the clock offset that most nodes agree with. Ties go to the offset closest to the
+  /// leader's clock.
   private static Duration usual(Collection<Duration> all) {
     return all.stream()
         .max(

@@ -19,13 +19,14 @@ import java.util.function.LongSupplier;
 /// @param millis that time at `atNanos` of this node's monotonic clock
 /// @param confirmed whether it is the time of a majority, on at least two machines
 public record ClockVote(long millis, long atNanos, boolean confirmed) {
-  /// What the clock of one voter shows.
+  /// One voter's clock reading.
   record Reading(String host, long millis) {}
 
-  /// Finds the time of a majority. Without one, the clock wins that has jumped least.
+  /// Finds the time on which a majority agrees. If there is no majority, the clock that has jumped
+  /// least wins.
   ///
-  /// @param voters their number, with those that do not answer
-  /// @param expectedMillis gives what the clocks would show if none had jumped
+  /// @param voters the number of voters, including those that didn't respond
+  /// @param expectedMillis supplies the time that the clocks would show if none had jumped
   static Optional<ClockVote> of(
       List<Reading> readings, int voters, long nowNanos, LongSupplier expectedMillis) {
     List<Reading> sorted =
@@ -52,7 +53,7 @@ public record ClockVote(long millis, long atNanos, boolean confirmed) {
     return millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - atNanos);
   }
 
-  /// The time of a machine's own clock if that agrees, and otherwise the time of the vote.
+  /// Returns the machine's own time if it agrees with the vote, and the voted time otherwise.
   public long correct(long ownMillis, long nowNanos) {
     return agree(ownMillis, millisAt(nowNanos)) ? ownMillis : millisAt(nowNanos);
   }

@@ -18,9 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Times a small write and a sync in each of a node's own folders, so that a disk that hangs is
-/// noticed wherever the node's threads are stuck. One thread calls [#step]. The other methods are
-/// thread-safe, and never wait for a disk. See decision 192.
+/// Times a small write and a sync in each of a node's folders, so that a hung disk is detected
+/// regardless of where the node's other threads are stuck. Only one thread may call [#step]. The
+/// other methods are thread-safe, and never wait for a disk. See decision 192.
 public final class DiskProbe {
   static final Duration HUNG = Duration.ofSeconds(5);
 
@@ -40,7 +40,7 @@ public final class DiskProbe {
   private volatile Sample last;
   private final AtomicInteger slowRounds = new AtomicInteger();
 
-  /// @param folders the first is in the home
+  /// @param folders the folders to probe. The first must be in the node's home
   public DiskProbe(List<Path> folders, Clock clock) {
     this(folders, folder -> touch(folder, clock), clock);
   }
@@ -77,7 +77,7 @@ public final class DiskProbe {
         : known;
   }
 
-  /// Whether a sync in the home has waited for long, and still does.
+  /// Whether a probe of the home has been blocked for at least `HUNG`, and still is.
   public boolean homeHangs() {
     Running now = running;
     return now != null
@@ -90,7 +90,8 @@ public final class DiskProbe {
     return new Slowness(delay, slowRounds.get() >= ROUNDS || delay.compareTo(HUNG) >= 0);
   }
 
-  /// Adds the folder that is slow to the slow disks of the volumes.
+  /// Returns `slowDisks`, the slow disks reported by the volumes, plus the slowest probed folder if
+  /// it is persistently slow.
   public Map<String, Duration> addTo(Map<String, Duration> slowDisks) {
     Map<String, Duration> all = new HashMap<>(slowDisks);
     Sample worst = withRunning(last);
@@ -108,13 +109,15 @@ public final class DiskProbe {
     }
   }
 
-  /// Changing a folder's time needs no space, so it also works on a full disk.
+  /// Updates and syncs the folder's modification time. This needs no free space, so it also works
+  /// on a full disk.
   private static void touch(Path folder, Clock clock) {
     try (FileChannel channel = FileChannel.open(folder)) {
       Files.setLastModifiedTime(folder, FileTime.fromMillis(clock.machineMillis()));
       channel.force(true);
     } catch (IOException _) {
-      // A disk that refuses does not hang, and those who write to it report the error.
+      // A disk that returns an error isn't hung, and the code that writes to it will report the
+      // error.
     }
   }
 }

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// The changes of the members that no HELLO asks for, as pure functions of the registry.
+/// The membership changes that don't result from a HELLO message, as pure functions of the
+/// registry.
 final class MembershipRules {
-  /// Removed nodes that are told so when they return. Earlier ones are strangers.
+  /// The number of removed nodes that are remembered, so that they can be told of their removal if
+  /// they return. Older ones are treated as unknown.
   private static final int REMOVED_KEYS = 256;
 
   private MembershipRules() {}
@@ -47,12 +49,13 @@ final class MembershipRules {
         registry.clients());
   }
 
-  /// The first registry of a lineage: at birth, or after the catalog was restored or recovered.
+  /// Builds the first registry of a lineage, when a cluster is founded or after its catalog was
+  /// restored or recovered.
   ///
-  /// Starts and revocations may have been lost with the end of the log. So there are no nonces, no
-  /// tokens and no client keys in it.
+  /// Node starts and revocations may have been lost with the end of the log, so the new registry
+  /// has no start nonces, join tokens or client keys.
   ///
-  /// @param members from the catalog or from the leader's map, whichever is newer
+  /// @param members the members from the catalog or from the leader's map, whichever is newer
   static Registry beginLineage(
       Registry old, long lineage, List<Member> members, Bytes secrets, long nowMillis) {
     Registry rest = old;

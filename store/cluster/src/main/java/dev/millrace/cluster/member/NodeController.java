@@ -58,12 +58,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leading master's duty for the members, within one term. It admits nodes, grants their
-/// starts, watches them, and publishes the map. Thread-safe.
+/// Manages cluster membership on the leader, for one term. It admits new nodes, approves the
+/// restarts of existing nodes, monitors them, and publishes the cluster map. Thread-safe.
 ///
-/// Each change reads the registry from the catalog, applies a pure rule to it, and writes it back
-/// if it still has that revision. The read is linearizable, so a leader that was replaced neither
-/// admits nor refuses a node.
+/// Each change reads the registry from the catalog, applies a pure function to it, and writes it
+/// back if its revision is unchanged. The read is linearizable, so a deposed leader can neither
+/// admit nor refuse a node.
 public final class NodeController
     implements MemberRegistry, Credentials, KeyRegister, Registration {
   private static final int TOKEN_ID_DIGITS = 12;
@@ -77,7 +77,7 @@ public final class NodeController
   private final Wakeup written = new Wakeup();
   private final Registration parts;
 
-  /// The registry as the map shows it. It is written under this object's lock.
+  /// The registry that the published map reflects. Written under this object's lock.
   private volatile Registry registry;
 
   @GuardedBy("this")
@@ -87,11 +87,11 @@ public final class NodeController
   @GuardedBy("this")
   private boolean inDoubt;
 
-  /// Publishes the first map of the term, and begins.
+  /// Publishes the term's first cluster map, and starts the background tasks.
   ///
-  /// @param format gives the feature format in force
-  /// @param membership has been started
-  /// @throws MillraceException what the catalog throws
+  /// @param format supplies the feature format in force
+  /// @param membership must already have been started
+  /// @throws MillraceException if a catalog call fails
   public NodeController(
       Term term, IntSupplier format, Membership membership, Duration lostAfter, Duties duties) {
     SessionListener sessionListener = membership.sessionListener();
@@ -113,7 +113,7 @@ public final class NodeController
             duties.start(Duty.REGISTRY, this::settle));
   }
 
-  /// The registry in the catalog. The first leader of a lineage writes it.
+  /// Reads the registry from the catalog. The first leader of a lineage creates it.
   private static StoredRegistry registryOfLineage(Term term, Membership membership, Clock clock) {
     SessionListener sessionListener = membership.sessionListener();
     SignedMap.Notice own = sessionListener.notice();
@@ -122,7 +122,8 @@ public final class NodeController
     if (stored.revision() > 0 && old.lineage() == term.lineage()) {
       return stored;
     }
-    // Other secrets are those of a cluster that this catalog belonged to before.
+    // Different secrets mean that the registry is from a cluster that this catalog belonged to
+    // earlier.
     boolean mapIsNewer =
         own.revision() > stored.revision() || !old.secrets().equals(sessionListener.secrets());
     Registry first =
@@ -149,7 +150,8 @@ public final class NodeController
   private synchronized Registry change(UnaryOperator<Registry> rule) {
     show(ask(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
     Registry changed = rule.apply(registry);
-    // A write in doubt can't be executed any more when the revision has moved on.
+    // Write even an unchanged registry if the last write is in doubt: the new revision stops that
+    // write from being executed later.
     if (inDoubt || !changed.equals(registry)) {
       CatalogCommand.SetRegistry command =
           new CatalogCommand.SetRegistry(revision, write(changed, revision + 1));
@@ -162,7 +164,8 @@ public final class NodeController
     return registry;
   }
 
-  /// A node must not take a refusal by the catalog for a refusal of itself.
+  /// Calls the catalog, and converts its refusals to UNAVAILABLE, so that a node doesn't mistake
+  /// them for a refusal to admit it.
   private static <R> R ask(Supplier<R> catalog) {
     try {
       return catalog.get();

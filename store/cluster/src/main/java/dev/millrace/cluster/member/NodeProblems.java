@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What a person should know about the members.
+/// Builds the `health` problems that concern the cluster's members.
 final class NodeProblems {
   static final Problem NETWORK_FAULT =
       new Problem(
@@ -22,7 +22,7 @@ final class NodeProblems {
           "check the network and the power; remove nodes that are permanently lost with 'millrace remove NODE --lost'",
           false);
 
-  /// A node that joins starts within this time.
+  /// The time allowed between a node's joining and its first start.
   private static final Duration JOINING_TAKES = Duration.ofMinutes(1);
 
   private NodeProblems() {}
@@ -75,7 +75,8 @@ final class NodeProblems {
     return problems;
   }
 
-  /// The advice when another node has the port of a lost one, and its name or its address.
+  /// Returns specific advice if a lost node's machine seems to have been reinstalled: a live node
+  /// has the same port, and the same machine name or address.
   private static Optional<String> afterReinstall(Member lost, List<Member> all) {
     return all.stream()
         .filter(it -> it.liveness() == Liveness.OPEN)
@@ -108,7 +109,8 @@ final class NodeProblems {
         !crawls);
   }
 
-  /// One problem for each node with a bad line, and one for each pair of the others.
+  /// Returns one problem for each node that no other node can reach, and one for each remaining
+  /// pair that can't communicate.
   static List<Problem> of(Partitions partitions, List<Member> all) {
     List<Problem> problems = new ArrayList<>();
     List<NodeId> open =

@@ -13,34 +13,36 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// Who is alive, as one leader sees it. Knows neither sockets nor the clock. Not thread-safe.
+/// The leader's failure detector, which tracks each node's liveness. It does no I/O, and the caller
+/// supplies the time. Not thread-safe.
 ///
 /// ```
-///          answer          silent for 1 s            silent for lost-after
+///         response         silent for 1 s            silent for lost-after
 /// JOINING ───────► OPEN ◄───────────────► SUSPECT ─────────────────────────► LOST
 ///                   ▲        heard again                                       │
 ///                   └──────────────────────────────────────────────────────────┘
-///                                      answer in a new session
+///                                     response in a new session
 /// ```
 ///
-/// A node is heard by its pulses (UDP) and by its answers (ZeroMQ). Answers alone keep it open.
-/// Pulses alone do so for [#PULSE_CREDIT] more, because a node that takes no orders is of no use.
+/// A node shows that it is alive through heartbeats (UDP) and responses to probes (ZeroMQ).
+/// Responses alone keep it open. Heartbeats alone keep it open for only [#PULSE_CREDIT] after its
+/// last response, because a node that can't take orders is of no use.
 ///
-/// A node that recently came back from a long silence is only busy. It gets twice that time before
-/// it is suspect again, and at most half of `lost-after`.
+/// A node that recently returned from a long silence is assumed to be merely busy. It may then be
+/// silent for twice that long, up to half of `lost-after`, before it becomes suspect again.
 ///
-/// The table has a time of its own, which stands still while it is not stepped. So a leader that
-/// was paused does not blame the others for its own deafness.
+/// The table keeps its own time, which advances only when it is stepped. A leader that was paused
+/// therefore doesn't conclude that the other nodes went silent.
 final class NodeTable {
   static final Duration SUSPECT_AFTER = Duration.ofSeconds(1);
 
   /// Long enough to replace a control connection that has gone silent.
   static final Duration PULSE_CREDIT = Duration.ofSeconds(4);
 
-  /// The most that one step counts for.
+  /// The most that one step advances the table's time.
   private static final long LONGEST_STEP_NANOS = Duration.ofMillis(300).toNanos();
 
-  /// Two pulses are missing.
+  /// The time in which two heartbeats have been missed.
   private static final long PULSE_OVERDUE_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final Duration RECENT = Duration.ofSeconds(30);
@@ -52,7 +54,7 @@ final class NodeTable {
     /// How long the node had been silent at the last step, or 0 while it is not present.
     long silenceNanos;
 
-    /// Whether its present generation has been in session since it was last lost.
+    /// Whether the node's current generation has had a session since the node was last lost.
     boolean present;
 
     long pulseNanos;
@@ -78,17 +80,17 @@ final class NodeTable {
     this.lastStepNanos = nowNanos;
   }
 
-  /// Starts the timers of a node, unless it is known.
+  /// Starts tracking a node, unless it is already tracked.
   void add(NodeId node, Liveness first) {
     entries.computeIfAbsent(node, _ -> new Entry(first, time));
   }
 
-  /// Forgets all other nodes.
+  /// Forgets all nodes except the given ones.
   void retain(Set<NodeId> nodes) {
     entries.keySet().retainAll(nodes);
   }
 
-  /// The node has a new generation, which has no session yet.
+  /// Records that the node has restarted, and that its new generation has no session yet.
   void restarted(NodeId node) {
     change(
         node,
@@ -103,7 +105,7 @@ final class NodeTable {
     change(node, entry -> entry.pulseNanos = time);
   }
 
-  /// The node has opened a session, or has answered in it.
+  /// Records that the node has opened a session or responded to a probe.
   void answered(NodeId node) {
     change(
         node,
@@ -121,7 +123,7 @@ final class NodeTable {
     return Optional.ofNullable(entries.get(node));
   }
 
-  /// Lets time pass.
+  /// Advances the time, and updates each node's liveness.
   ///
   /// @return the nodes whose state has changed, with their new states
   Map<NodeId, Liveness> step(long nowNanos) {
@@ -164,7 +166,7 @@ final class NodeTable {
         : Liveness.SUSPECT;
   }
 
-  /// An unknown node is lost.
+  /// Returns a node's liveness, or LOST if the node is unknown.
   Liveness liveness(NodeId node) {
     return entry(node).map(entry -> entry.liveness).orElse(Liveness.LOST);
   }
@@ -175,19 +177,20 @@ final class NodeTable {
         time - entry(node).map(entry -> Math.max(entry.pulseNanos, entry.answerNanos)).orElse(0L));
   }
 
-  /// Whether only answers can keep the node open now.
+  /// Whether the node's heartbeats are overdue, so that only probe responses can keep it open.
   boolean pulseIsOverdue(NodeId node) {
     return entry(node).filter(entry -> time - entry.pulseNanos >= PULSE_OVERDUE_NANOS).isPresent();
   }
 
-  /// Whether the node went on answering after its pulses had stopped.
+  /// Whether the node has kept responding to probes after its heartbeats stopped.
   boolean answersOnly(NodeId node) {
     return entry(node)
         .filter(entry -> entry.answerNanos - entry.pulseNanos > SUSPECT_AFTER.toNanos())
         .isPresent();
   }
 
-  /// Whether more than half of these nodes were lost within one `lost-after`, and still are.
+  /// Whether more than half of these nodes were lost within a single `lost-after` period, and are
+  /// still lost.
   boolean vanishedTogether(List<NodeId> nodes) {
     long[] losses =
         nodes.stream()

@@ -41,19 +41,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Probes the members, steps the [NodeTable], and publishes a map after each change. Thread-safe.
-/// See decision 27.
+/// Probes the members, advances the [NodeTable], and publishes a new cluster map after each change.
+/// Thread-safe. See decision 27.
 final class NodeWatch implements Registration {
   private static final long PROBE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /// The interval between the probes of a node whose pulses do not come, or that lacks the newest
+  /// The probe interval for a node whose heartbeats are overdue, or that doesn't have the latest
   /// map.
   private static final long URGENT_PROBE_EVERY_NANOS = Duration.ofMillis(150).toNanos();
 
   private static final Duration PROBE_WITHIN = Duration.ofSeconds(3);
   private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
 
-  /// What a node has said last.
+  /// The latest information received from a node.
   private static final class Heard {
     volatile @Nullable Ready ready;
     volatile NodeUsage usage = NodeUsage.UNKNOWN;
@@ -63,11 +63,12 @@ final class NodeWatch implements Registration {
     volatile int busy;
     volatile long mapEpoch;
 
-    // The last probe.
+    // The time and map epoch of the last probe.
     volatile long probedNanos;
     volatile long probedEpoch;
 
-    /// Stays set for the term, because orders may be under way on that connection.
+    /// Whether the leader opens a connection to the node, rather than waiting for it to connect. It
+    /// stays set for the whole term, because orders may be in flight on that connection.
     volatile boolean summoned;
 
     void said(Ready said) {
@@ -86,13 +87,14 @@ final class NodeWatch implements Registration {
   @GuardedBy("this")
   private final NodeTable table;
 
-  /// The last map, which is the previous leader's at first. Written under this object's lock.
+  /// The latest map, which is initially the previous leader's. Written under this object's lock.
   private volatile SignedMap.Notice notice;
 
-  /// What the probes tell of the lines. It is worked out once for each step.
+  /// The network partitions that probes report to the nodes, computed once per step.
   private volatile Partitions told = Partitions.NONE;
 
-  /// Begins with the term in its upper half, so that it grows from one leader to the next.
+  /// The map's epoch. Its upper half starts as the term, so that it increases from one leader to
+  /// the next.
   @GuardedBy("this")
   private long epoch;
 
@@ -106,7 +108,8 @@ final class NodeWatch implements Registration {
     this.notice = sessionListener.notice();
     long first = term.number() << Integer.SIZE;
     ClusterMap last = notice.map();
-    // The duties of a term are made again when one of them fails to start.
+    // Continue the epoch if this term has already published a map. A term's background tasks are
+    // recreated if one fails to start.
     boolean resumed =
         last.lineage() == term.lineage() && last.epoch() >> Integer.SIZE == term.number();
     this.epoch = resumed ? last.epoch() : first;
@@ -151,12 +154,12 @@ final class NodeWatch implements Registration {
     notice = new SignedMap.Notice(map, revision, joinUntilMillis);
   }
 
-  /// What is said by or about a node that was just removed is not kept.
+  /// Returns a node's record. For a node that was just removed, returns a throwaway record.
   private Heard of(NodeId node) {
     return Objects.requireNonNullElseGet(heard.get(node), Heard::new);
   }
 
-  /// Lets time pass, and sends the probes that are due.
+  /// Updates each node's liveness, and sends the probes that are due.
   void step() {
     Map<NodeId, Liveness> changes;
     synchronized (this) {
@@ -209,7 +212,7 @@ final class NodeWatch implements Registration {
       report = sessionListener.probe(member, map, told, PROBE_WITHIN);
     } catch (MillraceException e) {
       if (node.ready == null && member.liveness() != Liveness.JOINING) {
-        node.summoned = true; // It has not come in this term.
+        node.summoned = true; // It hasn't connected in this term.
       }
       throw e;
     }
@@ -227,7 +230,7 @@ final class NodeWatch implements Registration {
     }
   }
 
-  /// Whether a process with a granted start answers as this member now.
+  /// Whether a process whose start was approved is currently responding as this member.
   boolean isRunning(Member member) {
     try {
       return sessionListener.session(member).isPresent()
@@ -244,7 +247,7 @@ final class NodeWatch implements Registration {
     of(node).said(ready);
     of(node).localProblems = LocalProblems.NONE;
     table.answered(node);
-    table.pulsed(node); // Its first pulse is not overdue yet.
+    table.pulsed(node); // Don't count its first heartbeat as overdue.
   }
 
   synchronized void pulsed(NodeId id, Heartbeat.Pulse pulse) {
@@ -289,7 +292,7 @@ final class NodeWatch implements Registration {
             ready.equipment());
   }
 
-  /// How far the clocks of the open nodes were ahead of this one at their last answers.
+  /// Returns how far each live node's clock was ahead of this node's at its last response.
   Map<Member, Duration> clocksAhead() {
     Map<Member, Duration> clocks = new LinkedHashMap<>();
     open().forEach(member -> clocks.put(member, of(member.id()).clockAhead));

@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The life of join tokens, as pure functions of the registry. Times are since 1970.
+/// Creates, checks and revokes join tokens, as pure functions of the registry. Times are in
+/// milliseconds since 1970.
 final class TokenRules {
   private static final int MAX_TOKENS = 1024;
 
-  /// After a token has expired, its holder can still connect for this long and is told so.
+  /// How long after a token expires its holder can still connect and be told that it has expired.
   private static final long EXPLAINED_MILLIS = Duration.ofHours(1).toMillis();
 
   private TokenRules() {}
@@ -97,8 +98,8 @@ final class TokenRules {
             .toList());
   }
 
-  /// The token that a node shows, if it allows what the node asks for. Only the holder of its
-  /// secret learns anything about it.
+  /// Returns the token that a joining node presents, or throws if it doesn't allow the request. The
+  /// error gives details only to a caller that knows the token's secret.
   static StoredToken check(Registry registry, Hello.Join join, long nowMillis) {
     byte[] hash = JoinToken.hash(join.secret()).toArray();
     StoredToken token =

@@ -15,26 +15,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Deals the parts of a file out to the storage nodes in turn, so that a reader's window of
-/// requests reaches all of them at once. A node that has the chunk needs no part. Pure.
+/// Assigns the parts of a file to the storage nodes round-robin, so that a reader's read-ahead
+/// window reaches all of them at once. A node that already holds the chunk doesn't cache the part.
 final class PartPlacement {
-  /// The most parts of a file that are spread. They are its first 4 GiB.
+  /// The maximum number of parts of one file that are spread, which covers its first 4 GiB.
   static final int FILE_PARTS = 4096;
 
   private PartPlacement() {}
 
-  /// What each node is to cache, with the sources.
+  /// Returns the parts that each node should cache, with the nodes to fetch them from.
   static Map<NodeId, List<Located>> place(
       List<Extent> extents, List<Volume> volumes, List<NodeId> nodes) {
     Map<VolumeId, Volume> rows = volumes.stream().collect(Collectors.toMap(Volume::id, row -> row));
     Map<NodeId, List<Located>> placed = new HashMap<>();
-    // Small files must not all begin at the same node.
+    // Vary the starting node, so that small files don't all begin on the same one.
     int first = extents.isEmpty() ? 0 : extents.getFirst().chunk().hashCode();
     int turn = 0;
     for (Extent extent : extents) {
       Volume row = rows.get(extent.chunk().volume());
       if (row == null || row.striped() || nodes.isEmpty()) {
-        continue; // A stripe lies on many nodes already.
+        continue; // A stripe is already spread over many nodes.
       }
       int frames = SealedChunk.frameCount(extent.lengthBytes());
       for (int frame = 0; frame < frames && turn < FILE_PARTS; frame += PartCalls.FRAMES) {

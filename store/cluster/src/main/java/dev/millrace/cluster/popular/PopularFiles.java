@@ -45,9 +45,9 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the downloads of shared files, and tells the storage nodes which parts to cache. It keeps
-/// nothing that the next leader needs: that one counts from zero. Thread-safe; one thread calls
-/// [#step].
+/// Counts the downloads of shared files on the leader, and tells the storage nodes which parts to
+/// cache. Nothing is persisted, so a new leader counts from zero. Thread-safe, but only one thread
+/// may call [#step].
 public final class PopularFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PopularFiles.class);
 
@@ -62,7 +62,7 @@ public final class PopularFiles {
   private static final int COUNTED_FILES = 10_000;
   private static final int SPREAD_FILES = 64;
 
-  /// No further file is spread when there are this many parts.
+  /// The limit on the total number of cached parts. No more files are spread once it is reached.
   private static final int ALL_PARTS = 16_384;
 
   private static final int ORDERS_AT_A_TIME = 32;
@@ -74,7 +74,7 @@ public final class PopularFiles {
   private final Peers peers;
   private final Clock clock;
 
-  /// The files whose downloads are counted. The one with the latest download is last.
+  /// The download counts, ordered from the least to the most recently downloaded file.
   @GuardedBy("this")
   private final LinkedHashMap<ObjectRef, Interest> interests = new LinkedHashMap<>();
 
@@ -83,10 +83,11 @@ public final class PopularFiles {
 
   private volatile Map<ObjectRef, Map<NodeId, List<Located>>> placed = Map.of();
 
-  /// The last answer of each node that has, or may have, parts.
+  /// The parts that each node last reported as cached. There is an entry for every node that may
+  /// have parts.
   private final Map<NodeId, Set<Part>> held = new ConcurrentHashMap<>();
 
-  /// Nodes that have failed. They are not asked again before the next renewal.
+  /// The nodes whose last order failed. They aren't contacted again until the next renewal.
   private final Set<NodeId> resting = ConcurrentHashMap.newKeySet();
 
   private final Wakeup becamePopular = new Wakeup();
@@ -100,7 +101,7 @@ public final class PopularFiles {
     this.renewedNanos = clock.nanoTime();
   }
 
-  /// Answers gateways.
+  /// Starts serving the gateways' requests.
   public Registration serve(Procedures procedures) {
     return procedures.serve(
         PartCalls.ASK,
@@ -110,7 +111,7 @@ public final class PopularFiles {
         });
   }
 
-  /// Serves, and takes its steps, until the term ends.
+  /// Starts serving requests and running the background task, until the term ends.
   public Registration start(Procedures procedures, Duties duties) {
     return Registration.of(serve(procedures), duties.start(Duty.POPULAR_FILES, this::step));
   }
@@ -147,7 +148,7 @@ public final class PopularFiles {
     return requests;
   }
 
-  /// The popular files, beginning with the one that was requested last.
+  /// Returns the popular files, most recently requested first.
   private synchronized List<ObjectRef> popular() {
     interests.values().removeIf(one -> clock.nanoTime() - one.lastNanos() > IDLE_TIMEOUT.toNanos());
     return interests.reversed().entrySet().stream()
@@ -161,7 +162,7 @@ public final class PopularFiles {
     interests.remove(version);
   }
 
-  /// Places the popular files when it is due, and orders the nodes that lack a part.
+  /// Recomputes the placement if it is due, and sends orders to the nodes that lack a part.
   public void step() {
     boolean due = changed.getAndSet(false) || clock.nanoTime() - renewedNanos >= RENEWAL.toNanos();
     if (due) {
@@ -209,7 +210,7 @@ public final class PopularFiles {
     placed = next;
   }
 
-  /// A deleted file is forgotten, even while its version is kept.
+  /// Places the parts of one file. A deleted file is forgotten, even if the version still exists.
   private Map<NodeId, List<Located>> place(ObjectRef version, List<NodeId> nodes) {
     try {
       LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(version));
@@ -238,9 +239,10 @@ public final class PopularFiles {
         .toList();
   }
 
-  /// A node that does not hear its order drops its parts by itself.
+  /// Sends a node its list of parts to cache. A node that stops receiving orders drops its parts on
+  /// its own.
   ///
-  /// @return the node, if it has failed
+  /// @return the node if the call failed, and otherwise empty
   private Optional<NodeId> order(NodeId node, List<Located> parts) {
     try {
       List<Located> there = peers.call(node, PartCalls.CACHE, parts, ORDER_TIMEOUT);

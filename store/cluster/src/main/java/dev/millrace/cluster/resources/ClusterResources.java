@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 
 /// Asks the members of a cluster for their resource use. It needs no leader. Thread-safe.
 public record ClusterResources(ClusterView view, Peers peers) {
-  /// The request is the seconds of history. The response is a byte that is 1 if the first sample is
-  /// the current one, followed by the samples, each with its fields in order and big-endian.
+  /// The request holds the number of seconds of history. The response starts with a byte that is 1
+  /// if the first sample is the current one. The samples follow, each with its fields in order and
+  /// big-endian.
   static final Procedure<Long, Report> REPORT =
       new Procedure<>(
           Service.API,

@@ -29,7 +29,7 @@ public final class ResourceSampler {
 
   private record Reading(long nanos, MachineCounters counters) {}
 
-  /// What a node tells a gateway.
+  /// A node's response to a gateway's request for its resource use.
   public record Report(Optional<ResourceSample> current, List<ResourceSample> history) {
     public NodeResources of(NodeId node, String machine) {
       return new NodeResources(node.toString(), machine, current, history, Optional.empty());
@@ -75,7 +75,7 @@ public final class ResourceSampler {
     refresh();
     if (latest != null && lastRecorded != null && latest.nanos != lastRecorded.nanos) {
       long now = clock.currentMillis();
-      // If the clock was set back, the newest samples now lie in the future.
+      // If the clock was set back, drop the samples that are now in the future.
       while (!history.isEmpty() && history.getLast().timeMillis() >= now) {
         history.removeLast();
       }

@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Tells a person what the ledger's figures call for.
+/// Turns the ledger's counts and the state of the storage nodes into `health` problems, each with
+/// advice for the operator.
 final class Advice {
   private static final int HEAP_REMINDER_PERCENT = 80;
 
@@ -23,8 +24,10 @@ final class Advice {
 
   private Advice() {}
 
-  /// @param masters the voters, lost or not
-  /// @param repairing whether any repair is under way
+  /// Returns the storage problems of a cluster.
+  ///
+  /// @param masters the voters, including any that are lost
+  /// @param repairing whether any repair is in progress
   static List<Problem> of(
       Ledger.Reading reading, StorageHosts hosts, List<Member> masters, boolean repairing) {
     RedundancyCount.Result figures = reading.figures();
@@ -32,7 +35,8 @@ final class Advice {
     problems.addAll(missingKeys(reading));
     lostVersions(reading, hosts).ifPresent(problems::add);
     long chunked = figures.belowTarget() - figures.inlineShort();
-    // A node that is off or cut off is a problem already, and the missing copies follow from it.
+    // A node that is down or unreachable is already reported as a problem, and explains the missing
+    // copies.
     boolean explained =
         hosts.partitions().any()
             || hosts.lackDisks()
@@ -64,7 +68,7 @@ final class Advice {
     return problems;
   }
 
-  /// The problems of a machine without a cluster.
+  /// Returns the storage problems of a standalone node.
   static List<Problem> ofMachine(Ledger.Reading reading, StorageHosts hosts) {
     List<Problem> problems = new ArrayList<>();
     problems.addAll(missingKeys(reading));
@@ -123,7 +127,7 @@ final class Advice {
             false));
   }
 
-  /// Deleting is advised only when no disk that is known could bring the versions back.
+  /// Advises deleting the lost versions only if no known disk could bring them back.
   private static String remedyForLosses(Ledger.Reading reading, StorageHosts hosts) {
     if (hosts.lackDisks()) {
       return "mount the absent disks first: these versions may be intact on them, so keep them";
@@ -137,7 +141,8 @@ final class Advice {
     return "if a disk or a disk backup still has them, stop its node, put the disk back, start the node and run 'millrace scrub'. If you had removed that disk, also run 'millrace disks add PATH'. In a restored cluster, run 'millrace backup fill'. If they are still lost after that, upload the originals again or use 'millrace backup get', then list the lost versions with 'millrace health --lost' and delete them with 'millrace rm --version'";
   }
 
-  /// A damaged chunk counts until it is freed, which is later than the end of its version.
+  /// Explains when the problem will clear. A damaged chunk is counted until it is freed, which
+  /// happens some time after its version is deleted.
   private static String remedyForDamage(Ledger.Reading reading) {
     return "check the disk that 'millrace scrub' reports. "
         + (reading.figures().lost() > 0 || reading.counting()
@@ -145,8 +150,8 @@ final class Advice {
             : "No version is lost. This problem clears once the unused chunks are freed, which takes about a minute after 'millrace rm --version', or up to three days after an interrupted write");
   }
 
-  /// @param whose follows the path of a disk
-  /// @param where follows a command
+  /// @param whose the text to insert after a disk's path
+  /// @param where the text to insert after the suggested command
   private static List<Problem> absentDisks(StorageHost host, String whose, String where) {
     return host.absentDisks().stream()
         .map(disk ->
@@ -158,7 +163,8 @@ final class Advice {
         .toList();
   }
 
-  /// A reminder, until the node refuses new volumes.
+  /// Reports a node whose volumes are nearing their heap limit. It is only a reminder until the
+  /// node refuses new volumes.
   private static Optional<Problem> fullHeap(StorageHost host, String node) {
     return host.inventory()
         .map(Inventory::volumeHeapPercent)
@@ -171,7 +177,7 @@ final class Advice {
                 percent < 100));
   }
 
-  /// Says why the figures stay `counting`.
+  /// Reports overdue scrubs, which keep the ledger in the `counting` state.
   private static Optional<Problem> overdue(Ledger.Reading reading, StorageHosts hosts) {
     boolean any =
         hosts.where(_ -> reading.counting()).stream()
@@ -187,9 +193,9 @@ final class Advice {
         : Optional.empty();
   }
 
-  /// Tells how far the change between copies and stripes is.
+  /// Reports the progress of conversions between replication and erasure coding.
   ///
-  /// @param volumes that wait for their conversion
+  /// @param volumes the number of volumes waiting to be converted
   static Optional<Problem> ofConversion(
       RedundancyCount.Result figures, long volumes, boolean repairing) {
     if (figures.unconverted() == 0) {
@@ -214,7 +220,8 @@ final class Advice {
             true));
   }
 
-  /// The target of `auto` sinks when nodes are removed, and the ledger then misses nothing.
+  /// Warns if there are too few failure domains for three copies. The target of `auto` drops when
+  /// nodes are removed, so the ledger wouldn't show anything as missing.
   private static Optional<Problem> fewDomains(StorageHosts hosts) {
     int copies = hosts.target(StoragePolicy.AUTO);
     if (copies == StoragePolicy.AUTO.members()) {
@@ -229,7 +236,8 @@ final class Advice {
             true));
   }
 
-  /// Whether enough nodes have the role. One that is off or has no vote yet is reported by itself.
+  /// Whether enough failure domains have a node with the master role. A master that is down or not
+  /// yet a voter is reported separately.
   private static boolean hasEnoughMasters(StorageHosts hosts, List<Member> masters) {
     Stream<Member> appointed =
         hosts.where(host -> host.member().has(Role.MASTER)).stream().map(StorageHost::member);

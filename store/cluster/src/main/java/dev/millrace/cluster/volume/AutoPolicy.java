@@ -9,14 +9,14 @@ import dev.millrace.net.Catalog;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Prepares the buckets of a one-machine home for a cluster.
+/// Prepares a standalone node's buckets for use in a cluster.
 public final class AutoPolicy {
   private AutoPolicy() {}
 
-  /// Gives all buckets of one copy the policy `auto`. Their volumes follow when a master leads. May
-  /// be repeated.
+  /// Changes the policy of every single-copy bucket to `auto`. Their volumes get more copies once a
+  /// leader is running. Safe to repeat.
   ///
-  /// @return the users' buckets that were changed
+  /// @return the buckets that were changed, excluding system buckets
   public static List<BucketName> adopt(Catalog catalog) {
     List<BucketName> changed = new ArrayList<>();
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {

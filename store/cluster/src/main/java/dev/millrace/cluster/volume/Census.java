@@ -30,11 +30,11 @@ final class Census {
   private static final Logger LOG = LoggerFactory.getLogger(Census.class);
   private static final Duration AT_LEAST_EVERY = Duration.ofDays(1);
 
-  /// The number of chunks from which the counts of a volume are rationed.
+  /// The number of chunks from which a volume's routine counts are throttled.
   private static final int MANY_CHUNKS = 10_000;
 
-  /// After the count of a volume with [#MANY_CHUNKS], no routine count of such a volume begins for
-  /// this many times as long.
+  /// After a routine count of a volume with [#MANY_CHUNKS], the next such count waits for this many
+  /// times as long as it took.
   private static final int REST_FACTOR = 50;
 
   private final Catalog catalog;
@@ -46,7 +46,7 @@ final class Census {
   private final ReentrantLock counting = new ReentrantLock();
   private volatile long restEndNanos;
 
-  /// @param unnamed is told the chunks of a volume that nothing names
+  /// @param unnamed receives each volume's unreferenced chunks
   Census(
       Catalog catalog,
       VolumeTable volumeTable,
@@ -72,7 +72,7 @@ final class Census {
       for (VolumeFacts facts : volumes) {
         List<StorageHost> holders = hosts.holders(facts.row());
         if (canCount(facts, holders) && isDue(facts, holders)) {
-          // The next visit finds out whether it was counted.
+          // Revisit it later, in case it isn't counted now.
           worklist.defer(facts.id());
           if (isRoutine(facts, holders)) {
             routine.add(facts);
@@ -82,7 +82,7 @@ final class Census {
           }
         }
       }
-      // The oldest count first, so that a busy volume does not take every turn.
+      // Start with the least recently counted, so that a busy volume doesn't take every turn.
       long now = clock.nanoTime();
       routine.sort(Comparator.comparingLong(it -> it.count().orElseThrow().takenNanos() - now));
       routine.forEach(this::countUnlessBackingOff);
@@ -95,8 +95,8 @@ final class Census {
     return !volumeTable.isClaimed(facts.id()) && holders.stream().allMatch(StorageHost::ready);
   }
 
-  /// A count is routine when only writes, deletes or the time ask for it. It then finds orphans,
-  /// and is not expected to find a further loss.
+  /// Whether a count of a large volume is due only because of writes, deletes or elapsed time. Such
+  /// a count may find orphans, but isn't expected to find new losses.
   private static boolean isRoutine(VolumeFacts facts, List<StorageHost> holders) {
     return facts
             .count()
@@ -111,7 +111,8 @@ final class Census {
                     .isPresent());
   }
 
-  /// Whether a copy lacks what it lacked at its count. One that lacked all does not say which.
+  /// Whether a copy can be assumed to lack the same chunks as at its last count. That is unknown
+  /// for a copy that lacked all chunks, because they weren't listed.
   private static boolean lacksTheSame(CensusResult.Copy copy, Inventory.Holding now) {
     return copy.complete()
         || (now.epoch().open()
@@ -119,7 +120,8 @@ final class Census {
             && copy.holding().filter(then -> then.damaged() == now.damaged()).isPresent());
   }
 
-  /// A count that fails earns no rest: its volume stays the oldest, and would take every turn.
+  /// Runs a routine count unless the throttle forbids it. A failed count starts no pause, because
+  /// its volume stays the oldest and would take every turn.
   private void countUnlessBackingOff(VolumeFacts facts) {
     long startNanos = clock.nanoTime();
     if (startNanos - restEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {
@@ -145,7 +147,8 @@ final class Census {
                     .isPresent());
   }
 
-  /// Whether a copy is as it was, apart from the writes to an open volume that lacked nothing.
+  /// Whether a copy is unchanged since its count, ignoring new writes to an open volume that was
+  /// complete.
   private static boolean unchanged(CensusResult.Copy copy, Optional<Inventory.Holding> now) {
     Optional<Inventory.Holding> then = copy.holding();
     if (!copy.complete() || then.isEmpty() || now.isEmpty() || !now.get().epoch().open()) {
@@ -154,7 +157,7 @@ final class Census {
     return then.get().damaged() == now.get().damaged() && then.get().chunks() <= now.get().chunks();
   }
 
-  /// @return whether it has succeeded
+  /// Counts one volume, and returns whether that succeeded.
   private boolean count(VolumeFacts facts, List<StorageHost> holders) {
     try {
       ChunkSurvey survey = ChunkSurvey.take(facts.row(), holders, catalog, storage);

@@ -7,15 +7,15 @@ import dev.millrace.wire.volume.Inventory;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of a volume's census. It stays true while chunks are added, because a write needs all
-/// members.
+/// The result of a volume's census. It stays valid while chunks are added, because every write must
+/// reach all members.
 ///
-/// @param epoch of the volume when it was counted
-/// @param fingerprint the [RedundancyDemand#fingerprint] before it was counted
-/// @param named chunks that versions and jobs name
-/// @param unreadableCount named chunks of which the nodes that answered have no good copy, or too
-///   few shards
-/// @param settled whether the volume is fenced and has no chunk that a writer may still commit
+/// @param epoch the volume's epoch when it was counted
+/// @param fingerprint the [RedundancyDemand#fingerprint] from before the count
+/// @param named the number of chunks that versions and jobs reference
+/// @param unreadableCount the number of referenced chunks for which the responding nodes have no
+///   good copy, or too few shards
+/// @param settled whether the volume is fenced, and has no chunk that a writer may still commit
 record CensusResult(
     long epoch,
     long fingerprint,
@@ -24,12 +24,13 @@ record CensusResult(
     int unreadableCount,
     boolean settled,
     Map<NodeId, Copy> copies) {
-  /// What one node has of the named chunks.
+  /// Which of the referenced chunks one node holds.
   ///
-  /// @param revision of the node's inventory before the census
-  /// @param holding by that inventory
-  /// @param lacking how many are missing or damaged
-  /// @param missing which ones; empty when it lacks all, so that an empty disk costs no memory
+  /// @param revision the revision of the node's inventory before the census
+  /// @param holding the volume's entry in that inventory
+  /// @param lacking the number of chunks that are missing or damaged
+  /// @param missing those chunks. It is empty if the node lacks all of them, so that an empty disk
+  ///   costs no memory
   record Copy(long revision, Optional<Inventory.Holding> holding, int lacking, ChunkSet missing) {
     static Copy at(StorageHost host, Volume volume, ChunkSet named, ChunkSet held) {
       ChunkSet missing = named.minus(held);

@@ -12,14 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The chunks of one volume at one moment: in the catalog, and at the nodes that were asked.
+/// A snapshot of one volume's chunks, according to the catalog and to each queried node.
 ///
-/// @param named by versions and jobs
-/// @param held the good chunks of each node
+/// @param named the chunks that versions and jobs reference
+/// @param held the intact chunks on each node
 record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
-  /// Asks the catalog, then the nodes. In this order, a chunk that is committed meanwhile can't
-  /// look missing. One that is freed meanwhile can, so a difference counts only after a second
-  /// question.
+  /// Queries the catalog first and then the nodes, so that a chunk committed in between can't
+  /// appear to be missing. A chunk freed in between can, so any difference is checked with a second
+  /// catalog query.
   static ChunkSurvey take(
       Volume row, List<StorageHost> hosts, Catalog catalog, StorageControl storage) {
     VolumeId volume = row.id();
@@ -48,13 +48,13 @@ record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
     return atAny(held.keySet());
   }
 
-  /// What each member should have: all that members have, committed or not, and the named chunks
-  /// that only strays have.
+  /// Returns the chunks that every member should have: all chunks on any member, committed or not,
+  /// and any referenced chunks that only non-members (strays) have.
   ChunkSet wanted(Volume row) {
     return atAny(row.members()).plus(named.within(anywhere()));
   }
 
-  /// @param hosts as they were before the survey
+  /// @param hosts the nodes' states from before the survey
   CensusResult count(Volume row, List<StorageHost> hosts, long fingerprint, long nowNanos) {
     Map<NodeId, CensusResult.Copy> copies = new HashMap<>();
     hosts.forEach(

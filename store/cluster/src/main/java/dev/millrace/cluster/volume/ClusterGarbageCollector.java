@@ -27,20 +27,22 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees the chunks that nothing names: garbage after a minute, unless someone still reads it, and
-/// orphans after a day. A member that is lost keeps them, and the census finds them as orphans when
-/// it is back.
+/// Frees a cluster's unreferenced chunks: garbage after a minute, unless it is still being read,
+/// and orphans after a day. A lost member keeps its copies, and the census finds them as orphans
+/// when it returns.
 ///
 /// Not thread-safe, except for [#keep].
 final class ClusterGarbageCollector {
-  /// A reader that began just before the last version was destroyed still gets its bytes.
+  /// How long garbage is kept, so that a read that started just before the last version was
+  /// destroyed still succeeds.
   static final Duration GRACE = Duty.garbageGrace();
 
-  /// How long a chunk must have had no name before it is deleted. A writer that takes longer has
-  /// its commit refused.
+  /// How long a chunk must have been unreferenced before it is deleted. A writer that takes longer
+  /// has its commit refused.
   static final Duration ORPHAN_AGE = Duration.ofDays(1);
 
-  /// Chunks that wait for their grace; more wait to be noted.
+  /// The maximum number of chunks whose grace period is tracked. For further chunks, it starts once
+  /// there is capacity.
   private static final int MAX_NOTED = 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterGarbageCollector.class);
@@ -73,7 +75,7 @@ final class ClusterGarbageCollector {
     this.clock = clock;
   }
 
-  /// Leaves these chunks alone until the result is closed.
+  /// Protects these chunks from being freed until the returned registration is closed.
   Registration keep(List<ChunkId> chunks) {
     kept.addAll(chunks);
     return () -> chunks.forEach(kept::remove);
@@ -118,9 +120,9 @@ final class ClusterGarbageCollector {
     }
   }
 
-  /// Frees chunks at the members that are present.
+  /// Frees chunks on the members that are neither lost nor failing.
   ///
-  /// @return false when it should be tried again
+  /// @return false if it should be retried later
   private boolean free(VolumeId volume, Collection<ChunkId> chunks) {
     Volume row = volumeTable.find(volume).map(VolumeFacts::row).orElse(null);
     if (row == null) {

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The lost chunks of a cluster, by the last census of each volume. Thread-safe.
+/// Determines which of a cluster's chunks are lost, based on the last census of each volume.
+/// Thread-safe.
 record CountedLosses(
     VolumeTable volumeTable, StorageControl storage, VolumeView<Boolean> endangered)
     implements LostChunks {

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Lets nodes leave without a loss: checks drains and removals, and ends drains. Thread-safe.
+/// Lets nodes leave the cluster without losing data. It checks whether a drain or a removal is
+/// safe, and marks drains as finished. Thread-safe.
 final class Decommissioning {
   private final MemberRegistry memberRegistry;
   private final VolumeTable volumeTable;
@@ -38,7 +39,8 @@ final class Decommissioning {
     this.ledger = ledger;
   }
 
-  /// Begins a drain. One is checked at a time, so that two do not count on each other's nodes.
+  /// Checks and starts a drain. It is synchronized so that two drains can't each count on the
+  /// other's node.
   synchronized void drain(NodeId node) {
     ledger.read(); // A policy may have been lowered a moment ago, to make this drain possible.
     volumeTable.load();
@@ -67,8 +69,9 @@ final class Decommissioning {
     }
   }
 
-  /// The steps that take a node out without a successor, if the cluster survives them. A master
-  /// gives up its vote while it runs: the last but one would take the majority with it.
+  /// Returns advice on removing the node without a replacement, or an empty string if the cluster
+  /// wouldn't survive that. A master must give up its vote while it is still running, or stopping
+  /// one of two masters would lose the quorum.
   private String withFewerCopies(Member leaving, StorageHosts hosts) {
     boolean otherGateway =
         memberRegistry.nodes().stream()
@@ -84,7 +87,7 @@ final class Decommissioning {
             leaving.has(Role.MASTER) ? "run 'millrace masters remove " + id + "', only " : "", id);
   }
 
-  /// Why a node's volumes can't all be moved.
+  /// Returns the reason why a node's volumes can't all be moved, or empty if they can.
   private Optional<String> obstacle(NodeId node, StorageHosts hosts) {
     if (hosts.where(host -> host.serving() && !host.id().equals(node)).isEmpty()) {
       return Optional.of("it is the last storage node, and has the last copy of everything");
@@ -101,7 +104,7 @@ final class Decommissioning {
     return Optional.empty();
   }
 
-  /// A node's volumes, without those that are lost and empty.
+  /// Returns a node's volumes, excluding lost volumes that have no referenced chunks.
   private Stream<VolumeFacts> needed(NodeId node) {
     return volumeTable
         .of(node)
@@ -134,7 +137,8 @@ final class Decommissioning {
     refuseLastCopy(host);
   }
 
-  /// Counts before it refuses, because a new leader does not know the other copies yet.
+  /// Fails if the node may hold the last copy of a chunk. It takes a census before refusing,
+  /// because a new leader doesn't know about the other copies yet.
   private void refuseLastCopy(StorageHost host) {
     if (mayHoldLastCopy(host)) {
       storage
@@ -165,7 +169,8 @@ final class Decommissioning {
     return false;
   }
 
-  /// A former member of a stripe may still have the shards that lost files need.
+  /// Fails if any erasure-coded volume has lost files, because this node may be a former member
+  /// that still has the shards they need.
   private void refuseLastShards(StorageHost host) {
     if (volumeTable.all().stream()
         .anyMatch(facts -> facts.row().striped() && facts.demand().lost())) {
@@ -187,7 +192,7 @@ final class Decommissioning {
         ErrorCode.PRECONDITION_FAILED, "node " + node.brief() + ": " + rest);
   }
 
-  /// Marks the nodes as drained that no volume needs any more.
+  /// Marks each draining node as drained once no volume needs it.
   void step() {
     volumeTable.load();
     for (StorageHost host : draining(storage.hosts())) {
@@ -197,7 +202,7 @@ final class Decommissioning {
     }
   }
 
-  /// Whether a node has stray copies that are being dropped, or may be needed.
+  /// Whether a node still has stray copies that are being deleted or may be needed.
   private boolean keepsCopies(StorageHost host) {
     return volumeTable.all().stream()
         .anyMatch(facts ->
@@ -205,7 +210,8 @@ final class Decommissioning {
                 && (volumeTable.isClaimed(facts.id()) || !sufficient(facts)));
   }
 
-  /// Whether a node has strays of a volume with shards that are being dropped, or may be needed.
+  /// Whether a node still has stray parts of an erasure-coded volume that are being deleted or may
+  /// be needed.
   private boolean keepsShards(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     return volumeTable.all().stream()
@@ -218,7 +224,7 @@ final class Decommissioning {
         .anyMatch(part -> part.node().equals(host.id()));
   }
 
-  /// Whether a member has all chunks that are left, so that no stray is needed.
+  /// Whether some member has every chunk that still exists, so that no stray copy is needed.
   private boolean sufficient(VolumeFacts facts) {
     return storage.hosts().members(facts.row()).stream()
         .anyMatch(member ->

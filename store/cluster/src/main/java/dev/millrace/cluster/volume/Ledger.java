@@ -29,13 +29,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the redundancy ledger, for a cluster and for one machine. Thread-safe.
+/// Maintains the redundancy ledger: the counts of versions that are below target, at risk or lost.
+/// It serves both clusters and standalone nodes. Thread-safe.
 ///
-/// Whether anything is missing is decided by the [Census], volume by volume. To say which versions
-/// that concerns, the ledger reads all versions, page by page. It does so only when they or their
-/// copies have changed, and with many versions it pauses between two counts:
+/// The [Census] determines which chunks are missing from each volume. To find the affected
+/// versions, the ledger pages through all versions. It does so only if they or their copies have
+/// changed, and if there are many versions, it pauses between counts:
 ///
-/// | what has changed | pause, in the time of a count |
+/// | what has changed | pause, as a multiple of a count's duration |
 /// |---|---|
 /// | a policy, the lost nodes, the volumes that may have lost chunks, or whether any copy is missing | 1 |
 /// | anything else, while copies are missing | [#PAUSE_FACTOR] |
@@ -45,31 +46,33 @@ final class Ledger {
   private static final int IDLE_FACTOR = 300;
   private static final Duration MIN_PAUSE = Duration.ofSeconds(3);
 
-  /// With fewer versions than this, every change of the copies is counted at once.
+  /// With fewer versions than this, any change in the copies triggers a count immediately.
   private static final int MANY_VERSIONS = 100_000;
 
-  /// A count that takes less than this is made when a person asks for the figures.
+  /// If a count takes less time than this, it is repeated whenever a user requests outdated
+  /// figures.
   private static final Duration QUICK_COUNT_TIME = Duration.ofSeconds(1);
 
-  /// What differs between a cluster and one machine.
+  /// The operations that differ between a cluster and a standalone node.
   interface Scope {
     /// A number that changes whenever the catalog does.
     long changes();
 
-    /// The failure domains of the voters that are not lost.
+    /// Returns the number of failure domains that have a voter that isn't lost.
     int masterDomains();
 
-    /// The volume of a chunk. It may have been made after the count began.
+    /// Looks up a chunk's volume, which may have been created after the count began.
     Optional<VolumeFacts> volume(VolumeId id);
 
-    /// Notes what the versions ask of a volume.
+    /// Records the redundancy that a volume's versions require.
     void demanded(VolumeId id, RedundancyDemand demand);
   }
 
-  /// What the ledger says.
+  /// The ledger's figures at one moment.
   ///
-  /// @param counting whether copies are not verified yet, or have changed since they were counted.
-  ///   Without a master key, too, the figures do not say what can be read
+  /// @param counting whether the figures are provisional, because copies haven't been verified or
+  ///   have changed since the count. It is also set if a master key is missing, because the figures
+  ///   then don't show what can be read
   /// @param missingKeys the master keys that versions need and this node lacks
   record Reading(
       RedundancyCount.Result figures,
@@ -88,10 +91,10 @@ final class Ledger {
     }
   }
 
-  /// All that the figures depend on, except the versions.
+  /// Everything that the figures depend on, apart from the versions themselves.
   ///
-  /// @param silent the nodes that are not lost and have not reported
-  /// @param flawed the volumes that are not known to have all their copies
+  /// @param silent the nodes that aren't lost but haven't reported an inventory
+  /// @param flawed the volumes that aren't known to have all their copies
   private record Basis(
       int domains,
       int masterDomains,
@@ -99,7 +102,7 @@ final class Ledger {
       List<NodeId> lost,
       Map<BucketName, StoragePolicy> policies,
       Map<VolumeId, Flaw> flawed) {
-    /// The part of the basis whose change is counted at once.
+    /// Returns the parts of the basis in which a change triggers a count immediately.
     List<Object> outline() {
       return List.of(
           domains,
@@ -118,11 +121,13 @@ final class Ledger {
     }
   }
 
-  /// @param gaps for each member that is not lost; absent when that is not known
+  /// Describes a volume that isn't known to have all its copies.
+  ///
+  /// @param gaps the missing chunks of each member that isn't lost, or empty if they are unknown
   private record Flaw(
       VolumeId volume, Map<NodeId, Optional<Gap>> gaps, boolean settled, boolean endangered) {}
 
-  /// What a copy lacks. The components are those of [CensusResult.Copy].
+  /// The chunks that a copy lacks. The components are as in [CensusResult.Copy].
   private record Gap(int lacking, ChunkSet missing) {
     static final Gap NONE = new Gap(0, ChunkSet.EMPTY);
   }
@@ -142,7 +147,8 @@ final class Ledger {
       return !many() && took.compareTo(QUICK_COUNT_TIME) < 0;
     }
 
-    /// Whether new and removed versions change nothing but the number of versions.
+    /// Whether the store is large and healthy, so that adding or removing versions changes only the
+    /// version count.
     boolean idle() {
       return many()
           && basis.flawed().isEmpty()
@@ -174,12 +180,12 @@ final class Ledger {
     this.clock = clock;
   }
 
-  /// Makes every later reading check that this node has the master keys of the versions.
+  /// Makes all later readings check that this node has the master keys that the versions need.
   void checkKeys(Predicate<KeyFingerprint> present) {
     hasKey = present;
   }
 
-  /// Counts when it is due.
+  /// Recounts the versions if a count is due.
   void step() {
     refresh(this::isDue);
   }
@@ -201,13 +207,13 @@ final class Ledger {
   }
 
   private boolean isStale(Last known, Basis basis) {
-    // A copy may have been unknown for just a moment, in the middle of the count.
+    // A copy's state may have been unknown only briefly, in the middle of the count.
     return known.index() != scope.changes()
         || (known.figures().unknown() && basis.known())
         || !known.basis().equals(basis);
   }
 
-  /// The figures, counted again if that is quick.
+  /// Returns the figures, recounting first if they are outdated and a count is quick.
   Reading read() {
     Last known = last;
     if (known != null && known.quick()) {
@@ -216,7 +222,8 @@ final class Ledger {
     return lastReading();
   }
 
-  /// The figures, counted again however long that takes. Only the number of versions may be old.
+  /// Returns the figures, recounting first if necessary, however long that takes. Only the total
+  /// number of versions may be outdated.
   Reading await() {
     refresh(known -> {
       Basis basis = basis();
@@ -225,7 +232,7 @@ final class Ledger {
     return lastReading();
   }
 
-  /// The figures as they are. Does not wait for a count.
+  /// Returns the latest figures, without waiting for a count.
   Reading lastReading() {
     Last known = last;
     if (known == null) {
@@ -243,8 +250,8 @@ final class Ledger {
         missingKeys);
   }
 
-  /// Whether a count is quick enough to be made unasked. Before the first, that is so when one page
-  /// holds all versions.
+  /// Whether a count is quick enough to run without being requested. Before the first count, this
+  /// is true if all versions fit on one page.
   boolean isQuick() {
     Last known = last;
     return known == null ? versionsAfter(Optional.empty()).last() : known.quick();
@@ -340,7 +347,7 @@ final class Ledger {
         flawed);
   }
 
-  /// The policy of each bucket. An idle catalog is not asked again.
+  /// Returns each bucket's policy. The result is cached until the catalog changes.
   private Map<BucketName, StoragePolicy> policies() {
     Policies known = policies;
     long index = scope.changes();

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
-/// The redundancy ledger of a machine without a cluster. It is the [Census] and the [Ledger] of a
-/// cluster, over one node and without repairs. It has no thread. Thread-safe. See decision 83.
+/// The redundancy ledger of a standalone node. It runs the same [Census] and [Ledger] as a cluster,
+/// with a single node and no repairs, and has no thread of its own. Thread-safe. See decision 83.
 public final class MachineLedger {
   private static final Problem ONE_COPY =
       new Problem(
@@ -36,10 +36,10 @@ public final class MachineLedger {
           "keep another copy elsewhere, or start a cluster with 'millrace up --cluster'",
           true);
 
-  /// How long a report that need not be current waits for a count that is under way.
+  /// How long a report that needn't be current waits for a count in progress.
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /// A count is made again when a volume has changed in the middle of it.
+  /// The maximum number of attempts at a count, which is repeated if a volume changes during it.
   private static final int ATTEMPTS = 3;
 
   private final NodeId node;
@@ -53,9 +53,9 @@ public final class MachineLedger {
   private volatile long loadedChanges = -1;
   private volatile boolean complete;
 
-  /// Makes a ledger, which reads nothing yet.
+  /// Creates a ledger, without reading anything yet.
   ///
-  /// @param changes a number that changes whenever the catalog does; not negative
+  /// @param changes supplies a non-negative number that changes whenever the catalog does
   public MachineLedger(Catalog catalog, LongSupplier changes, VolumeService volumes, Clock clock) {
     this.node = volumes.node();
     this.changes = changes;
@@ -99,7 +99,8 @@ public final class MachineLedger {
       return 1;
     }
 
-    /// Writers make volumes without this ledger.
+    /// Takes a census if the volume hasn't been counted, because writers create volumes without
+    /// telling this ledger.
     @Override
     public Optional<VolumeFacts> volume(VolumeId id) {
       if (volumeTable.find(id).flatMap(VolumeFacts::count).isEmpty()) {
@@ -114,12 +115,12 @@ public final class MachineLedger {
     }
   }
 
-  /// Makes it a problem when versions need a master key that is not among these.
+  /// Makes the ledger report a problem if versions need a master key that isn't in `keys`.
   public void checkKeys(MasterKeys keys) {
     ledger.checkKeys(keys::has);
   }
 
-  /// Counts what is due. A running node calls it every few seconds.
+  /// Runs any counts that are due. A running node calls this every few seconds.
   public void step() {
     counting.lock();
     try {
@@ -141,15 +142,16 @@ public final class MachineLedger {
     complete = incomplete.get().isEmpty();
   }
 
-  /// Whether the last census has found every chunk. False before the first. Does not block.
+  /// Whether the last census found every chunk. Returns false before the first census. Does not
+  /// block.
   public boolean isComplete() {
     return complete;
   }
 
-  /// The ledger and its problems.
+  /// Returns the ledger's figures and problems.
   ///
-  /// @param current whether to count first, however long that takes. Otherwise only a small store
-  ///   is counted first
+  /// @param current whether to recount first, however long that takes. If false, only a small store
+  ///   is recounted
   public LedgerReport report(boolean current) {
     Ledger.Reading reading = lock(current) ? countAndUnlock() : ledger.lastReading();
     List<Problem> problems = new ArrayList<>(Advice.ofMachine(reading, storage.hosts()));

@@ -5,16 +5,16 @@ import dev.millrace.model.VolumeId;
 import java.util.List;
 import java.util.Optional;
 
-/// A planned change of a volume's copies.
+/// A planned change to a volume's replicas or shards.
 ///
-/// @param facts from which it follows
-/// @param members afterwards
-/// @param receivers the members that get chunks
-/// @param sources the nodes that have a copy, the best first
+/// @param facts the state of the volume that the plan is based on
+/// @param members the members after the move
+/// @param receivers the members that receive chunks
+/// @param sources the nodes that have a copy, best first
 /// @param dropped the nodes whose copies are deleted at the end
-/// @param bytes to copy, estimated
-/// @param stripes present when shards are involved. It then says what is done, and the lists only
-///   say which nodes are busy
+/// @param bytes the estimated amount of data to copy
+/// @param stripes present if shards are involved. It then defines the move, and the lists above
+///   only identify the nodes that are kept busy
 record Move(
     VolumeFacts facts,
     StoragePolicy policy,
@@ -28,8 +28,8 @@ record Move(
     return facts.id();
   }
 
-  /// The number of failure domains in which the volume is complete, less those that a stripe needs
-  /// beside the first. The fewer, the more urgent is the move.
+  /// Returns how many failure domains would have to fail for the volume to become unreadable. The
+  /// lower the number, the more urgent the move.
   int safety() {
     return StorageHosts.domains(sources.stream().filter(facts::completeAt).toList())
         - facts.row().policy().needed()

@@ -19,40 +19,42 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/// Tracks how long chunks have had no name. An age is the sum of what the leaders measured with
-/// their monotonic clocks, so it is never too high, whatever the wall clocks do.
+/// Tracks how long chunks have been unreferenced. An age is the sum of the times that successive
+/// leaders measured on their monotonic clocks, so it is never too high, whatever happens to the
+/// wall clocks.
 ///
-/// While such chunks exist, the leader writes their ages into the catalog once an hour. The next
-/// leader counts on from there, unless it is of another lineage: a restored catalog may have lost
-/// the commits that named them.
+/// While there are such chunks, the leader saves their ages in the catalog once an hour. The next
+/// leader continues from those ages, unless it is in a different lineage, because a restored
+/// catalog may have lost the commits that referenced the chunks.
 ///
-/// [#sighted] is thread-safe; one thread calls [#step].
+/// [#sighted] is thread-safe, but only one thread may call [#step].
 final class OrphanAges {
-  /// The lease whose holder is the [OrphanNote]. Masters of earlier versions store such a row and
-  /// ignore it, and its epoch keeps a late command from replacing a newer note.
+  /// The name of the lease row whose holder field stores the [OrphanNote]. Masters on earlier
+  /// releases store such a row and ignore it, and its epoch prevents a delayed command from
+  /// overwriting a newer note.
   private static final String ROW = "orphans";
 
-  /// A change of leader loses at most this much of an age.
+  /// How often the ages are saved. A leader change loses at most this much of an age.
   private static final Duration NOTE_EVERY = Duration.ofHours(1);
 
-  /// With [#MAX_MARKS], this keeps a note under 256 KiB. The volumes that do not fit age only in
-  /// memory until older orphans are gone.
+  /// Together with [#MAX_MARKS], this keeps a note under 256 KiB. The ages of volumes that don't
+  /// fit are kept only in memory until older orphans are gone.
   private static final int MAX_VOLUMES = 1_000;
 
   private static final int MAX_MARKS = 64 * ChunkSet.BUCKETS;
 
-  /// Chunks of a volume that had no name in any census since a time.
+  /// The chunks of a volume that have been unreferenced in every census since `sinceNanos`.
   private record Unnamed(ChunkSet chunks, long sinceNanos) {}
 
-  /// The orphans of a volume that an earlier leader has noted.
+  /// A volume's orphans, as saved by an earlier leader.
   private record Inherited(Set<Long> marks, long sinceNanos) {}
 
   private final Term term;
   private final Clock clock;
   private final Map<VolumeId, Unnamed> unnamed = new ConcurrentHashMap<>();
 
-  /// The inherited orphans that no census has found yet. They are given up at the time of the first
-  /// note.
+  /// The inherited orphans that no census has found yet. They are discarded when this leader first
+  /// saves its own note.
   private final Map<VolumeId, Inherited> inherited = new HashMap<>();
 
   private boolean loaded;
@@ -64,8 +66,8 @@ final class OrphanAges {
     this.clock = clock;
   }
 
-  /// Notes the chunks without a name that a census found. Newer ones wait until the older ones are
-  /// gone.
+  /// Records the unreferenced chunks that a census found. While older orphans remain in the volume,
+  /// newer ones aren't tracked.
   void sighted(VolumeId volume, ChunkSet chunks) {
     unnamed.merge(
         volume,
@@ -76,7 +78,7 @@ final class OrphanAges {
         });
   }
 
-  /// Gives the chunks that have reached an age to `sweep`, and forgets them. Writes the note when
+  /// Passes the chunks that have reached `age` to `sweep`, and forgets them. Also saves the note if
   /// it is due.
   void step(Duration age, BiConsumer<VolumeId, ChunkSet> sweep) {
     if (!loaded) {
@@ -113,9 +115,9 @@ final class OrphanAges {
     loaded = true;
   }
 
-  /// Gives an earlier leader's age to the chunks that it noted.
+  /// Applies an age saved by an earlier leader to the chunks that it listed.
   ///
-  /// @return false when none of them has been sighted
+  /// @return false if no census has found any of them yet
   private boolean adopt(VolumeId volume, Inherited earlier) {
     Unnamed seen = unnamed.get(volume);
     if (seen == null) {
@@ -125,7 +127,7 @@ final class OrphanAges {
     return !old.isEmpty() && unnamed.replace(volume, seen, new Unnamed(old, earlier.sinceNanos()));
   }
 
-  /// The oldest orphans, as many as a note holds.
+  /// Returns the oldest orphans, as many as fit in a note.
   private List<OrphanNote.Entry> oldest() {
     long now = clock.nanoTime();
     List<Map.Entry<VolumeId, Unnamed>> waiting =
@@ -148,7 +150,8 @@ final class OrphanAges {
     return entries;
   }
 
-  /// The last note stays when no orphans are left. Ids are not used twice, so it does no harm.
+  /// Saves a note, unless there are no orphans. Leaving the previous note is harmless, because
+  /// chunk ids are never reused.
   private void write(List<OrphanNote.Entry> entries) {
     if (!entries.isEmpty()) {
       String note = new OrphanNote(term.lineage(), entries).text();

@@ -23,13 +23,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
-/// One count of the redundancy ledger: takes all versions, and counts them by their verified
+/// One count for the redundancy ledger. It is given every version, and grades each by its verified
 /// copies. Not thread-safe.
 final class RedundancyCount {
-  /// Lost versions that are named to a person.
+  /// The maximum number of lost versions that are listed by name.
   private static final int NAMED_LOSSES = 10;
 
-  /// The versions that are in the catalog itself ask for no more masters than this.
+  /// Inline versions, whose bytes are in the catalog, never require more masters than this.
   private static final int ENOUGH_MASTERS = 3;
 
   /// The state of a chunk or a version, from best to worst.
@@ -40,13 +40,15 @@ final class RedundancyCount {
     LOST
   }
 
-  /// The figures. A version at risk is also below its target.
+  /// The result of a count. A version that is at risk also counts as below its target.
   ///
-  /// @param inlineShort the versions below their target whose bytes are in the catalog
-  /// @param unconverted the versions that are copies and should be stripes, or the other way round
-  /// @param unknown whether a copy that was taken for good has not been verified
+  /// @param inlineShort the number of inline versions that are below their target
+  /// @param unconverted the number of versions that are replicated but should be erasure-coded, or
+  ///   vice versa
+  /// @param unknown whether any copy was assumed to be good without being verified
   /// @param losses the names of the first lost versions
-  /// @param masterKeys those that the users' versions need, each with the name of one such version
+  /// @param masterKeys the master keys that users' versions need, each with the name of one such
+  ///   version
   record Result(
       long versions,
       long lost,
@@ -71,7 +73,7 @@ final class RedundancyCount {
   private long unconverted;
   private boolean unknown;
 
-  /// @param masterDomains the failure domains of the voters that are not lost
+  /// @param masterDomains the number of failure domains that have a voter that isn't lost
   RedundancyCount(
       StorageHosts hosts, int masterDomains, Function<VolumeId, Optional<VolumeFacts>> lookUp) {
     this.hosts = hosts;
@@ -80,23 +82,24 @@ final class RedundancyCount {
     this.unknown = !hosts.where(host -> !host.lost() && host.inventory().isEmpty()).isEmpty();
   }
 
-  /// What was seen of one volume.
+  /// The information accumulated about one volume during the count.
   private final class Account {
     private final List<StorageHost> members = new ArrayList<>();
     private final Map<NodeId, CensusResult.Copy> incomplete = new HashMap<>();
 
-    /// The grade of a chunk that all members have, for each policy that was seen.
+    /// Caches, for each policy seen, the grade of a chunk that all members have.
     private final Map<StoragePolicy, Grade> grades = new HashMap<>();
 
     private long fingerprint;
     private boolean lost;
 
-    /// The policies of the users' buckets, and those of Millrace's own.
+    /// The policies of the user buckets that have chunks in this volume. The next field has those
+    /// of the system buckets.
     private final Set<StoragePolicy> asked = new HashSet<>();
 
     private final Set<StoragePolicy> own = new HashSet<>();
 
-    /// How the volume is stored now.
+    /// The policy under which the volume is currently stored.
     private final StoragePolicy layout;
 
     private final Optional<VolumeFacts> found;
@@ -144,7 +147,8 @@ final class RedundancyCount {
     }
   }
 
-  /// Counts a version. The copies of the catalog get their repairs, and are not in the figures.
+  /// Counts a version. Backup copies of the catalog are considered for repair, but excluded from
+  /// the figures.
   void add(StoredVersion version, StoragePolicy policy) {
     boolean shown = !version.bucket().equals(BucketName.CATALOG);
     boolean own = UploadPart.policyBucket(version).system();
@@ -191,14 +195,15 @@ final class RedundancyCount {
     return policy instanceof StoragePolicy.Erasure;
   }
 
-  /// The whole copies that survive as many losses as a policy does.
+  /// Returns the replication policy that survives as many failures as the given policy.
   private static StoragePolicy copiesLike(StoragePolicy policy) {
     return policy instanceof StoragePolicy.Erasure erasure
         ? new StoragePolicy.Replicated(erasure.parity() + 1)
         : policy;
   }
 
-  /// Compares the losses that a chunk would survive with those that its policy promises.
+  /// Grades a chunk by comparing the number of failures that it would survive with the number that
+  /// its policy promises.
   private Grade gradeByTolerance(
       StoragePolicy layout, StoragePolicy policy, List<StorageHost> holders) {
     if (holders.size() < layout.needed()) {
@@ -237,10 +242,10 @@ final class RedundancyCount {
         Map.copyOf(masterKeys));
   }
 
-  /// What the versions ask of a volume. An empty one of a policy that no bucket has any more gets
-  /// the default.
+  /// Returns the redundancy that a volume's versions require. An empty volume whose policy no
+  /// bucket uses any more gets the default policy.
   ///
-  /// @param before the volume before the first version was read
+  /// @param before the volume's state before the first version was read
   /// @param inUse the policies of all buckets
   RedundancyDemand demand(VolumeFacts before, Set<StoragePolicy> inUse) {
     OptionalLong settled =
@@ -261,10 +266,10 @@ final class RedundancyCount {
         policies(account), account.asked, account.fingerprint, settled, account.lost);
   }
 
-  /// Decides between copies and stripes where versions of both kinds share a volume. A user's
-  /// bucket keeps its stripes or its copies, and the other versions are written again. Until then,
-  /// copies must be enough for those too. Millrace's own buckets do with stripes that survive as
-  /// many losses.
+  /// Chooses between replication and erasure coding for a volume whose versions need both. If a
+  /// user bucket needs the volume's current form, the volume keeps it, and the other versions are
+  /// rewritten elsewhere. Until then, a replicated volume must have enough copies for those
+  /// versions too. System buckets accept stripes that survive as many failures as their own policy.
   private Set<StoragePolicy> policies(Account account) {
     StoragePolicy layout = account.layout;
     if (isStripes(layout)

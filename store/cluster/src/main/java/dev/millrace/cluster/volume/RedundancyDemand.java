@@ -4,14 +4,15 @@ import dev.millrace.model.StoragePolicy;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// What the versions in a volume ask of it, by the last count of the ledger.
+/// The redundancy that a volume's versions require, as of the ledger's last count.
 ///
-/// @param policies of their buckets. Copies take precedence over stripes
-/// @param asked the policies of the users' buckets among them, as they are
-/// @param fingerprint changes when versions are added or removed
+/// @param policies the policies that the volume must satisfy. Replication takes precedence over
+///   erasure coding
+/// @param asked the unmodified policies of the user buckets that have chunks in the volume
+/// @param fingerprint a hash that changes when versions are added or removed
 /// @param settledEpoch the epoch in which the volume was [CensusResult#settled] before the versions
-///   were read, so that no version is missing here
-/// @param lost whether a user's version lacks a chunk of this volume
+///   were read, which proves that no version was missed
+/// @param lost whether a user's version is missing a chunk from this volume
 record RedundancyDemand(
     Set<StoragePolicy> policies,
     Set<StoragePolicy> asked,

@@ -19,10 +19,11 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the gateways and workers of a cluster which chunks they read. A node that is lost, or has
-/// never started, reads nothing. Any other that does not answer may read anything. Thread-safe.
+/// Asks a cluster's gateways and workers which chunks they are reading. A node that is lost or has
+/// never started is assumed to read nothing. If any other node doesn't respond, all chunks are
+/// assumed to be in use. Thread-safe.
 ///
-/// @param format the feature format in force. Nodes of an earlier format can't be asked
+/// @param format supplies the feature format in force. Nodes can't be asked under an earlier format
 record RemoteReads(MemberRegistry memberRegistry, Peers peers, IntSupplier format)
     implements ChunkReaders {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -23,16 +23,19 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out one [Move]. It may stop after any step, and a later plan goes on from the facts.
+/// Executes one [Move]. It is safe to stop after any step, because the next plan starts from the
+/// volume's actual state.
 ///
-/// 1. The volume is closed in a new epoch, through the log.
-/// 2. All its copies are fenced. No write of an older epoch is acknowledged after that.
-/// 3. The members pull what they lack, including chunks that are not committed yet.
-/// 4. A census proves that they have it.
-/// 5. The members are replaced, through the log. That fails if the row changed since step 1.
-/// 6. Only then are other copies deleted. A chunk that only they have is condemned first.
+/// 1. The volume is closed in a new epoch, through the Raft log.
+/// 2. All its copies are fenced, so that no write from an older epoch can be acknowledged.
+/// 3. The members pull the chunks that they lack, including uncommitted ones.
+/// 4. A census verifies that they have those chunks.
+/// 5. The member list is replaced, through the Raft log. This fails if the volume's row has changed
+///    since step 1.
+/// 6. Only then are other copies deleted. Any chunk that exists only there is first condemned, so
+///    that it can't be committed.
 ///
-/// One thread calls [#run]; the other methods are thread-safe.
+/// Only one thread may call [#run]; the other methods are thread-safe.
 final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
 
@@ -124,13 +127,14 @@ final class Repair {
   }
 
   static void fence(StorageControl storage, VolumePart part, long epoch) {
-    // A full or read-only disk takes no chunks for now, and may be the very one to copy from.
+    // Tolerate a full or read-only disk. It accepts no chunks for now, and may be the source of the
+    // repair.
     Failures.tolerating(
         Set.of(ErrorCode.READ_ONLY, ErrorCode.DISK_FULL),
         () -> storage.at(part.node()).seal(part.stored(), epoch));
   }
 
-  /// Fills the members, and returns the census that proves it.
+  /// Copies the missing chunks to the members, and returns the survey that verifies the result.
   private ChunkSurvey copy(Volume row, List<StorageHost> involved) {
     ChunkSurvey before = ChunkSurvey.take(row, involved, catalog, storage);
     ChunkSet wanted = before.wanted(row);
@@ -139,8 +143,8 @@ final class Repair {
             .filter(host ->
                 move.receivers().contains(host) || (host.takesWrites() && !host.failing(volume)))
             .toList();
-    // A new member reads all its chunks. Before a copy is deleted, at least one member must have
-    // done so.
+    // A new member verifies all its chunks by reading them. At least one member must do so before
+    // any copy is deleted.
     List<StorageHost> verifying =
         move.members().stream().filter(host -> !row.members().contains(host.id())).toList();
     if (verifying.isEmpty() && !move.dropped().isEmpty()) {
@@ -175,9 +179,9 @@ final class Repair {
     if (chunks.isEmpty() && row.members().contains(member)) {
       return;
     }
-    storage.open(member, row); // No writer has a lease of this epoch.
+    storage.open(member, row); // Safe: no writer has a lease for this epoch.
     ChunkSet left = chunks;
-    // The member itself comes last, to verify what only it has.
+    // Use the member itself as the last source, to verify the chunks that only it has.
     List<NodeId> sources = new ArrayList<>(StorageHosts.ids(move.sources()));
     sources.remove(member);
     sources.add(member);
@@ -186,7 +190,7 @@ final class Repair {
       left = left.minus(offered).plus(pull(member, row, offered, source));
     }
     storage.at(member).seal(volume, row.epoch());
-    // A disk that fails only at times may list a chunk again that it could not read.
+    // A disk with intermittent faults may list a chunk that it has just failed to read.
     if (!left.isEmpty() && !move.dropped().isEmpty()) {
       require(
           left.within(storage.at(member).census(volume, chunks)).isEmpty(),
@@ -194,7 +198,8 @@ final class Repair {
     }
   }
 
-  /// Returns the chunks that the source could not give.
+  /// Has a member pull chunks from a source in throttled batches, and returns the chunks that the
+  /// source couldn't supply.
   private ChunkSet pull(NodeId member, Volume row, ChunkSet chunks, NodeId source) {
     // Chunks are taken in the order of their random ids, so each batch is near the average size.
     StorageHosts hosts = storage.hosts();
@@ -213,7 +218,8 @@ final class Repair {
       copiedBytes.addAndGet((asked.size() - failed.size()) * chunkBytes);
       missing = missing.plus(batch.minus(asked)).plus(failed);
       if (!failed.isEmpty()) {
-        // The source may have lost its disk, and then the other batches would wait for nothing.
+        // Check what the source still has. If it has lost its disk, the other batches would wait
+        // for nothing.
         available = storage.at(source).census(volume, chunks);
       }
     }
@@ -223,7 +229,8 @@ final class Repair {
   private void drop(Volume row, ChunkSurvey survey) {
     ChunkSet last = ChunkSet.EMPTY;
     for (StorageHost host : move.dropped()) {
-      // A disk that was too full for the first fence may have taken writes since the survey.
+      // Fence again: a disk that was too full to record the first fence may have accepted writes
+      // since the survey.
       storage.at(host.id()).seal(volume, row.epoch());
       last = last.plus(storage.at(host.id()).census(volume, survey.at(host.id())));
     }

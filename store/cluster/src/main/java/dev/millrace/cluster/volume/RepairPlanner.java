@@ -31,16 +31,17 @@ import java.util.stream.Stream;
 ///
 /// [StripePlanner] plans the moves of striped volumes, and this class schedules both kinds.
 final class RepairPlanner {
-  /// Moves that a node sends at a time, and that it receives at a time.
+  /// The maximum number of concurrent moves that a node sends, and the maximum that it receives.
   static final int MOVES_PER_NODE = 2;
 
-  /// Volumes are moved for balance when the fill of two nodes differs by more than this.
+  /// Volumes are rebalanced if the fractions of disk space used on two nodes differ by more than
+  /// this.
   private static final double IMBALANCE = 0.2;
 
-  /// What there is to do.
+  /// The result of planning.
   ///
-  /// @param start the moves to begin now, the most urgent first
-  /// @param waiting the moves whose nodes are busy
+  /// @param start the moves to start now, most urgent first
+  /// @param waiting the moves that must wait because their nodes are busy
   record Plan(List<Move> start, List<Move> waiting) {}
 
   private final StorageHosts hosts;
@@ -49,14 +50,14 @@ final class RepairPlanner {
   private final Map<NodeId, Integer> sending = new HashMap<>();
   private final Map<NodeId, Integer> receiving = new HashMap<>();
 
-  /// @param active the moves that are under way
+  /// @param active the moves in progress
   RepairPlanner(StorageHosts hosts, Collection<Move> active) {
     this.hosts = hosts;
     this.stripes = new StripePlanner(hosts, this::roomBytes);
     active.forEach(this::reserve);
   }
 
-  /// @param volumes those on which no work is under way
+  /// @param volumes the volumes to plan for, none of which has work in progress
   Plan plan(List<VolumeFacts> volumes) {
     List<Move> start = new ArrayList<>();
     List<Move> waiting = new ArrayList<>();
@@ -66,7 +67,7 @@ final class RepairPlanner {
             .sorted(Comparator.comparingInt(Move::safety))
             .toList();
     for (Move urgent : needed) {
-      // Planned again, because the moves before it have taken space and nodes.
+      // Plan it again, because the earlier moves have reserved space and nodes.
       Optional<Move> move = move(urgent.facts()).filter(this::canStart);
       move.ifPresent(this::reserve);
       move.ifPresentOrElse(start::add, () -> waiting.add(urgent));
@@ -116,8 +117,8 @@ final class RepairPlanner {
     return host.roomBytes() - promisedBytes.getOrDefault(host.id(), 0L);
   }
 
-  /// Whether a volume has all its copies without a node, now or after a move. Takes the space for
-  /// that move.
+  /// Whether a volume can have all its copies without the given node, now or after a move. Reserves
+  /// the space for that move.
   boolean fitsWithout(VolumeFacts facts, NodeId node) {
     if (facts.row().striped()) {
       Optional<StorageHost> successor = stripes.successor(facts.row(), node);
@@ -131,7 +132,8 @@ final class RepairPlanner {
     return others.size() >= Math.min(hosts.target(policy), hosts.members(facts.row()).size());
   }
 
-  /// What a volume needs. Absent also while too little is known to decide.
+  /// Returns the move that a volume needs, or empty if it needs none or too little is known to
+  /// decide.
   private Optional<Move> move(VolumeFacts facts) {
     if (facts.row().striped()) {
       return servesPartition(facts, hosts.members(facts.row()))
@@ -183,8 +185,8 @@ final class RepairPlanner {
         : Optional.empty();
   }
 
-  /// Whether a volume lacks a member because its writers can't reach all nodes. With that member,
-  /// they would need another volume at once.
+  /// Whether a volume deliberately lacks a member because its writers can't reach all nodes. If the
+  /// member were added, they would immediately need another volume.
   private boolean servesPartition(VolumeFacts facts, List<StorageHost> members) {
     return hosts.partitions().any()
         && facts.row().state() == Volume.State.OPEN
@@ -225,7 +227,7 @@ final class RepairPlanner {
         .toList();
   }
 
-  /// The members that a volume should have, as far as there are nodes for it.
+  /// Returns the members that a volume should have, as far as suitable nodes exist.
   private List<StorageHost> ideal(
       VolumeFacts facts, StoragePolicy policy, Predicate<StorageHost> allowed) {
     List<StorageHost> staying =
@@ -236,7 +238,7 @@ final class RepairPlanner {
     if (StorageHosts.domains(staying) >= hosts.target(policy)) {
       return hosts.spread(policy, staying);
     }
-    // Drawn by the volume's number, so that one plan after the other makes the same choice.
+    // Seed with the volume's id, so that successive plans make the same choice.
     Stream<StorageHost> others =
         hosts.byRoom(new SplittableRandom(facts.id().value())).stream()
             .filter(allowed)
@@ -260,19 +262,20 @@ final class RepairPlanner {
         && (facts.lacking(member) <= facts.unreadableCount() || hasRoom(member, facts.id()));
   }
 
-  /// Whether another copy may be given up for this one. A new member is verified when it is filled.
+  /// Whether this node's copy is trustworthy enough for another copy to be deleted. A new member
+  /// counts, because it is verified when it is filled.
   private static boolean isReliable(VolumeFacts facts, StorageHost host) {
     return host.ready()
         && (!facts.row().members().contains(host.id()) || facts.verified(host).isPresent());
   }
 
-  /// Whether a node may have all that is left of a chunk, even if damaged.
+  /// Whether a node may hold the only remaining copy of a chunk, even a damaged copy.
   private static boolean mayHaveLastCopy(VolumeFacts facts, StorageHost host) {
     return facts.unreadableCount() > 0
         && (host.lost() || host.holding(facts.id()).filter(held -> held.damaged() > 0).isPresent());
   }
 
-  /// Moves one volume that takes no writes from the fullest node to a much emptier one.
+  /// Plans a move of one sealed volume from the fullest node to a much emptier node.
   private Optional<Move> balance(List<VolumeFacts> volumes) {
     List<StorageHost> byFill =
         hosts.where(host -> host.ready() && host.serving()).stream()

@@ -3,10 +3,11 @@ package dev.millrace.cluster.volume;
 import dev.millrace.base.Check;
 import java.time.Duration;
 
-/// When and how fast copies are made again.
+/// When and how fast lost copies are replaced.
 ///
-/// @param after for how long a node must be lost before its copies are replaced
-/// @param bytesPerSecond that a node sends, and that it receives, at most; 0 for no limit
+/// @param after how long a node must be lost before its copies are replaced
+/// @param bytesPerSecond the maximum rate at which a node sends, and at which it receives, or 0 for
+///   no limit
 public record RepairSettings(Duration after, long bytesPerSecond) {
   public RepairSettings {
     Check.that(

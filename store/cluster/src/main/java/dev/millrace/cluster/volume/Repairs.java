@@ -24,24 +24,24 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Does what [VolumeLifecycle] and [RepairPlanner] decide. One thread calls [#step]; the other
-/// methods are thread-safe.
+/// Schedules and runs the state changes and moves that [VolumeLifecycle] and [RepairPlanner] decide
+/// on. Only one thread may call [#step]; the other methods are thread-safe.
 final class Repairs {
   private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
 
-  /// After its nth failure in a row a volume is skipped for n seconds, up to this many.
+  /// After n consecutive failures, a volume is skipped for n seconds, up to this limit.
   private static final int LONGEST_REST_SECONDS = 60;
 
-  /// The number of failures in a row that is reported to a person.
+  /// The number of consecutive failures at which a repair is reported as a problem.
   private static final int REPORTED_FAILURES = 5;
 
-  /// Volumes that are being closed or fenced at a time.
+  /// The maximum number of volumes that are being closed or fenced at once.
   private static final int MAX_CLOSINGS = 32;
 
-  /// The speed that the estimate assumes until a repair has shown its own.
+  /// The speed assumed for the time estimate until a repair has measured its own.
   private static final double USUAL_BYTES_PER_SECOND = 50e6;
 
-  /// The most urgent of the waiting moves, which each step tries to start.
+  /// How many of the most urgent waiting moves each step tries to start.
   private static final int MAX_RETRIED = 256;
 
   /// A move whose nodes are busy.
@@ -90,7 +90,8 @@ final class Repairs {
       networkFault = !networkFault;
       volumeTable.touchAll();
     }
-    // In this order: work that has ended has also renewed the inventories of its nodes.
+    // Read the hosts second, so that they include the inventories that any finished work has
+    // refreshed.
     List<VolumeFacts> idle = takeIdle();
     StorageHosts hosts = storage.hosts();
     List<VolumeFacts> plannable = new ArrayList<>();
@@ -122,7 +123,8 @@ final class Repairs {
         .forEach(retries::remove);
   }
 
-  /// The volumes to look at on which no work is under way. They don't count as waiting any more.
+  /// Returns the volumes to examine in this step that have no work in progress, and removes them
+  /// from the waiting list.
   private List<VolumeFacts> takeIdle() {
     List<VolumeId> urgent = byUrgency.stream().limit(MAX_RETRIED).map(Waiting::volume).toList();
     List<VolumeFacts> idle = new ArrayList<>();
@@ -158,7 +160,7 @@ final class Repairs {
     return retry != null && clock.nanoTime() - retry.untilNanos() < 0;
   }
 
-  /// Gives a volume a state that takes no writes, and tells its members.
+  /// Moves a volume to a state that accepts no writes, and fences its members.
   private void enter(Volume before, Volume.State state, StorageHosts hosts) {
     boolean same = state == before.state() && hosts.epoch(before.id()) <= before.epoch();
     Volume row = same ? before : volumeTable.advance(before.next(state, before.members()), hosts);
@@ -167,9 +169,10 @@ final class Repairs {
     }
   }
 
-  /// Works on a volume, unless it has changed since the work was planned.
+  /// Runs `work` in the background, unless the volume is claimed or has changed since the work was
+  /// planned.
   ///
-  /// @param atEnd runs in any case
+  /// @param atEnd runs whether or not the work does
   private void start(Executor threads, Volume row, Runnable work, Runnable atEnd) {
     if (!volumeTable.isCurrent(row) || !volumeTable.claim(row.id())) {
       atEnd.run();

@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Keeps the replacing of chunks in step with all masters, and not only with a majority. A master
-/// that missed a replacement names the old chunks, and may become the only voter. Thread-safe.
+/// Makes chunk replacements wait for all masters, rather than only for a quorum. A master that
+/// missed a replacement still references the old chunks, and could later be recovered as the only
+/// voter. Thread-safe.
 public final class Replacements {
   private static final long LONGEST_PAUSE_MILLIS = 1_000;
 
@@ -24,13 +25,13 @@ public final class Replacements {
     this.volumes = volumes;
   }
 
-  /// Whether chunks may be replaced.
+  /// Whether chunks may be replaced, which requires all masters to be responding.
   public boolean allowed() {
     return masters.get().stream().allMatch(MasterStatus::answers);
   }
 
-  /// Blocks after a replacement until each master has it, or has lost its seat. The old chunks are
-  /// not freed meanwhile.
+  /// Blocks after a replacement until every master has received it or is no longer a voter. The old
+  /// chunks aren't freed during the wait.
   public void awaitMasters(List<ChunkId> old) {
     long index = term.appliedIndex();
     try (Registration _ = volumes.keep(old)) {

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Places the volumes of a restored cluster. A volume is claimed while it is filled, so neither
-/// repairs nor other writers touch it. Thread-safe.
+/// Chooses members for the volumes of a cluster that is being restored from a backup, and opens the
+/// volumes for filling. A volume is claimed while it is filled, so that neither repairs nor other
+/// writers touch it. Thread-safe.
 final class RestoredVolumes implements VolumeFilling {
 
   private final VolumeTable volumeTable;
@@ -31,7 +32,7 @@ final class RestoredVolumes implements VolumeFilling {
       Waits.pause("restore", Duration.ofMillis(100));
     }
     try {
-      // Their free space has changed with the last volume.
+      // Refresh the inventories, because filling the previous volume has used space.
       storage.hosts().where(host -> !host.lost()).forEach(host -> storage.ask(host.id()));
       StorageHosts hosts = storage.hosts();
       Volume before = volumeTable.find(volume).orElseThrow().row();
@@ -50,7 +51,8 @@ final class RestoredVolumes implements VolumeFilling {
     }
   }
 
-  /// The members of an earlier attempt stay if they can, because they have some of the chunks.
+  /// Chooses the members. Those of an earlier attempt are kept if possible, because they already
+  /// have some of the chunks.
   private static List<NodeId> members(Volume row, long bytes, StorageHosts hosts) {
     VolumeRequirement requirement = VolumeRequirement.of(row.policy(), Set.of(), hosts);
     List<StorageHost> roomy =

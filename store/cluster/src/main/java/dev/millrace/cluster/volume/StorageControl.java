@@ -28,11 +28,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leading master's contact with the storage nodes. Thread-safe.
+/// The leader's interface to the storage nodes. It polls their inventories, sends them orders, and
+/// tracks how reliable each node is. Thread-safe.
 final class StorageControl {
   private static final Logger LOG = LoggerFactory.getLogger(StorageControl.class);
 
-  /// The pause between two inventories of a node. Each of its volumes adds [#PAUSE_PER_VOLUME].
+  /// The interval between inventory requests to a node. Each of its volumes adds
+  /// [#PAUSE_PER_VOLUME].
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private static final Duration PAUSE_PER_VOLUME = Duration.ofMillis(3);
@@ -71,7 +73,8 @@ final class StorageControl {
     this.table = new StorageHostTable(repairAfter, clock::stretch);
   }
 
-  /// The storage nodes now. A node that is still joining raises no target yet.
+  /// Returns a snapshot of the storage nodes. A node that is still joining and has no volumes is
+  /// left out, so that it doesn't raise the target number of copies yet.
   synchronized StorageHosts hosts() {
     List<Member> storing =
         members.get().stream()
@@ -91,7 +94,7 @@ final class StorageControl {
     return hosts;
   }
 
-  /// Tells the volume table when the state of a node has changed.
+  /// Notifies the volume table if any node's state has changed.
   void noteChanges() {
     var _ = hosts();
   }
@@ -100,7 +103,8 @@ final class StorageControl {
     return services.apply(node);
   }
 
-  /// Asks for the inventories that are due. A slow node holds up no other.
+  /// Requests the inventories that are due, in parallel, so that a slow node doesn't delay the
+  /// others.
   void step(Executor threads) {
     long now = clock.nanoTime();
     for (StorageHost host : hosts().where(host -> host.member().liveness() != Liveness.LOST)) {
@@ -134,7 +138,7 @@ final class StorageControl {
     }
   }
 
-  /// An answer that is overtaken by that to a later question is dropped.
+  /// Records an inventory, unless the response to a later request has already arrived.
   private synchronized void heard(NodeId node, long question, Optional<Inventory> inventory) {
     if (answered.merge(node, question, Math::max) == question) {
       Optional<Inventory> before = table.heard(clock.nanoTime(), node, inventory);
@@ -156,7 +160,7 @@ final class StorageControl {
         });
   }
 
-  /// Opens a volume at a node. A node that fails to do so is left alone for a while.
+  /// Opens a volume on a node. A node that fails to do so is avoided for a while.
   void open(NodeId node, Volume volume) {
     open(new VolumePart(node, volume.storedAs(node)), volume.epoch());
   }

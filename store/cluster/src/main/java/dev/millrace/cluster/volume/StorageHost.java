@@ -12,24 +12,26 @@ import dev.millrace.wire.volume.Inventory;
 import java.util.List;
 import java.util.Optional;
 
-/// A storage node at one moment, as a place for volumes.
+/// A snapshot of one storage node, used for placing and repairing volumes.
 ///
-/// @param inventory absent while the node does not answer
+/// @param inventory the node's disks and volumes, or empty while it isn't responding
 record StorageHost(Member member, Presence presence, Optional<Inventory> inventory) {
   /// How far a node can be relied on, from best to worst.
   enum Presence {
     READY,
-    /// The node is silent or failing for a moment. Writers prefer other nodes, or wait for it.
+    /// The node is briefly unresponsive or failing. Writers prefer other nodes, or wait for it.
     DOUBTFUL,
-    /// The node's volumes are closed, and writes go on without it.
+    /// The node has been unavailable for longer. Its volumes are closed, and writes continue
+    /// without it.
     AWAY,
-    /// The node's copies do not count.
+    /// The node is lost, but may return. Its copies don't count, but aren't replaced yet.
     LOST,
-    /// The node's copies are replaced.
+    /// The node isn't expected back, and its copies are being replaced.
     GONE
   }
 
-  /// The state that concerns all volumes: without the holdings and the amount of free space.
+  /// Returns the part of the node's state that affects all volumes, which excludes its holdings and
+  /// its exact free space.
   List<Object> outline() {
     return List.of(
         member,
@@ -59,12 +61,12 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return inventory.map(known -> known.volumes().get(volume));
   }
 
-  /// Whether its copy of a volume turned read-only after an error of the disk.
+  /// Whether the node's copy of a volume has become read-only after a disk error.
   boolean failing(VolumeId volume) {
     return holding(volume).filter(held -> !held.writable()).isPresent();
   }
 
-  /// What the node holds for a row: a copy, or the shards of its position.
+  /// Returns what the node holds for a volume: a full copy, or the shards for its position.
   Optional<Inventory.Holding> holding(Volume row) {
     return row.striped() && !row.members().contains(id())
         ? Optional.empty()
@@ -96,7 +98,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return roomyDisks().stream().mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes()).sum();
   }
 
-  /// The part of its disks that would be in use with `moreBytes` added, from 0 to 1.
+  /// Returns the fraction of the node's disk space that would be in use if `moreBytes` were added.
   double fill(long moreBytes) {
     return 1
         - (double) (roomBytes() - moreBytes)
@@ -107,14 +109,14 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return ready() && serving() && roomBytes() > 0;
   }
 
-  /// Whether the node takes writes, or may do so in a moment.
+  /// Whether the node accepts writes, or may do so shortly.
   boolean mayTakeWrites() {
     return (ready() || presence == Presence.DOUBTFUL)
         && serving()
         && (inventory.isEmpty() || roomBytes() > 0);
   }
 
-  /// Why it takes no writes, such as `node 8c11 is lost`.
+  /// Explains why the node accepts no writes, as in `node 8c11 is lost`.
   String obstacle() {
     boolean open = member.liveness() == Liveness.OPEN && serving();
     return "node "

@@ -15,16 +15,17 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/// Decides how far each storage node can be relied on, from its liveness and its answers to orders.
-/// A new leader begins with an empty table, so all times count from then. Not thread-safe.
+/// Decides each storage node's presence (how far it can be relied on) from its liveness and its
+/// responses to orders. A new leader starts with an empty table, so all times count from the start
+/// of its term. Not thread-safe.
 final class StorageHostTable {
-  /// How long writers wait for a node before they do without it.
+  /// How long writers wait for a node before they continue without it.
   static final Duration WRITER_WAIT = Duration.ofSeconds(3);
 
-  /// A node that sends pulses and answers no order for so long is as good as lost.
+  /// A node that sends heartbeats but responds to no orders for this long is treated as lost.
   private static final Duration UNRESPONSIVE_AFTER = Duration.ofMinutes(1);
 
-  /// A node that failed an order is left alone for this long, and twice as long after each further
+  /// How long a node is avoided after it fails an order. The time doubles with each further
   /// failure.
   private static final Duration FIRST_REST = Duration.ofMillis(500);
 
@@ -48,14 +49,14 @@ final class StorageHostTable {
   private final UnaryOperator<Duration> stretch;
   private final Map<NodeId, Row> rows = new HashMap<>();
 
-  /// @param stretch makes a wait longer on an overloaded machine
+  /// @param stretch lengthens a wait if the machine is overloaded
   StorageHostTable(Duration repairAfter, UnaryOperator<Duration> stretch) {
     this.stretch = stretch;
     this.repairAfter = repairAfter;
   }
 
-  /// The nodes as they are now. Must be called several times a second, because it notes when each
-  /// was last in order.
+  /// Returns a snapshot of the nodes. Must be called several times a second, because it also
+  /// records when each node was last healthy.
   StorageHosts step(long now, List<Member> members) {
     rows.keySet().retainAll(members.stream().map(Member::id).collect(Collectors.toSet()));
     return new StorageHosts(
@@ -92,9 +93,9 @@ final class StorageHostTable {
     return brief ? Presence.DOUBTFUL : Presence.AWAY;
   }
 
-  /// Notes a node's inventory, or that it gave none.
+  /// Records a node's inventory, or its failure to provide one.
   ///
-  /// @return the inventory before
+  /// @return the previous inventory
   Optional<Inventory> heard(long now, NodeId node, Optional<Inventory> inventory) {
     Row row = row(now, node);
     Optional<Inventory> before = row.inventory;
@@ -112,8 +113,8 @@ final class StorageHostTable {
     row.failures++;
   }
 
-  /// Notes that an order to a node has timed out. Writers have then waited for the node already,
-  /// and each further try would cost them as much. So it is away at once.
+  /// Records that an order to a node has timed out. The node becomes AWAY immediately, because
+  /// writers have already waited for it, and each further attempt would cost them as long.
   void timedOut(long now, NodeId node) {
     Row row = row(now, node);
     row.failures = Math.max(row.failures, MAX_DOUBLINGS - 1);

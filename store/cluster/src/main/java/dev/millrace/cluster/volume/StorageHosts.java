@@ -23,14 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All storage nodes at one moment, and what the policies mean among them. Immutable.
+/// An immutable snapshot of all storage nodes, with methods that work out what a storage policy
+/// requires of them.
 final class StorageHosts {
   private final Map<NodeId, StorageHost> hosts = new LinkedHashMap<>();
   private final int domains;
   private final Partitions partitions;
   private final @Nullable StorageHosts ofLeader;
 
-  /// The parts that are shards, by the volume that they belong to. Made at its first use.
+  /// The shards that the nodes hold, by the volume that they belong to. Built on first use.
   private volatile @Nullable Map<VolumeId, List<VolumePart>> shards;
 
   StorageHosts(List<StorageHost> all, Partitions partitions, @Nullable StorageHosts ofLeader) {
@@ -49,8 +50,8 @@ final class StorageHosts {
     return partitions;
   }
 
-  /// The nodes for one writer. Those that it can't reach are away, and so are slow ones, unless the
-  /// policy's minimum needs them.
+  /// Returns the nodes as one writer should see them. Nodes that it can't reach are marked AWAY, as
+  /// are slow nodes, unless they are needed for the policy's minimum.
   StorageHosts seenBy(NodeId writer, StoragePolicy policy) {
     StorageHosts reached = without(partitions.of(writer)::contains);
     StorageHosts quick = reached.without(node -> partitions.holdsBack(node, writer));
@@ -74,13 +75,13 @@ final class StorageHosts {
         asLeaderSees());
   }
 
-  /// Undoes [#seenBy].
+  /// Returns the snapshot without the adjustments of [#seenBy].
   StorageHosts asLeaderSees() {
     return ofLeader == null ? this : ofLeader;
   }
 
-  /// The failure domains that are known. A lost one counts until it is removed or drained, so that
-  /// a loss never looks healthy.
+  /// Returns the number of failure domains. A lost domain counts until its nodes are removed or
+  /// drained, so that a loss never makes the cluster look healthy.
   int domains() {
     return domains;
   }
@@ -102,17 +103,17 @@ final class StorageHosts {
     return hosts.values().stream().anyMatch(host -> !host.absentDisks().isEmpty());
   }
 
-  /// The members of a volume, without those that were removed from the cluster.
+  /// Returns a volume's members, excluding any that have been removed from the cluster.
   List<StorageHost> members(Volume volume) {
     return volume.members().stream().flatMap(node -> host(node).stream()).toList();
   }
 
-  /// The nodes that have a copy of a volume and are not its members.
+  /// Returns the volume's *strays*: the nodes that have a copy of it but aren't members.
   List<StorageHost> strays(Volume volume) {
     return where(host -> host.holding(volume).isPresent() && !volume.members().contains(host.id()));
   }
 
-  /// The members and the strays that answer, the members first.
+  /// Returns the members and strays that have reported an inventory, members first.
   List<StorageHost> holders(Volume volume) {
     return Stream.concat(members(volume).stream(), strays(volume).stream())
         .filter(host -> host.inventory().isPresent())
@@ -128,7 +129,8 @@ final class StorageHosts {
         .orElse(0);
   }
 
-  /// All that the nodes hold of a volume, whether they are its members or not: copies, then shards.
+  /// Returns every copy and shard of a volume on any node, whether or not it is a member. Copies
+  /// come first.
   List<VolumePart> parts(VolumeId volume) {
     Stream<VolumePart> copies =
         where(host -> host.holding(volume).isPresent()).stream()
@@ -178,11 +180,11 @@ final class StorageHosts {
     return policy.target(domains);
   }
 
-  /// Chooses the members for a policy: the first node of each domain, up to the target. Nodes share
-  /// a domain only when the policy asks for more copies than there are domains, and never in a
-  /// stripe.
+  /// Chooses the members for a policy by taking the first node of each failure domain, up to the
+  /// target. Two members share a domain only if the policy needs more copies than there are
+  /// domains, and never in a stripe.
   ///
-  /// @param preferred the best first
+  /// @param preferred the candidates, best first
   List<StorageHost> spread(StoragePolicy policy, List<StorageHost> preferred) {
     Set<String> taken = new HashSet<>();
     Map<NodeId, StorageHost> chosen = new LinkedHashMap<>();
@@ -197,18 +199,17 @@ final class StorageHosts {
     return chosen.values().stream().limit(target(policy)).toList();
   }
 
-  /// How many of the copies that a policy asks for these nodes can provide.
+  /// Returns how many of the copies that a policy requires these nodes can provide.
   int copies(StoragePolicy policy, List<StorageHost> nodes) {
     return spread(policy, nodes).size();
   }
 
-  /// The nodes that take writes in a random order, in which those with more space tend to come
-  /// first.
+  /// Returns the nodes that accept writes, in a random order weighted by free space.
   List<StorageHost> byRoom(RandomGenerator random) {
     return VolumePlacement.byRoom(where(StorageHost::takesWrites), StorageHost::roomBytes, random);
   }
 
-  /// Why a policy can't have all its copies now.
+  /// Explains why a policy can't currently have all its copies.
   String obstacles() {
     List<String> reasons =
         where(host -> !host.takesWrites() && host.member().standing() != Standing.DRAINED).stream()

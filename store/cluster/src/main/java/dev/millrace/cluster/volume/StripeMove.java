@@ -4,16 +4,16 @@ import dev.millrace.model.Volume;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.List;
 
-/// A planned change of a volume that has shards, or is to have them.
+/// A planned change to a volume that is erasure-coded, or is being converted to erasure coding.
 ///
-/// @param next the volume's policy and members afterwards
-/// @param filled the parts of `next` that get what they lack
-/// @param sources all parts that can be read, the best first
+/// @param next the volume's policy and members after the move
+/// @param filled the parts of `next` that receive their missing chunks
+/// @param sources all readable parts, best first
 /// @param dropped the parts that are deleted at the end
 record StripeMove(
     Volume next, List<VolumePart> filled, List<VolumePart> sources, List<VolumePart> dropped) {
-  /// Returns the parts of `next` that make a stray needless: those of its own position, or else
-  /// all.
+  /// Returns the parts of `next` that together make a stray part redundant: those that store the
+  /// same data, or all parts if none does.
   static List<VolumePart> replacing(Volume next, VolumePart part) {
     List<VolumePart> members = VolumePart.of(next);
     List<VolumePart> alike =

@@ -22,29 +22,30 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Decides the next move of a volume that has shards, or is to have them. Not thread-safe.
+/// Plans the next move for a volume that is erasure-coded, or is being converted to erasure coding.
+/// Not thread-safe.
 ///
-/// The first of these that is needed and possible is done:
-/// 1. Repair. A position gets a new member when it has none, or its member must leave. A member
-///    gets the shards that it lacks.
+/// It chooses the first of these that is both needed and possible:
+/// 1. Repair. A position in the stripe gets a new member if it has none or its member must leave,
+///    and a member gets the shards that it lacks.
 /// 2. Conversion to another policy.
-/// 3. Clearing away strays, after the members have taken what they need of them.
+/// 3. Deletion of strays (parts that belong to no member), after the members have copied what they
+///    need from them.
 ///
-/// No two members of a stripe are in one failure domain. A member stays until another one has its
+/// No two members of a stripe share a failure domain. A member stays until its replacement has its
 /// shards.
 final class StripePlanner {
   private final StorageHosts hosts;
   private final ToLongFunction<StorageHost> roomBytes;
 
-  /// Makes a planner.
-  ///
-  /// @param roomBytes gives the free space of a node, less what other moves will take
+  /// @param roomBytes supplies a node's free space, less what other moves have reserved
   StripePlanner(StorageHosts hosts, ToLongFunction<StorageHost> roomBytes) {
     this.hosts = hosts;
     this.roomBytes = roomBytes;
   }
 
-  /// Returns the move that a volume needs. It is also absent while too little is known to decide.
+  /// Returns the move that a volume needs, or empty if it needs none or too little is known to
+  /// decide.
   Optional<Move> move(VolumeFacts facts) {
     Volume row = facts.row();
     Optional<StoragePolicy> conversion =
@@ -64,8 +65,8 @@ final class StripePlanner {
             .allMatch(host -> host.lost() || (host.ready() && facts.copy(host).isPresent()));
   }
 
-  /// Whether a volume may get another policy. A policy is lowered only when no version can come
-  /// that was promised more.
+  /// Whether a volume may be converted to another policy. Redundancy is lowered only once no
+  /// version that was promised more can still be committed to the volume.
   private boolean mayConvert(VolumeFacts facts, StoragePolicy next) {
     StoragePolicy now = facts.row().policy();
     boolean lower = hosts.target(next) - next.needed() < hosts.target(now) - now.needed();
@@ -113,7 +114,7 @@ final class StripePlanner {
 
   private boolean canStay(
       VolumeFacts facts, Shard shard, StorageHost member, List<NodeId> members) {
-    // While files can't be read, a stray with the shards of a lost member does not wait for it.
+    // While files are unreadable, don't wait for a lost member if a stray has its shards.
     boolean awaited =
         member.presence() == StorageHost.Presence.LOST
             && (facts.unreadableCount() == 0 || !isHeld(shard));
@@ -126,7 +127,7 @@ final class StripePlanner {
             || hasRoom(member, facts.row(), shard.stored()));
   }
 
-  /// Whether a member lacks a chunk of which enough others have their shards.
+  /// Whether a member lacks a shard that can be reconstructed from the other members.
   private boolean canHeal(VolumeFacts facts, StorageHost member) {
     CensusResult.Copy own = facts.copy(member).orElseThrow();
     List<CensusResult.Copy> all =
@@ -139,7 +140,7 @@ final class StripePlanner {
                     >= facts.row().policy().needed());
   }
 
-  /// Whether a new member could get anything: by a copy, or by decoding.
+  /// Whether a new member could obtain any shards, by copying or by decoding.
   private boolean canSupply(VolumeFacts facts, Shard shard) {
     long ready = hosts.members(facts.row()).stream().filter(StorageHost::ready).count();
     return isHeld(shard)
@@ -167,8 +168,9 @@ final class StripePlanner {
         .findFirst();
   }
 
-  /// Returns the nodes that could take a part, first those that have some of it. They are drawn by
-  /// the volume's number, so that one plan after the other makes the same choice.
+  /// Returns the nodes that could take a part, starting with those that already hold some of it.
+  /// The random order is seeded with the volume's id, so that successive plans make the same
+  /// choice.
   private List<StorageHost> candidates(Volume next, VolumeId stored) {
     return hosts.byRoom(new SplittableRandom(next.id().value())).stream()
         .filter(host -> !host.failing(stored) && hasRoom(host, next, stored))
@@ -192,7 +194,7 @@ final class StripePlanner {
         0, partBytes(next) - hosts.holding(part).map(Inventory.Holding::bytes).orElse(0L));
   }
 
-  /// Returns about how many bytes each member of this row holds.
+  /// Estimates how many bytes each member would hold under the given row's policy.
   long partBytes(Volume next) {
     long whole = 0;
     for (VolumePart part : hosts.parts(next.id())) {
@@ -202,7 +204,7 @@ final class StripePlanner {
     return whole / next.policy().needed();
   }
 
-  /// Gives a volume all the members of a policy at once.
+  /// Plans a conversion, which fills all members for the new policy in a single move.
   private Optional<Move> convert(VolumeFacts facts, StoragePolicy policy) {
     Volume row = facts.row();
     Volume empty = new Volume(row.id(), policy, List.of(), row.state(), row.epoch());
@@ -216,8 +218,8 @@ final class StripePlanner {
         : Optional.of(move(facts, next, VolumePart.of(next)));
   }
 
-  /// Returns a node for each position, as far as there are any. Nodes keep the shards that they got
-  /// in an earlier try.
+  /// Chooses a node for each position in the stripe, as far as nodes are available. Nodes keep the
+  /// shards that they received in an earlier attempt.
   private List<NodeId> place(Volume next, StoragePolicy.Erasure policy) {
     Map<Integer, NodeId> members = new TreeMap<>();
     Set<String> taken = new HashSet<>();
@@ -266,8 +268,8 @@ final class StripePlanner {
         return Optional.of(move);
       }
     }
-    // A restored catalog may know the volume by an old policy, and find only parts of a newer one.
-    // The members are then built again from those strays.
+    // A restored catalog may list the volume under an old policy, while the nodes hold only parts
+    // of a newer one. Rebuild the members from those strays.
     boolean ofAnotherPolicy = strays.stream().anyMatch(part -> !isOf(part, row.policy()));
     if (facts.unreadableCount() > 0 && ofAnotherPolicy) {
       return convert(facts, row.policy());
@@ -281,7 +283,8 @@ final class StripePlanner {
         .orElse(!(policy instanceof StoragePolicy.Erasure));
   }
 
-  /// Returns the parts that are not those of a row's members, and can be deleted.
+  /// Returns the parts that belong to none of the row's members, and are on nodes that are able to
+  /// delete them.
   private List<VolumePart> strays(Volume row) {
     List<VolumePart> members = VolumePart.of(row);
     return hosts.parts(row.id()).stream()
@@ -296,7 +299,7 @@ final class StripePlanner {
         .isPresent();
   }
 
-  /// Moves the shards of a full volume from one node to an emptier one.
+  /// Plans moving one node's shards of a sealed volume to an emptier node.
   Optional<Move> balance(VolumeFacts facts, StorageHost from, StorageHost to) {
     Volume row = facts.row();
     List<NodeId> members =
@@ -336,7 +339,7 @@ final class StripePlanner {
     return hasAllMembers || !needsAllMembers;
   }
 
-  /// Makes the move that fills these parts of `next` from all readable parts, and then deletes the
+  /// Builds the move that fills these parts of `next` from all readable parts, and then deletes the
   /// strays that [#mayDrop] allows.
   private Move move(VolumeFacts facts, Volume next, List<VolumePart> filled) {
     Volume row = facts.row();

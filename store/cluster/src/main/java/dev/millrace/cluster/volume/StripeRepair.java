@@ -17,10 +17,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Carries out one [StripeMove], in the steps of a [Repair]. A member copies the shards that
-/// another node still has, and decodes the others. Used once, by one thread.
+/// Executes one [StripeMove], following the same steps as a [Repair]. A member copies the shards
+/// that another node still has, and reconstructs the rest. An instance is used once, by one thread.
 final class StripeRepair {
-  /// A node decodes one chunk at a time, and must answer an order within a minute.
+  /// Limits the batch size, because a node decodes one chunk at a time and must complete an order
+  /// within a minute.
   private static final int MAX_BATCH_CHUNKS = 200;
 
   private final StripeMove move;
@@ -31,7 +32,7 @@ final class StripeRepair {
   private final Clock clock;
   private final AtomicLong copiedBytes;
 
-  /// @param copiedBytes is raised by what the members store
+  /// @param copiedBytes a counter to which the bytes that the members store are added
   StripeRepair(
       StripeMove move,
       Catalog catalog,
@@ -49,8 +50,8 @@ final class StripeRepair {
     this.copiedBytes = copiedBytes;
   }
 
-  /// @param row closed in a new epoch
-  /// @param knownUnreadable how many named chunks were known to have too few shards
+  /// @param row the volume's row, already closed in a new epoch
+  /// @param knownUnreadable how many referenced chunks were already known to have too few shards
   void run(Volume row, int knownUnreadable) {
     move.sources().forEach(part -> Repair.fence(storage, part, row.epoch()));
     List<VolumePart> parts =
@@ -67,7 +68,7 @@ final class StripeRepair {
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, chunks) -> {
       ChunkSet due = wanted.plus(after.named()).within(after.obtainable(part));
-      // A disk that fails only at times may list a chunk again that it could not read.
+      // A disk with intermittent faults may list a chunk that it has just failed to read.
       require(
           due.minus(after.at(part).minus(chunks)).isEmpty(),
           "node " + part.node().brief() + " still lacks chunks");
@@ -85,17 +86,17 @@ final class StripeRepair {
     move.dropped().forEach(part -> storage.at(part.node()).drop(part.stored(), next.epoch()));
   }
 
-  /// Gives a part what it lacks. A new member reads all that it has, and so does any before a part
-  /// is deleted.
+  /// Gives a part the chunks that it lacks. A new member also verifies all chunks that it has, as
+  /// does any member if the move deletes a part.
   ///
-  /// @return the chunks that it should have, and could neither read nor get
+  /// @return the chunks that the part should have, but could neither read nor obtain
   private ChunkSet fill(VolumePart part, Volume row, ChunkSet wanted, StripeSurvey survey) {
     boolean verify = !move.dropped().isEmpty() || !VolumePart.of(row).contains(part);
     ChunkSet left =
         wanted.within(survey.obtainable(part)).minus(verify ? ChunkSet.EMPTY : survey.at(part));
     VolumeService node = storage.at(part.node());
     List<VolumePart> others = move.sources().stream().filter(it -> !it.equals(part)).toList();
-    storage.open(part, row.epoch()); // No writer has a lease of this epoch.
+    storage.open(part, row.epoch()); // Safe: no writer has a lease for this epoch.
     for (VolumePart twin : others) {
       if (twin.stored().equals(part.stored())) {
         ChunkSet offered = left.within(survey.at(twin));
@@ -121,10 +122,11 @@ final class StripeRepair {
     return left;
   }
 
-  /// Gives orders at the rate of repairs.
+  /// Sends orders in batches, throttled to the repair rate, and returns the chunks that are still
+  /// missing.
   ///
-  /// @param read the parts that are expected to send
-  /// @param order returns the chunks that are still missing, and so does this method
+  /// @param read the parts that are expected to send data
+  /// @param order processes one batch, and returns its chunks that are still missing
   private ChunkSet inBatches(
       ChunkSet chunks, VolumePart to, List<VolumePart> read, UnaryOperator<ChunkSet> order) {
     StorageHosts hosts = storage.hosts();
@@ -160,7 +162,8 @@ final class StripeRepair {
     return missing;
   }
 
-  /// Makes sure that nothing needs a part. A chunk that only it has is condemned.
+  /// Checks that a part can safely be deleted. Any chunk that only this part has is condemned, so
+  /// that it can't be committed.
   private void release(VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
     ChunkSet replaced = after.atAll(StripeMove.replacing(move.next(), part));
     boolean damaged =
@@ -169,7 +172,8 @@ final class StripeRepair {
     require(
         !damaged || after.named().minus(replaced).isEmpty(),
         "node " + part.node().brief() + " has damaged shards that may be the last ones");
-    // A disk that was too full for the first fence may have taken writes since the survey.
+    // Fence again: a disk that was too full to record the first fence may have accepted writes
+    // since the survey.
     storage.at(part.node()).seal(part.stored(), next.epoch());
     ChunkSet last = storage.at(part.node()).census(part.stored(), after.at(part)).minus(replaced);
     for (ChunkSet page : last.parts(Limits.PAGE_ENTRIES)) {

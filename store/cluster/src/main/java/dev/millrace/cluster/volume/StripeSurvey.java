@@ -13,13 +13,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The chunks of a volume with shards at one moment: in the catalog, and in the parts that were
-/// asked.
+/// A snapshot of an erasure-coded volume's chunks, according to the catalog and to each queried
+/// part.
 ///
-/// @param named by versions and jobs
-/// @param held the good chunks of each part
+/// @param named the chunks that versions and jobs reference
+/// @param held the intact chunks in each part
 record StripeSurvey(ChunkSet named, Map<VolumePart, ChunkSet> held) {
-  /// Asks in the order of [ChunkSurvey#take], for its reasons.
+  /// Queries the catalog and the parts in the same order as [ChunkSurvey#take], for the same
+  /// reasons.
   static StripeSurvey take(
       VolumeId volume, List<VolumePart> parts, Catalog catalog, StorageControl storage) {
     ChunkSet named = ChunkSurvey.named(volume, catalog);
@@ -32,17 +33,18 @@ record StripeSurvey(ChunkSet named, Map<VolumePart, ChunkSet> held) {
     return held.getOrDefault(part, ChunkSet.EMPTY);
   }
 
-  /// The chunks that each of these parts has.
+  /// Returns the chunks that all of these parts have.
   ChunkSet atAll(List<VolumePart> parts) {
     return ChunkSet.inAtLeast(parts.size(), parts.stream().map(this::at).toList());
   }
 
-  /// What may be needed: the named chunks, and all that a member has, committed or not.
+  /// Returns the chunks that may be needed: those that are referenced, and any that a member has,
+  /// even if uncommitted.
   ChunkSet wanted(Volume row) {
     return VolumePart.of(row).stream().map(this::at).reduce(named, ChunkSet::plus);
   }
 
-  /// The chunks of which there is a copy, or enough shards of one policy.
+  /// Returns the chunks that have a full copy, or enough shards under one policy.
   ChunkSet readable() {
     ChunkSet readable = ChunkSet.EMPTY;
     Map<StoragePolicy, List<ChunkSet>> positions = new HashMap<>();
@@ -57,7 +59,7 @@ record StripeSurvey(ChunkSet named, Map<VolumePart, ChunkSet> held) {
     return readable;
   }
 
-  /// The chunks that a part can get, by a copy or by decoding.
+  /// Returns the chunks that a part can obtain, by copying or by decoding.
   ChunkSet obtainable(VolumePart part) {
     return readable().plus(storedAs(part.stored()));
   }

@@ -8,13 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Holds what each node sends for repairs, and what it receives, to a rate. While a node works for
-/// users, repairs get a quarter of its time at most. Thread-safe.
+/// Limits the rate at which each node sends and receives repair traffic. While a node is busy with
+/// user requests, repairs get at most a quarter of its time. Thread-safe.
 final class Throttle {
   private static final long LARGEST_BATCH_BYTES = 32 * ByteUnits.MIB;
   private static final int BATCHES_PER_SECOND = 4;
 
-  /// After a transfer beside users, the pause is this many times as long as the transfer.
+  /// After a transfer that competed with user requests, the pause is this many times as long as the
+  /// transfer.
   private static final int PAUSE_FACTOR = 3;
 
   private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -28,8 +29,8 @@ final class Throttle {
   @GuardedBy("this")
   private final Map<NodeId, Long> receivedUntilNanos = new HashMap<>();
 
-  /// @param bytesPerSecond 0 for no limit
-  /// @param inUse whether a node has requests or tasks of users now
+  /// @param bytesPerSecond the limit for each node and direction, or 0 for none
+  /// @param inUse tells whether a node is currently serving user requests or running tasks
   Throttle(long bytesPerSecond, Predicate<NodeId> inUse) {
     this.inUse = inUse;
     this.bytesPerSecond = bytesPerSecond;
@@ -42,7 +43,7 @@ final class Throttle {
         : Math.min(LARGEST_BATCH_BYTES, bytesPerSecond / BATCHES_PER_SECOND);
   }
 
-  /// Reserves the time for a transfer, and tells how long to wait before it.
+  /// Reserves bandwidth for a transfer, and returns how long to wait before starting it.
   synchronized Duration reserve(long nowNanos, NodeId from, NodeId to, long bytes) {
     long nanos = bytesPerSecond == 0 ? 0 : (long) (bytes * 1e9 / bytesPerSecond);
     return Duration.ofNanos(
@@ -51,7 +52,8 @@ final class Throttle {
             reserve(receivedUntilNanos, to, nowNanos, nanos)));
   }
 
-  /// Notes the end of a transfer. If it has competed with users, the next ones of its nodes wait.
+  /// Records the end of a transfer. If it competed with user requests, the next transfers of both
+  /// nodes are delayed.
   void giveWay(long startNanos, long nowNanos, NodeId from, NodeId to) {
     if (!from.equals(to) && (inUse.test(from) || inUse.test(to))) {
       long pauseNanos = Math.min(PAUSE_FACTOR * (nowNanos - startNanos), LONGEST_PAUSE_NANOS);

@@ -28,14 +28,15 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives writers volumes, and opens them as they are needed. Thread-safe.
+/// Leases volumes to a cluster's writers, opening volumes as they are needed. Thread-safe.
 ///
-/// A volume has fewer members than its policy asks for only while too few failure domains take
-/// writes. For a node that is merely doubtful, the writer is told to ask again (UNAVAILABLE).
+/// A volume gets fewer members than its policy requires only while too few failure domains accept
+/// writes. If a needed node is only briefly unresponsive, the writer is told to retry (UNAVAILABLE)
+/// instead.
 final class VolumeAllocator implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeAllocator.class);
 
-  /// Open volumes of a policy beyond which none is opened just to give a disk work.
+  /// Once a policy has this many open volumes, no more are opened just to use idle disks.
   private static final int MAX_SPREAD = 16;
 
   private static final Duration LEASE = Duration.ofMinutes(10);
@@ -49,9 +50,9 @@ final class VolumeAllocator implements VolumeLeases {
   @GuardedBy("opening")
   private final RandomGenerator random;
 
-  /// A volume that all its members have opened in this term.
+  /// A volume that can be leased, because all its members have opened it in this term.
   ///
-  /// @param complaints how many writes to it have failed
+  /// @param complaints the number of failed writes that have been reported for it
   private record Offer(Volume row, AtomicInteger complaints) {}
 
   private final Map<VolumeId, Offer> offers = new ConcurrentSkipListMap<>();
@@ -120,7 +121,7 @@ final class VolumeAllocator implements VolumeLeases {
     return offers.values().stream().map(Offer::row).filter(requirement::isMetBy).toList();
   }
 
-  /// Opens one more volume, so that all disks have work. No other writer waits for it.
+  /// Opens one more volume, to put idle disks to use. Other writers don't wait for this.
   private void widen(VolumeRequirement requirement, Optional<NodeId> writer) {
     if (!opening.tryLock()) {
       return;
@@ -137,11 +138,12 @@ final class VolumeAllocator implements VolumeLeases {
     }
   }
 
-  /// Opens a volume on at least one of the idle nodes: an old one if possible, or else a new one.
+  /// Opens a volume on at least one of the idle nodes, reopening an existing volume if possible.
   @GuardedBy("opening")
   private Volume another(
       VolumeRequirement requirement, List<StorageHost> idle, Optional<NodeId> writer) {
-    // Not as the writer sees them: an old volume keeps the members that only this writer misses.
+    // Use the leader's view, so that an existing volume keeps members that only this writer can't
+    // reach.
     StorageHosts hosts = requirement.hosts().asLeaderSees();
     for (VolumeFacts facts : volumeTable.all()) {
       List<StorageHost> members = VolumeLifecycle.reopening(facts, hosts);
@@ -160,8 +162,9 @@ final class VolumeAllocator implements VolumeLeases {
     List<StorageHost> members = new ArrayList<>(requirement.place(idle, random));
     int own = writer.map(StorageHosts.ids(members)::indexOf).orElse(-1);
     if (own >= 0 && requirement.policy() instanceof StoragePolicy.Erasure erasure) {
-      // Parity is sent together with the last data shard. A writer that sent both would overfill
-      // its line for that time, and the acknowledgements for its own input would be late.
+      // Give the writer's own node the last data shard, which is sent at the same time as the
+      // parity. Sending both would saturate the writer's network link, and delay the
+      // acknowledgements for its own input.
       Collections.swap(members, own, erasure.data() - 1);
     }
     return offer(() -> {
@@ -173,7 +176,7 @@ final class VolumeAllocator implements VolumeLeases {
     });
   }
 
-  /// Writes a row and opens it at its members.
+  /// Commits a volume's row, opens the volume on its members, and makes it available for leases.
   private Volume offer(Supplier<Volume> change) {
     Volume row = null;
     try {
@@ -194,8 +197,9 @@ final class VolumeAllocator implements VolumeLeases {
     return row;
   }
 
-  /// A refusal by the member closes the volume at once. Silence may be the writer's fault, so it
-  /// takes a second report, or a member that is in doubt.
+  /// Handles a failed write. An error returned by the member closes the volume at once. A lack of
+  /// response may be the writer's fault, so it closes the volume only on a second report, or if the
+  /// member is already in doubt.
   @Override
   public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
     Offer offer = offers.get(lease.volume().id());
@@ -219,8 +223,7 @@ final class VolumeAllocator implements VolumeLeases {
     if (!close) {
       return;
     }
-    // Under the lock, or another writer would open the volume again before its row says that it is
-    // full.
+    // Hold the lock, or another writer could reopen the volume before its row marks it as full.
     opening.lock();
     try {
       if (offers.remove(row.id(), offer) && volumeTable.isCurrent(row)) {

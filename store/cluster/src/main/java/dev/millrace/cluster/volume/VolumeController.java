@@ -51,20 +51,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Keeps the volumes of a cluster for one term of the leading master. Thread-safe.
+/// Manages a cluster's volumes on the leader, for one term. Thread-safe.
 ///
-/// Facts flow one way. [StorageControl] hears the nodes, [Census] counts their copies, and [Ledger]
-/// counts the versions. From these facts [VolumeAllocator] opens volumes, [Repairs] closes and
-/// copies them, and [ClusterGarbageCollector] frees chunks. Only the volumes' rows and the
-/// [OrphanAges] are in the log: a new leader finds out the rest again.
+/// Information flows in one direction. [StorageControl] polls the nodes, [Census] counts their
+/// copies, and [Ledger] counts the versions. Based on these facts, [VolumeAllocator] opens volumes,
+/// [Repairs] closes and copies them, and [ClusterGarbageCollector] frees chunks. Only the volumes'
+/// rows and the [OrphanAges] are stored in the Raft log; a new leader rediscovers everything else.
 public final class VolumeController implements VolumeLeases, Copies, Registration {
 
   private static final int RECOUNTS = 10;
 
-  /// Something that is done again and again, by one thread.
+  /// A background task, whose step is run repeatedly by one thread.
   record Loop(Duty duty, Runnable step) {}
 
-  /// What the controller asks of other nodes.
+  /// The interfaces through which the controller reaches other nodes.
   public record Nodes(Function<NodeId, VolumeService> volumes, ChunkReaders readers) {}
 
   private final MemberRegistry memberRegistry;
@@ -82,7 +82,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
   private final VolumeView<StoragePolicy> conversions;
   private final List<Registration> running = new CopyOnWriteArrayList<>();
 
-  /// A controller without threads. The caller runs its [#loops].
+  /// Creates a controller without starting any threads. The caller runs its [#loops].
   VolumeController(
       Term term,
       MemberRegistry memberRegistry,
@@ -168,7 +168,7 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
             term, memberRegistry, voters, nodes, settings, new SecureRandom(), duties.clock());
     ExecutorService threads =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("millrace-orders").factory());
-    // Orders under way are not waited for: the term and the epochs fence them.
+    // Don't wait for orders in progress: the term and the epochs fence them off.
     controller.running.add(threads::shutdownNow);
     controller.storage.step(threads);
     controller
@@ -177,12 +177,12 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
     return controller;
   }
 
-  /// Makes it a problem when versions need a master key that is not among these.
+  /// Makes the ledger report a problem if versions need a master key that isn't in `keys`.
   public void checkKeys(MasterKeys keys) {
     ledger.checkKeys(keys::has);
   }
 
-  /// @param threads for work that waits for a node
+  /// @param threads runs the work that has to wait for a node
   List<Loop> loops(Executor threads) {
     return List.of(
         new Loop(Duty.INVENTORIES, () -> storage.step(threads)),
@@ -285,10 +285,10 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
     return ledger.read().redundancy(repairs.progress());
   }
 
-  /// The ledger and its problems.
+  /// Returns the ledger's figures and problems.
   ///
-  /// @param current whether to ask the nodes first, and to wait until their answers are counted. A
-  ///   volume that is being repaired is counted afterwards, so the figures may still be `counting`
+  /// @param current whether to query the nodes first, and wait until their responses are counted. A
+  ///   volume under repair is counted only afterwards, so the figures may still be `counting`
   public LedgerReport report(boolean current) {
     if (current) {
       for (int attempt = 1; recount().counting() && attempt < RECOUNTS; attempt++) {
@@ -304,29 +304,31 @@ public final class VolumeController implements VolumeLeases, Copies, Registratio
     return ledger.await();
   }
 
-  /// The volumes that keep their form for some of their versions, each with the policies that it
-  /// therefore does not meet. The chunks of buckets with those policies must be written again.
+  /// Returns the volumes that can't be converted because some of their versions need the current
+  /// form, each with the policies that it therefore doesn't meet. The chunks of buckets with those
+  /// policies must be rewritten elsewhere.
   public Map<VolumeId, Set<StoragePolicy>> displaced() {
     return displaced.get();
   }
 
-  /// Whether any node had requests or tasks of users at its last heartbeat.
+  /// Whether any node was serving user requests or running tasks at its last heartbeat.
   public boolean hasUsers() {
     return memberRegistry.nodes().stream()
         .anyMatch(node -> memberRegistry.isBusy(node.member().id()));
   }
 
-  /// Places the volumes of a cluster that is restored from a backup.
+  /// Returns the means to place and fill the volumes of a cluster that is being restored from a
+  /// backup.
   public VolumeFilling filling() {
     return new RestoredVolumes(volumeTable, storage);
   }
 
-  /// How often volumes were visited. Tests measure work by it.
+  /// The number of volume visits so far. Tests use it to measure work.
   long visits() {
     return volumeTable.visits();
   }
 
-  /// Keeps these chunks from being freed until the result is closed.
+  /// Protects these chunks from being freed until the returned registration is closed.
   Registration keep(List<ChunkId> chunks) {
     return garbage.keep(chunks);
   }

@@ -18,16 +18,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// All that the leading master knows of one volume.
+/// Everything that the leader knows about one volume.
 ///
-/// @param count absent before its first census in this term
+/// @param count the last census result, or empty before the volume's first census in this term
 record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand demand) {
   VolumeId id() {
     return row.id();
   }
 
-  /// What a node has of the volume. It is empty when the node was not counted, or may have lost
-  /// chunks since.
+  /// Returns the census result for a node's copy. It is empty if the node wasn't counted, or may
+  /// have lost chunks since.
   Optional<CensusResult.Copy> copy(StorageHost host) {
     return count
         .map(known -> known.copies().get(host.id()))
@@ -51,23 +51,24 @@ record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand de
     return copy(host).filter(CensusResult.Copy::complete).isPresent();
   }
 
-  /// How many named chunks a node is known to lack.
+  /// Returns how many referenced chunks a node is known to lack.
   int lacking(StorageHost host) {
     return copy(host).map(CensusResult.Copy::lacking).orElse(0);
   }
 
-  /// Whether a node is known to lack all named chunks, for example because it has a new disk.
+  /// Whether a node is known to lack all referenced chunks, for example because it has a new disk.
   boolean emptyAt(StorageHost host) {
     return count.filter(known -> known.named() > 0 && lacking(host) == known.named()).isPresent();
   }
 
-  /// Returns how many named chunks have no good copy, or too few shards; 0 before a census.
+  /// Returns how many referenced chunks have no good copy or too few shards, or 0 before the first
+  /// census.
   int unreadableCount() {
     return count.map(CensusResult::unreadableCount).orElse(0);
   }
 
-  /// Whether some chunk may have too few copies or shards to be read. A copy that was not counted
-  /// is taken for good.
+  /// Whether some chunk may have too few copies or shards to be read. A copy that hasn't been
+  /// counted is assumed to be good.
   boolean endangered(StorageHosts hosts) {
     return holders(hosts, CensusResult.Copy::complete).size() < row.policy().needed();
   }
@@ -84,7 +85,7 @@ record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand de
   }
 
   /// Whether these members are enough to read a chunk. A small chunk leaves some data shards empty,
-  /// and a reader does without those.
+  /// and a reader doesn't need those.
   boolean isReadable(Extent chunk, List<StorageHost> holders) {
     if (holders.size() >= row.policy().needed()
         || !(row.policy() instanceof StoragePolicy.Erasure policy)) {
@@ -99,17 +100,19 @@ record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand de
         >= policy.needed();
   }
 
-  /// Whether the volume is known to have no chunk that is referenced.
+  /// Whether the volume is known to have no referenced chunks.
   boolean unused() {
     return count.filter(known -> known.named() == 0).isPresent();
   }
 
-  /// The policy that it should have, as long as no [#conversion] is made.
+  /// Returns the policy that the volume should have in its current form. If it needs a
+  /// [#conversion], that is its current policy.
   StoragePolicy demanded(StorageHosts hosts) {
     return conversion(hosts).isPresent() ? row.policy() : wanted(hosts);
   }
 
-  /// The policy that it should have, when it must be cut into stripes for that, or joined.
+  /// Returns the policy to convert the volume to, if meeting it requires splitting chunks into
+  /// stripes or reassembling them.
   Optional<StoragePolicy> conversion(StorageHosts hosts) {
     StoragePolicy wanted = wanted(hosts);
     return StoragePolicy.needsConversion(row.policy(), wanted)
@@ -117,7 +120,8 @@ record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand de
         : Optional.empty();
   }
 
-  /// The policies whose versions must leave it, because it keeps its form for other versions.
+  /// Returns the policies whose versions must be moved out of the volume, because other versions
+  /// need its current form.
   Set<StoragePolicy> displaced(StorageHosts hosts) {
     return conversion(hosts).isPresent()
         ? Set.of()
@@ -126,8 +130,8 @@ record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand de
             .collect(Collectors.toSet());
   }
 
-  /// Among the policies of its versions, that with the most copies. When all are erasure codes,
-  /// that with the most parity.
+  /// Returns the versions' policy that has the most copies or, if all are erasure codes, the most
+  /// parity.
   private StoragePolicy wanted(StorageHosts hosts) {
     return demand.policies().stream()
         .max(
@@ -139,7 +143,8 @@ record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand de
         .orElse(row.policy());
   }
 
-  /// The policy to apply now. It is lowered only when no version can come that was promised more.
+  /// Returns the policy to apply now. Redundancy is lowered only once no version that was promised
+  /// more can still be committed to the volume.
   StoragePolicy policy(StorageHosts hosts) {
     StoragePolicy demanded = demanded(hosts);
     boolean lower = hosts.target(demanded) < hosts.target(row.policy());
@@ -148,8 +153,8 @@ record VolumeFacts(Volume row, Optional<CensusResult> count, RedundancyDemand de
         : row.policy();
   }
 
-  /// What the volume lacks of the copies of a policy. As for a write, a member that is away does
-  /// not count.
+  /// Returns how far the volume falls short of a policy's copies, if at all. As with a write, a
+  /// member that is away doesn't count.
   Optional<Shortfall> shortfall(StoragePolicy wanted, StorageHosts hosts) {
     boolean shards = wanted instanceof StoragePolicy.Erasure;
     if (StoragePolicy.needsConversion(row.policy(), wanted)) {

@@ -4,24 +4,25 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.model.Volume;
 import java.util.List;
 
-/// Decides the state of a volume.
+/// Decides which state a volume should be in.
 ///
 /// ```
 /// OPEN   → CLOSED  a member is away, full, failing, draining or lacks chunks, or the policy changes
-/// OPEN   → SEALED  a writer found it full
-/// CLOSED → OPEN    a writer needs it, and its members are in order
-/// any    → LOST    each member is lost, or has none of the chunks that the catalog names;
-///                  in a striped volume, all but fewer than k
-/// LOST   → CLOSED  a member is back, or nothing names the missing chunks any more
+/// OPEN   → SEALED  a writer found the volume full
+/// CLOSED → OPEN    a writer needs the volume, and its members are healthy
+/// any    → LOST    every member is lost, or has none of the referenced chunks;
+///                  for a striped volume, fewer than k members are left
+/// LOST   → CLOSED  a member has returned, or the missing chunks are no longer referenced
 /// ```
 final class VolumeLifecycle {
-  /// A smaller volume is opened again without a member that is away. Otherwise each absence would
-  /// leave one more small volume.
+  /// A volume smaller than this can be reopened without a member that is away. Otherwise, each
+  /// absence would leave another small volume behind.
   private static final long SMALL_BYTES = 64 * ByteUnits.MIB;
 
   private VolumeLifecycle() {}
 
-  /// The state that the facts call for. Only a writer opens or seals a volume.
+  /// Returns the state that the volume should be in. This never opens or seals a volume, since only
+  /// writers cause those changes.
   static Volume.State state(VolumeFacts facts, StorageHosts hosts) {
     List<StorageHost> members = hosts.members(facts.row());
     if (members.stream().filter(host -> !host.lost() && !facts.emptyAt(host)).count()
@@ -39,7 +40,8 @@ final class VolumeLifecycle {
   }
 
   private static boolean inOrder(VolumeFacts facts, List<StorageHost> members, StorageHosts hosts) {
-    // Copies that wait to become stripes get no more company, which could keep them from it.
+    // A replicated volume that is waiting to be erasure-coded takes no new chunks, which could
+    // prevent the conversion.
     return facts.demanded(hosts).equals(facts.row().policy())
         && facts.conversion(hosts).isEmpty()
         && (facts.row().striped() || !facts.demand().hasStripes())
@@ -48,7 +50,7 @@ final class VolumeLifecycle {
                 host.mayTakeWrites() && !host.failing(facts.row()) && facts.lacking(host) == 0);
   }
 
-  /// The members with which a volume can be opened again; none when it can't.
+  /// Returns the members with which a volume can be reopened, or an empty list if it can't be.
   static List<StorageHost> reopening(VolumeFacts facts, StorageHosts hosts) {
     Volume row = facts.row();
     List<StorageHost> members =
@@ -67,8 +69,8 @@ final class VolumeLifecycle {
     return fit ? members : List.of();
   }
 
-  /// The members that would still take writes although the volume is not open: an order was lost,
-  /// or they were away.
+  /// Returns the members that would still accept writes although the volume isn't open, because
+  /// they were away or an order was lost.
   static List<StorageHost> unfenced(Volume row, StorageHosts hosts) {
     return row.state() == Volume.State.OPEN
         ? List.of()

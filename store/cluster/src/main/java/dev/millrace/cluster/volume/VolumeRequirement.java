@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// What a writer's volume must be like, with the nodes as they are now.
+/// The requirements that a volume must meet for a writer, given the current state of the nodes.
 ///
-/// @param copies as many as are possible, up to the policy's target
-/// @param nodes on which the volume may be
+/// @param copies the number of copies: as many as are possible, up to the policy's target
+/// @param nodes the nodes that may be members
 record VolumeRequirement(
     StoragePolicy policy, int copies, List<StorageHost> nodes, StorageHosts hosts) {
-  /// Decides what a writer's volume must be like. Nodes that are to be avoided or are in doubt are
-  /// used only where a copy would be missing without them.
+  /// Works out the requirements. Nodes that are in `avoid` or in doubt are used only if a copy
+  /// would be missing without them.
   ///
-  /// @throws MillraceException DISK_FULL or UNAVAILABLE when not even the policy's minimum is
+  /// @throws MillraceException DISK_FULL or UNAVAILABLE if not even the policy's minimum is
   ///   possible
   static VolumeRequirement of(StoragePolicy policy, Set<NodeId> avoid, StorageHosts hosts) {
     List<StorageHost> possible = hosts.where(StorageHost::mayTakeWrites);
@@ -65,8 +65,8 @@ record VolumeRequirement(
         && hosts.copies(policy, hosts.members(row)) == copies;
   }
 
-  /// The nodes that have more disks than open volumes. None while copies are missing: each such
-  /// volume needs a repair later.
+  /// Returns the nodes that have more disks than open volumes. Returns none while the target can't
+  /// be met, because each extra volume would need a repair later.
   List<StorageHost> idle(List<Volume> open) {
     return copies < hosts.target(policy) || !nodes.stream().allMatch(StorageHost::ready)
         ? List.of()
@@ -77,10 +77,10 @@ record VolumeRequirement(
             .toList();
   }
 
-  /// The members of a new volume.
+  /// Chooses the members of a new volume.
   ///
-  /// @param first nodes to choose before the others
-  /// @throws MillraceException UNAVAILABLE while a node that it needs is in doubt
+  /// @param first the nodes to prefer
+  /// @throws MillraceException UNAVAILABLE while a required node is in doubt
   List<StorageHost> place(List<StorageHost> first, RandomGenerator random) {
     List<StorageHost> members =
         hosts.spread(

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The volume map in the leading master's memory, with what was counted. Rows change through the
-/// log. Thread-safe.
+/// The leader's in-memory table of volumes: their catalog rows, and the results of counting them.
+/// Changes to rows go through the Raft log. Thread-safe.
 final class VolumeTable {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeTable.class);
 
@@ -39,21 +39,23 @@ final class VolumeTable {
   private final LongAdder visits = new LongAdder();
   private final Set<VolumeId> claimed = ConcurrentHashMap.newKeySet();
 
-  /// Whether the rows equal those of the catalog. It is false at first, and after a command whose
-  /// outcome is not known.
+  /// Whether the rows are known to match the catalog. It is false initially, and after a command
+  /// whose outcome is unknown.
   private volatile boolean current;
 
   VolumeTable(Catalog catalog) {
     this.catalog = catalog;
   }
 
-  /// The volumes that have changed for one reader: their facts, the end of a claim, what a node
-  /// holds of them, or the state of any node. At first these are all.
+  /// One watcher's set of changed volumes. A volume counts as changed when its facts change, a
+  /// claim on it ends, a node's holding of it changes, or any node's state changes. Initially, all
+  /// volumes count as changed.
   final class Changes {
     private final Set<VolumeId> ids = new ConcurrentSkipListSet<>();
     private final AtomicBoolean all = new AtomicBoolean(true);
 
-    /// Returns the volumes that have changed since the last call. Read their facts after it.
+    /// Returns the volumes that have changed since the last call. Read their facts after calling
+    /// this, not before.
     List<VolumeId> take() {
       List<VolumeId> taken = List.copyOf(ids);
       taken.forEach(ids::remove);
@@ -67,7 +69,7 @@ final class VolumeTable {
     return changes;
   }
 
-  /// Notes a change of a volume, after it was made.
+  /// Notifies the watchers that a volume has changed. Call it after making the change.
   void touch(VolumeId id) {
     watchers.forEach(changes -> changes.ids.add(id));
   }
@@ -76,7 +78,7 @@ final class VolumeTable {
     watchers.forEach(changes -> changes.all.set(true));
   }
 
-  /// Reads the rows from the catalog, unless they are known.
+  /// Reads the rows from the catalog, unless they are known to be current.
   void load() {
     if (!current) {
       reload();
@@ -109,12 +111,12 @@ final class VolumeTable {
     return byMember.computeIfAbsent(node, _ -> new ConcurrentSkipListSet<>());
   }
 
-  /// All volumes. A loop uses [VolumeWorklist] or [VolumeView] instead.
+  /// Returns all volumes. Periodic tasks should use [VolumeWorklist] or [VolumeView] instead.
   List<VolumeFacts> all() {
     return visit(volumes.keySet());
   }
 
-  /// The facts of those of these volumes that exist.
+  /// Returns the facts for these volumes, skipping any that don't exist.
   List<VolumeFacts> visit(Collection<VolumeId> ids) {
     return lookUp(ids).toList();
   }
@@ -155,16 +157,16 @@ final class VolumeTable {
     return changed(execute(new CatalogCommand.CreateVolume(policy, members)));
   }
 
-  /// Replaces a row by that of the next epoch.
+  /// Replaces a volume's row with its row for the next epoch.
   ///
-  /// @throws MillraceException PRECONDITION_FAILED when it was changed meanwhile
+  /// @throws MillraceException PRECONDITION_FAILED if the row has changed in the meantime
   Volume change(Volume next) {
     execute(new CatalogCommand.ChangeVolume(next));
     return changed(next);
   }
 
-  /// Replaces a row, and raises its epoch to one that no node has seen. Nodes are ahead of a
-  /// catalog that was restored.
+  /// Replaces a row, and raises its epoch above any that a node has seen. Nodes can be ahead of the
+  /// catalog if it was restored.
   Volume advance(Volume next, StorageHosts hosts) {
     long seen = hosts.epoch(next.id());
     Volume row = change(next);
@@ -195,7 +197,7 @@ final class VolumeTable {
     return row;
   }
 
-  /// Notes a count, unless the volume has changed since it began.
+  /// Records a census result, unless the volume's epoch has changed since the census began.
   void counted(VolumeId id, CensusResult count) {
     update(
         id,
@@ -218,10 +220,10 @@ final class VolumeTable {
     }
   }
 
-  /// Reserves a volume for one piece of work, so that no work is wasted. Safety comes from the
+  /// Reserves a volume for one piece of work. This only avoids wasted effort; safety comes from the
   /// epochs.
   ///
-  /// @return false when it is reserved already
+  /// @return false if the volume is already claimed
   boolean claim(VolumeId id) {
     return claimed.add(id);
   }

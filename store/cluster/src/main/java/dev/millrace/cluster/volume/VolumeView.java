@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 
-/// A value for some of the volumes, which is computed again only for those that have changed.
-/// Thread-safe.
+/// Caches an optional value for each volume, and recomputes it only for the volumes that have
+/// changed. Thread-safe.
 final class VolumeView<T> {
   private final VolumeTable volumeTable;
   private final VolumeTable.Changes changes;
@@ -26,7 +26,8 @@ final class VolumeView<T> {
   @GuardedBy("this")
   private Map<VolumeId, T> snapshot = Map.of();
 
-  /// @param function must not depend on the time, or on the amount of free space
+  /// @param function computes a volume's value. It must not depend on the time or on the amount of
+  ///   free space
   VolumeView(
       VolumeTable volumeTable,
       StorageControl storage,
@@ -37,7 +38,7 @@ final class VolumeView<T> {
     this.function = function;
   }
 
-  /// The volumes that pass a test.
+  /// Returns a view of the volumes that pass a test.
   static VolumeView<Boolean> where(
       VolumeTable volumeTable,
       StorageControl storage,
@@ -48,7 +49,7 @@ final class VolumeView<T> {
         (facts, hosts) -> test.test(facts, hosts) ? Optional.of(true) : Optional.empty());
   }
 
-  /// The values now, in the order of the ids. The map does not change.
+  /// Returns an immutable snapshot of the current values, in id order.
   synchronized Map<VolumeId, T> get() {
     storage.noteChanges();
     List<VolumeFacts> changed = volumeTable.visit(changes.take());

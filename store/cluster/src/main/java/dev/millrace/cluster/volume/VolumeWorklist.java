@@ -8,12 +8,12 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Chooses the volumes that one step of a loop visits, so that its work does not grow with their
-/// number. Not thread-safe.
+/// Chooses the volumes that one step of a periodic task visits, so that the work per step doesn't
+/// grow with the number of volumes. Not thread-safe.
 ///
-/// A step visits every volume that has changed, up to [#VOLUMES_PER_STEP] of those that were
-/// deferred, and the next [#VOLUMES_PER_STEP] in the order of their ids. The last part finds what
-/// depends on the time or on free space, whose changes are not noted.
+/// A step visits every volume that has changed, up to [#VOLUMES_PER_STEP] deferred volumes, and the
+/// next [#VOLUMES_PER_STEP] in id order. That rotation catches conditions that depend on the time
+/// or on free space, whose changes aren't tracked.
 final class VolumeWorklist {
   static final int VOLUMES_PER_STEP = 64;
 
@@ -29,9 +29,10 @@ final class VolumeWorklist {
     this.storage = storage;
   }
 
-  /// The volumes of the next step, by id. Ask for the [StorageHosts] after this call.
+  /// Returns the volumes for the next step, in id order. Fetch the [StorageHosts] after this call,
+  /// not before.
   ///
-  /// @param also volumes that the step needs in any case
+  /// @param also volumes to include whether or not they have changed
   List<VolumeFacts> next(List<VolumeId> also) {
     storage.noteChanges();
     Set<VolumeId> ids = new TreeSet<>(changes.take());

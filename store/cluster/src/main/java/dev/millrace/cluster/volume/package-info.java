@@ -1,5 +1,15 @@
-/// The life of volumes in a cluster: placement, leases, census, ledger, repair and garbage. Begin
-/// with [dev.millrace.cluster.volume.VolumeController].
+/// The lifecycle of a cluster's volumes: placement, leases, the census, the ledger, repair and
+/// garbage collection. In a cluster, all of it runs on the leader.
+///
+/// Start with [dev.millrace.cluster.volume.VolumeController], which connects the parts. When a node
+/// is lost, `StorageControl` notices, `Repairs` closes the node's volumes, `RepairPlanner` chooses
+/// new members, and `Repair` copies the chunks to them. `Ledger` meanwhile reports the affected
+/// versions. A standalone node reuses the census and the ledger through `MachineLedger`.
+///
+/// In this package, a chunk is *named* if a version or a job references it, and a *stray* is a copy
+/// or shard on a node that isn't a member. Two invariants must hold: a volume gets a new epoch
+/// before its members change, and no copy is deleted until the remaining members have been
+/// verified.
 @NullMarked
 package dev.millrace.cluster.volume;
 

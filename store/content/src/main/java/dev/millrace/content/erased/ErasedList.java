@@ -35,10 +35,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// What was erased, as [Marks] with the time of their erasure. Immutable. See decision 91.
+/// The list of everything that has been erased, as hashes ([Marks]) with the time of each erasure.
+/// Immutable. See decision 91.
 ///
-/// In the catalog each mark is a general record, whose value is its time in decimal. As bytes the
-/// list has this layout, with big-endian numbers:
+/// In the catalog, each mark is a general record whose value is its time in decimal. The serialized
+/// form has this layout, with big-endian numbers:
 ///
 /// ```
 /// | version 1 (1) | count (4) | count times: mark (16), milliseconds since 1970 (8) |
@@ -49,7 +50,8 @@ public final class ErasedList {
   private static final String KIND = "erased";
   private static final int VERSION = 1;
 
-  /// This kind has one record while the catalog knows marks that the copy in the volumes lacks.
+  /// The kind of a flag record, which exists while the catalog has marks that haven't been copied
+  /// to the volumes.
   public static final String UNCOPIED = "erased-uncopied";
 
   private final Map<Id128, Long> marks;
@@ -62,7 +64,7 @@ public final class ErasedList {
     return of(CatalogQuery.ListRecords.all(catalog::query, KIND, ""));
   }
 
-  /// The list in the general records of a catalog, which may be of any kind.
+  /// Builds the list from a catalog's general records, ignoring records of other kinds.
   public static ErasedList of(Stream<StoredRecord> records) {
     return new ErasedList(
         records
@@ -73,14 +75,14 @@ public final class ErasedList {
                     row -> Long.parseLong(new String(row.value().toArray(), UTF_8)))));
   }
 
-  /// Whether an erasure has destroyed this very version. It takes one query.
+  /// Whether an erasure destroyed this exact version. Needs only one query.
   public static boolean hasVersion(Catalog catalog, VersionId id) {
     return catalog
         .query(new CatalogQuery.GetRecord(KIND, Marks.version(id).toString()))
         .isPresent();
   }
 
-  /// Adds the marks to those of a catalog.
+  /// Adds this list's marks to a catalog.
   public void addTo(Catalog catalog) {
     marks.entrySet().stream()
         .map(mark ->
@@ -128,7 +130,8 @@ public final class ErasedList {
     return marks.isEmpty();
   }
 
-  /// A number that differs between different lists, and is 0 for the empty one. It is stored.
+  /// Returns a hash that distinguishes different lists, and is 0 for the empty list. The value is
+  /// persisted.
   public long fingerprint() {
     return marks.entrySet().stream()
         .mapToLong(mark -> (mark.getKey().low() | 1) * mark.getValue())
@@ -141,20 +144,22 @@ public final class ErasedList {
     return new ErasedList(both);
   }
 
-  /// The erasures that an older list lacks. Apply only these to the catalog of that list: then no
-  /// wrong clock can make a name's mark cover a file that was stored after the erasure.
+  /// Returns the erasures that `older` lacks. Apply only these to the catalog that `older` came
+  /// from, so that a wrong clock can't make a name's mark cover a file that was stored after the
+  /// erasure.
   public ErasedList since(ErasedList older) {
     Map<Id128, Long> later = new HashMap<>(marks);
     later.entrySet().removeIf(mark -> older.has(mark.getKey(), mark.getValue()));
     return new ErasedList(later);
   }
 
-  /// The erasures of this time and later.
+  /// Returns the erasures made at or after the given time.
   public ErasedList notBefore(long millis) {
     return withTimes(time -> time >= millis);
   }
 
-  /// The erasures that also took mixed results.
+  /// Returns the erasures that also removed mixed results, which were derived from other files as
+  /// well.
   public ErasedList withMixed() {
     return withTimes(time -> marks.containsKey(Marks.withMixed(time)));
   }
@@ -165,7 +170,8 @@ public final class ErasedList {
     return new ErasedList(some);
   }
 
-  /// Whether a version of an earlier state was erased, or would have been had it still existed.
+  /// Whether a version from an earlier state of the store, such as a backup, was erased, or would
+  /// have been if it had still existed.
   public boolean covers(StoredVersion version, MasterKeys keys) {
     if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || spares(version)) {
       return false;
@@ -183,20 +189,22 @@ public final class ErasedList {
         || isRebuiltResult(version);
   }
 
-  /// A rebuilt catalog does not know which job made a version.
+  /// Recognizes an erased job's output by its version id or first chunk, because a rebuilt catalog
+  /// doesn't record which job produced a version.
   private boolean isRebuiltResult(StoredVersion version) {
     return marks.containsKey(Marks.family(version.id()))
         || (version.stored().content() instanceof Content.Chunked(Manifest manifest)
             && manifest.chunks().stream().limit(1).map(Marks::chunk).anyMatch(marks::containsKey));
   }
 
-  /// Whether what had this name at this time was erased by its name.
+  /// Whether a file that was stored under this name at the given time is covered by the erasure of
+  /// that name or of a parent folder.
   public boolean coversName(KeyScope file, long millis) {
     return file.withAncestors().stream().anyMatch(scope -> has(Marks.name(scope), millis))
         && !sparesName(file, millis);
   }
 
-  /// Whether an erasure has left this version in place, and none has destroyed it.
+  /// Whether an erasure explicitly spared this version, and no erasure has destroyed it.
   public boolean spares(StoredVersion version) {
     Id128 own = Marks.version(version.id());
     return !marks.containsKey(own)
@@ -204,7 +212,7 @@ public final class ErasedList {
             || sparesName(KeyScope.of(version.bucket(), version.key()), version.storedMillis()));
   }
 
-  /// Whether a version was spared or moved, so that the mark of a name does not mean it.
+  /// Whether a version was spared or moved, so that the mark for its name doesn't apply to it.
   public boolean isAnotherFile(VersionId id) {
     Id128 own = Marks.version(id);
     return !marks.containsKey(own)

@@ -16,8 +16,9 @@ import dev.millrace.model.VersionId;
 import dev.millrace.wire.seal.MasterKeys;
 import java.nio.ByteBuffer;
 
-/// The entries of an [ErasedList]: 128 bits of a SHA-256 each, so that the list holds no names.
-/// They are stored, so the hashed texts never change.
+/// Computes the entries (*marks*) of an [ErasedList]. Each mark is the first 128 bits of a SHA-256
+/// hash, so that the list reveals no names. Marks are persisted, so the hashed strings must never
+/// change.
 public final class Marks {
   private Marks() {}
 
@@ -25,7 +26,7 @@ public final class Marks {
     return hash("version " + id);
   }
 
-  /// All that a job wrote.
+  /// The mark for everything that a job wrote.
   public static Id128 job(JobId id) {
     return family(JobVersions.answer(id));
   }
@@ -34,12 +35,12 @@ public final class Marks {
     return hash("job " + JobVersions.family(id));
   }
 
-  /// The versions of a key or a folder, up to the time of the mark.
+  /// The mark for the versions of a key or folder that were stored up to the mark's time.
   public static Id128 name(KeyScope scope) {
     return hash("name " + scope);
   }
 
-  /// The copies that `run` made of a local file, up to the time of the mark.
+  /// The mark for the copies that `run` uploaded of a local file, up to the mark's time.
   public static Id128 localInput(ContentTag content) {
     return hash("input " + content);
   }
@@ -60,24 +61,26 @@ public final class Marks {
     return hash("chunk " + first.volumeNumber() + " " + first.local());
   }
 
-  /// The parts of the multipart upload that made a version, which `catalog rebuild` brings back as
-  /// files of their own.
+  /// The mark for the parts of the multipart upload that produced a version, which `catalog
+  /// rebuild` would recover as separate files.
   public static Id128 parts(StoredVersion version, MasterKeys keys) {
     return hash("parts " + Text.hex(keys.unwrap(version.stored().key()).reveal().toArray()));
   }
 
-  /// An exception: the version or the name of `mark` was left in place.
+  /// The mark that exempts the version or name identified by `mark`, because the erasure left it in
+  /// place.
   public static Id128 spared(Id128 mark) {
     return hash("spared " + mark);
   }
 
-  /// An exception from the marks of names: a version was moved away from such a name, or came there
-  /// later.
+  /// The mark that exempts a version from all name marks, because it was moved away from an erased
+  /// name, or moved there later.
   public static Id128 moved(VersionId id) {
     return hash("moved " + id);
   }
 
-  /// The erasure whose marks have this time also took the results that came from other files too.
+  /// The mark that records that the erasure at this time also removed mixed results, which were
+  /// derived from other files as well.
   public static Id128 withMixed(long millis) {
     return hash("mixed " + millis);
   }

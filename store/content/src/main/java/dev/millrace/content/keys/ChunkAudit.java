@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Finds out from their recovery headers whose chunks are. A worker can seal headers only for its
-/// own jobs, so it can't pass off or destroy the chunks of other files. Thread-safe; calls block.
+/// Uses the recovery headers of chunks to verify which version they were written for. A worker can
+/// encrypt headers only for its own jobs, so it can neither claim nor destroy the chunks of other
+/// files. Thread-safe; calls block.
 final class ChunkAudit {
   private final Transfers transfers;
   private final RecoveryCodec codec;
@@ -26,11 +27,13 @@ final class ChunkAudit {
     this.codec = codec;
   }
 
-  /// Returns when a manifest lists whole pieces, each once and with its true lengths.
+  /// Checks that a manifest lists only complete pieces, each once, in order and with the correct
+  /// chunk lengths.
   ///
-  /// @param what names the manifest in a refusal
-  /// @param own whether a chunk with this header may be in it
-  /// @throws MillraceException ACCESS_DENIED, CHUNK_GONE
+  /// @param what describes the manifest in error messages
+  /// @param own tells whether a chunk with the given header may appear in the manifest
+  /// @throws MillraceException ACCESS_DENIED if the check fails, or CHUNK_GONE if a chunk is
+  ///   missing
   void require(String what, Manifest manifest, Predicate<RecoveryHeader> own) {
     List<ChunkInfo> stored = stat(what, manifest.chunks());
     Set<VersionId> begun = new HashSet<>();
@@ -72,7 +75,7 @@ final class ChunkAudit {
     }
   }
 
-  /// The chunks that are found and have such a header.
+  /// Returns the chunks that exist and whose header matches `wanted`.
   List<ChunkId> select(List<ChunkId> chunks, Predicate<RecoveryHeader> wanted) {
     return transfers.find(chunks).stream()
         .filter(chunk -> header(chunk).filter(wanted).isPresent())
@@ -84,7 +87,7 @@ final class ChunkAudit {
     try {
       return Optional.of(codec.open(chunk.id(), chunk.recovery()));
     } catch (MillraceException _) {
-      return Optional.empty(); // No key of this cluster has sealed it.
+      return Optional.empty(); // Not encrypted by any of this cluster's keys.
     }
   }
 

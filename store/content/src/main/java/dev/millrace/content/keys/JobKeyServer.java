@@ -52,23 +52,25 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives workers the keys and the data of their jobs, for one term of the leading master. It keeps
-/// nothing that the next leader needs. Thread-safe.
+/// Serves workers the keys and catalog data that their jobs need. It runs on the leader for one
+/// term, and keeps no state that the next leader needs. Thread-safe.
 ///
-/// The primary balancer has the keys of a task sealed for its worker. They include a [Permit], with
-/// which the worker asks for what the order does not carry.
+/// The primary balancer asks it to encrypt a task's keys for the worker that will run the task. The
+/// keys include a [Permit], which the worker presents to request anything that the task order
+/// doesn't contain.
 public final class JobKeyServer implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(JobKeyServer.class);
 
-  /// Queries that wait at the same time share one confirmation of the term.
+  /// The number of concurrent catalog queries, which lets them share one confirmation of the
+  /// leader's term.
   private static final int QUERIES_AT_A_TIME = 64;
 
   private static final Set<ErrorCode> DESTROYED =
       Set.of(ErrorCode.NO_SUCH_BUCKET, ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION);
 
-  /// What only masters have.
+  /// The secrets that only masters hold.
   ///
-  /// @param sessions finds the key of this master's session with a node
+  /// @param sessions looks up the key of this master's session with a node
   public record Secrets(
       MasterKeys keys, Function<NodeId, Optional<SessionSeal>> sessions, SecureRandom random) {}
 
@@ -81,8 +83,8 @@ public final class JobKeyServer implements Registration {
   private final ChunkAudit audit;
   private final Registration served;
 
-  /// @param catalog of the term
-  /// @param primary fails unless a node is the primary balancer, with this epoch
+  /// @param catalog the catalog for the current term
+  /// @param primary throws unless the given node is the primary balancer in the given epoch
   public JobKeyServer(
       Catalog catalog,
       Secrets secrets,
@@ -148,7 +150,8 @@ public final class JobKeyServer implements Registration {
     return session.seal(job.id(), TaskKeys.CODEC.write(granted), secrets.random());
   }
 
-  /// The key that the balancer names for an input, unless the catalog has another one.
+  /// Returns the data key that the balancer supplied for an input, after checking that it matches
+  /// the key in the catalog.
   private WrappedKey keyOf(Job job, KeyCalls.CarriedInput carried) {
     try {
       if (!isSame(carried.key(), input(job, carried.input()).stored().key())) {
@@ -156,7 +159,7 @@ public final class JobKeyServer implements Registration {
             "job " + job.id(), "this is not the key of input " + carried.input());
       }
     } catch (MillraceException e) {
-      // A job holds the chunks of an input whose version is destroyed, and goes on.
+      // A job keeps an input's chunks even if its version is destroyed, so it can continue.
       if (!DESTROYED.contains(e.code())) {
         throw e;
       }
@@ -164,7 +167,8 @@ public final class JobKeyServer implements Registration {
     return carried.key();
   }
 
-  /// A rotation of the master key changes the wrapped form of a key.
+  /// Whether two wrapped keys are the same data key. Their wrapped forms can differ after a master
+  /// key rotation.
   private boolean isSame(WrappedKey one, WrappedKey other) {
     return one.equals(other) || keys.unwrap(one).reveal().equals(keys.unwrap(other).reveal());
   }
@@ -186,7 +190,7 @@ public final class JobKeyServer implements Registration {
     return Done.DONE;
   }
 
-  /// A handler for the workers of a job that has not ended.
+  /// Creates a handler that serves only callers with a valid permit for a job that hasn't ended.
   private <Q, A> Procedures.Handler<KeyCalls.Permitted<Q>, A> ofJob(BiFunction<Job, Q, A> answer) {
     return (caller, asked) -> answer.apply(jobOf(caller, asked.permit()), asked.request());
   }
@@ -257,7 +261,7 @@ public final class JobKeyServer implements Registration {
         || !log.stored().producer().equals(Optional.of(name.job()))) {
       throw ChunkAudit.refusal(what, "it was not begun as a log of this job");
     }
-    keys.unwrap(log.stored().key()); // A damaged key would stop every rotation.
+    keys.unwrap(log.stored().key()); // Validate it: a bad key would block rotation.
     if (log.stored().content() instanceof Content.Chunked(Manifest manifest)) {
       audit.require(what, manifest, log.permit()::covers);
     }
@@ -265,7 +269,8 @@ public final class JobKeyServer implements Registration {
     return Done.DONE;
   }
 
-  /// The catalog condemns only chunks that nothing names, and no command can name them afterwards.
+  /// Deletes chunks that a worker wrote but won't commit. This is safe because the catalog condemns
+  /// only unreferenced chunks, and no command can reference them afterwards.
   private Done discard(NodeId caller, KeyCalls.Permitted<List<ChunkId>> asked) {
     requireIssued(caller, asked.permit());
     List<ChunkId> own = audit.select(asked.request(), asked.permit()::covers);

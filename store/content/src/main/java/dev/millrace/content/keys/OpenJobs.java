@@ -11,10 +11,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The rows of jobs that have not ended. Each is kept for a moment, because it can have a hundred
-/// thousand inputs, and a worker may ask for each of them. Thread-safe.
+/// Briefly caches the catalog rows of unfinished jobs. A row can list a hundred thousand inputs,
+/// and a worker may make a request for each of them. Thread-safe.
 final class OpenJobs {
-  /// How long after its end a job may still count as open.
+  /// How long a row is cached, and therefore how long a job may still count as open after it ends.
   static final Duration KEPT_FOR = Duration.ofSeconds(5);
 
   private record Row(Job job, long readNanos) {}
@@ -28,7 +28,7 @@ final class OpenJobs {
     this.clock = clock;
   }
 
-  /// @throws MillraceException NO_SUCH_JOB; CANCELLED when it has ended
+  /// @throws MillraceException NO_SUCH_JOB if the job doesn't exist, or CANCELLED if it has ended
   Job require(JobId id) {
     return require(id, false);
   }

@@ -12,7 +12,8 @@ import dev.millrace.wire.access.PartCalls;
 import java.io.File;
 import java.nio.file.Path;
 
-/// Keeps the [PartCache] of a node as the leading master orders. Thread-safe.
+/// Runs a node's [PartCache]: receives the leader's list of parts to cache, and fetches them in a
+/// background task. Thread-safe.
 public final class CacheDuty {
   private static final int PERCENT = 100;
 
@@ -21,10 +22,10 @@ public final class CacheDuty {
   private final int percent;
   private final PartCache cache;
 
-  /// Makes the duty, without starting it.
+  /// Creates the cache without starting it.
   ///
-  /// @param folder of the parts. Its parent exists
-  /// @param percent of the folder's file system that they may take
+  /// @param folder the folder for the cached parts. Its parent must exist
+  /// @param percent the percentage of the folder's file system that the cache may use
   public CacheDuty(Path folder, int percent, Disks disks, Clock clock) {
     this.folder = folder;
     this.disks = disks;
@@ -32,19 +33,20 @@ public final class CacheDuty {
     this.cache = new PartCache(folder, this::room, clock);
   }
 
-  /// Takes orders, and fetches from these nodes.
+  /// Starts accepting the leader's orders, and fetching parts from `nodes`.
   public Registration start(StorageNodes nodes, Procedures procedures, Duties duties) {
     return Registration.of(
         procedures.serve(PartCalls.CACHE, (_, parts) -> cache.want(parts)),
         duties.start(Duty.PART_CACHE, () -> cache.step(nodes)));
   }
 
-  /// The chunks of the volumes, and the parts.
+  /// Wraps a chunk service so that its reads fall back to the cache.
   public ChunkService with(ChunkService volumes) {
     return new CachingChunks(volumes, cache);
   }
 
-  /// Parts stay out of twice the head-room, so they are gone before a write is refused.
+  /// The cache leaves twice the disk's headroom free, so that it is emptied before a write is
+  /// refused for lack of space.
   private PartCache.Room room() {
     long headRoom =
         disks.disks().stream().mapToLong(disk -> disk.info().headRoomBytes()).max().orElse(0);

@@ -11,8 +11,9 @@ import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
 
-/// The chunks of a node's volumes, and then its cached parts. Only reads see a part, so neither a
-/// writer nor a repair takes it for a copy. Thread-safe.
+/// A `ChunkService` that reads from the node's volumes, and falls back to its cached parts. Only
+/// `read` uses the cache, so neither a writer nor a repair can mistake a cached part for a replica.
+/// Thread-safe.
 public record CachingChunks(ChunkService volumes, PartCache cache) implements ChunkService {
   @Override
   public NodeId node() {

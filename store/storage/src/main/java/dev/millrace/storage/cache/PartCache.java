@@ -31,22 +31,25 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The parts of popular files that the leading master wants at this node, one file for each. Their
-/// index is in memory, so a start begins with none. Thread-safe; one thread calls [#step].
+/// Caches parts (ranges of frames) of popular files on this node, as directed by the leader. Each
+/// part is stored in its own file. The index is only in memory, so the cache is empty after a
+/// restart. Thread-safe, but only one thread may call [#step].
 public final class PartCache {
   private static final Logger LOG = LoggerFactory.getLogger(PartCache.class);
 
-  /// An order ends after this time, because a new leader does not know it.
+  /// An order expires after this time, because a new leader doesn't know about its predecessor's
+  /// orders.
   static final Duration ORDER_LIFETIME = Duration.ofSeconds(30);
 
   private static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
   private static final int PART_BYTES = PartCalls.FRAMES * SealedChunk.SEALED_FRAME_BYTES;
 
-  /// How much room there is.
+  /// The disk space available to the cache.
   ///
-  /// @param mostBytes for all parts together
-  /// @param spareBytes that are free and not needed for anything else; negative when space is short
+  /// @param mostBytes the limit on the total size of all parts
+  /// @param spareBytes the free space that isn't needed for anything else. Negative if space is
+  ///   short
   public record Room(long mostBytes, long spareBytes) {}
 
   private record Held(Part part, int lengthBytes, int crc) {}
@@ -77,7 +80,8 @@ public final class PartCache {
     this.pausedUntilNanos = clock.nanoTime();
   }
 
-  /// Notes which parts to cache, and returns those of them that are here. Does not block.
+  /// Replaces the list of parts to cache, and returns those that are already cached. Does not
+  /// block.
   public List<Located> want(List<Located> parts) {
     Map<Key, Located> wanted = new LinkedHashMap<>();
     parts.forEach(one -> wanted.put(new Key(one.part()), one));
@@ -89,7 +93,7 @@ public final class PartCache {
         .toList();
   }
 
-  /// Deletes what is not wanted, and fetches what is missing while there is room.
+  /// Deletes the parts that are no longer wanted, and fetches missing parts while there is space.
   public void step(StorageNodes nodes) {
     try {
       if (!cleaned) {
@@ -125,7 +129,8 @@ public final class PartCache {
     }
   }
 
-  /// Stops at a new order, so that its deletions don't wait.
+  /// Fetches the missing parts. Stops when a new order arrives, so that the new order's deletions
+  /// aren't delayed.
   private void fill(StorageNodes nodes, Map<Key, Located> wanted, Order begun) throws IOException {
     Set<NodeId> failed = new HashSet<>();
     for (Located one : wanted.values()) {
@@ -193,9 +198,9 @@ public final class PartCache {
     held.put(key, new Held(part, bytes.length, Crc.of(bytes, 0, bytes.length)));
   }
 
-  /// Deletes all parts, and fetches none for a while.
+  /// Deletes all parts to free space, and pauses fetching for a while.
   ///
-  /// @return whether there were any
+  /// @return whether any parts were cached
   boolean makeRoom() {
     pause();
     boolean any = !held.isEmpty();
@@ -207,8 +212,8 @@ public final class PartCache {
     pausedUntilNanos = clock.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
   }
 
-  /// Reads frames from a cached part, and returns their length. The result is empty when no good
-  /// part has all of them.
+  /// Reads frames from a cached part, and returns the number of bytes read. Returns empty unless
+  /// one intact part contains all the frames.
   OptionalInt read(ChunkId chunk, int firstFrame, int frameCount, byte[] target) {
     Key key = new Key(chunk, firstFrame - firstFrame % PartCalls.FRAMES);
     Held one = held.get(key);

@@ -28,21 +28,22 @@ import java.util.concurrent.FutureTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees the chunks that the catalog lists as garbage: deletes them at all members of their volume,
-/// then takes them off the list. A chunk of which a member cannot be reached stays on the list.
-/// Deleting twice does no harm, so any number of collectors may run.
+/// Frees the chunks on the catalog's garbage list: deletes each chunk from all members of its
+/// volume, and then removes it from the list. If a member can't be reached, the chunk stays on the
+/// list. Deletes are idempotent, so any number of collectors may run.
 ///
-/// A chunk is freed only when it has been listed for a while: a reader that had just begun when the
-/// last version was destroyed gets its bytes. It then stays while a reader needs it.
-/// Single-threaded.
+/// A chunk is freed only after a grace period, so that a read that started just before the last
+/// version was destroyed still succeeds. After that, the chunk is kept for as long as a reader
+/// needs it. Not thread-safe.
 public final class GarbageCollector {
   /// How long a chunk is listed before it is freed.
   static final Duration GRACE = Duty.garbageGrace();
 
-  /// Chunks that wait for their grace; more wait to be noted.
+  /// The maximum number of chunks whose grace period is tracked. For further chunks, it starts once
+  /// there is capacity.
   private static final int MAX_NOTED = 200_000;
 
-  /// Deletes at a time: they share the disk's flushes.
+  /// The number of concurrent deletes, which share the disk's syncs.
   private static final int AT_A_TIME = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
@@ -58,7 +59,7 @@ public final class GarbageCollector {
     this(catalog, nodes, readers, clock, GRACE);
   }
 
-  /// A collector that frees at once.
+  /// Creates a collector that frees chunks immediately.
   public static GarbageCollector withoutGrace(
       SoleWriter proof, Catalog catalog, StorageNodes nodes, Clock clock) {
     return new GarbageCollector(catalog, nodes, ChunkReaders.NONE, clock, Duration.ZERO);
@@ -73,9 +74,9 @@ public final class GarbageCollector {
     this.grace = grace;
   }
 
-  /// Goes through the list once.
+  /// Makes one pass over the garbage list.
   ///
-  /// @return how many chunks were freed
+  /// @return the number of chunks freed
   public long round() {
     long freed = 0;
     Optional<ChunkId> after = Optional.empty();
@@ -130,7 +131,8 @@ public final class GarbageCollector {
     return freed.size();
   }
 
-  /// Deletes a chunk at all members that answer. A volume that the map lacks has none.
+  /// Deletes a chunk from all reachable members, and returns the last failure, if any. A volume
+  /// that isn't in the catalog has no members.
   private Optional<MillraceException> delete(ChunkId chunk, Optional<Volume> volume) {
     Optional<MillraceException> failure = Optional.empty();
     for (NodeId member : volume.map(Volume::members).orElse(List.of())) {

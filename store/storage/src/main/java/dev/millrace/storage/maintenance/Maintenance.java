@@ -8,12 +8,12 @@ import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.volumes.Disks;
 
-/// Starts the maintenance of a node's chunks. Closing a result waits for what is under way, so the
-/// store may be closed afterwards.
+/// Starts the background tasks that maintain a node's chunks. Closing a returned registration waits
+/// for work in progress, so the store can safely be closed afterwards.
 public final class Maintenance {
   private Maintenance() {}
 
-  /// Starts all maintenance of a machine without a cluster.
+  /// Starts all maintenance tasks of a standalone node.
   public static Registration start(
       GarbageCollector collector,
       OrphanSweep sweep,

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets a good copy of a damaged chunk from another member of its volume, and decodes a damaged
-/// shard from the other shards.
+/// Supplies a replacement for a damaged chunk by copying it from another member of its volume. A
+/// damaged shard is reconstructed from the other shards.
 public final class MemberRepair implements ChunkRepair {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRepair.class);
 
@@ -33,7 +33,7 @@ public final class MemberRepair implements ChunkRepair {
     this(self, volume -> catalog.query(new CatalogQuery.GetVolume(volume)), nodes);
   }
 
-  /// Makes the repair for a node that has no catalog.
+  /// Creates a repair that looks up volumes with `rows`, for a node that has no catalog.
   public MemberRepair(NodeId self, Function<VolumeId, Optional<Volume>> rows, StorageNodes nodes) {
     this.self = self;
     this.rows = rows;

@@ -23,23 +23,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes chunks of this node that the catalog has not known for a day: their writer died. See
-/// decision 21.
+/// Deletes orphans: chunks on this node that have been unknown to the catalog for a day, because
+/// their writer died before committing. See decision 21.
 ///
-/// A chunk that is stored but not committed yet is unknown too. So the catalog condemns a chunk
-/// before it is deleted: a later commit is refused, for every writer. That its writer is not
-/// refused after days of work is a matter of time: no writer of this process that is still at work
-/// may be older than the time for which the chunk has been seen, and that must hold for an hour,
-/// far longer than from a writer's end to its commit. Times count from the first sight in this
-/// process.
+/// A chunk that is stored but not yet committed is also unknown. For safety, the catalog *condemns*
+/// a chunk before it is deleted, and then refuses any commit that uses it. Timing rules keep this
+/// from failing a writer that has been working for days. A chunk is condemned only if every active
+/// writer in this process started after the chunk was first seen, and this has been true for an
+/// hour, which is far longer than the delay between the end of a write and its commit. All times
+/// are measured from when this process first saw the chunk.
 ///
-/// A pass over many chunks is spread over up to 24 rounds, by volume. Single-threaded.
+/// If there are many chunks, a pass is divided by volume into up to 24 rounds. Not thread-safe.
 public final class OrphanSweep {
   /// How long a chunk must have been unknown before it is deleted.
   static final Duration AGE = Duration.ofDays(1);
 
-  /// How long a chunk must have had neither name nor writer. What a writer has finished may wait to
-  /// be committed.
+  /// How long a chunk must have been both unknown and without a possible writer. This gives a
+  /// writer that has just finished time to commit.
   static final Duration SETTLE = Duration.ofHours(1);
 
   private static final int MAX_NOTED = 200_000;
@@ -57,17 +57,17 @@ public final class OrphanSweep {
   private final FirstSeenTimes abandoned = new FirstSeenTimes(MAX_NOTED);
   private final int chunksOfARound;
 
-  /// Counts the rounds. It begins at the day, so that processes that make one round a day take
-  /// turns.
+  /// The round counter, which selects the volumes to sweep. It starts at the number of the current
+  /// day, so that processes that run only one round a day cover different volumes.
   private long turn;
 
   private int roundsOfPass;
   private int roundsLeft;
 
-  /// A sweep that has seen nothing yet.
+  /// Creates a sweep with the standard waiting times.
   ///
-  /// @param oldestWriterAge how long the oldest writer, of any process that writes to this node,
-  ///   has been at work
+  /// @param oldestWriterAge supplies the running time of the oldest active writer in any process
+  ///   that writes to this node
   public OrphanSweep(
       ChunkStore store,
       Catalog catalog,
@@ -76,7 +76,7 @@ public final class OrphanSweep {
     this(store, catalog, oldestWriterAge, clock, AGE, CHUNKS_OF_A_ROUND);
   }
 
-  /// A sweep that deletes at first sight.
+  /// Creates a sweep that deletes unknown chunks immediately.
   public static OrphanSweep atFirstSight(
       SoleWriter proof, ChunkStore store, Catalog catalog, Clock clock) {
     return new OrphanSweep(
@@ -101,9 +101,9 @@ public final class OrphanSweep {
     this.clock = clock;
   }
 
-  /// Goes through the next part of the volumes: through all, when the node has few chunks.
+  /// Sweeps the next group of volumes, or all volumes if the node has few chunks.
   ///
-  /// @return how many chunks were deleted
+  /// @return the number of chunks deleted
   public long round() {
     if (roundsLeft == 0) {
       roundsOfPass =
@@ -140,7 +140,8 @@ public final class OrphanSweep {
     return deleted;
   }
 
-  /// A volume that can't be listed holds up no other.
+  /// Lists a page of chunks. A failure gives an empty page, so that one bad volume doesn't block
+  /// the others.
   private List<ChunkId> page(VolumeId volume, @Nullable ChunkId after) {
     try {
       return store.chunks(volume, after, Limits.PAGE_ENTRIES);
@@ -155,8 +156,8 @@ public final class OrphanSweep {
     if (page.isEmpty()) {
       return 0;
     }
-    // In this order: a writer must not look younger than a chunk of its own, and what is committed
-    // while the catalog is asked must count as known.
+    // The order of these three steps matters. A writer must not appear younger than one of its own
+    // chunks, and a chunk that is committed during these steps must count as known.
     long now = clock.nanoTime();
     Optional<Duration> oldest = oldestWriterAge.get();
     Set<ChunkId> known = catalog.query(new CatalogQuery.KnownChunks(page));
@@ -178,7 +179,8 @@ public final class OrphanSweep {
     return condemned.size();
   }
 
-  /// Whether a chunk that was unknown for `seen` can have no writer.
+  /// Whether a chunk that has been unknown for `seen` is old enough, and older than every active
+  /// writer.
   static boolean orphaned(Duration seen, Optional<Duration> oldestWriterAge, Duration age) {
     return seen.compareTo(age) >= 0
         && (oldestWriterAge.isEmpty() || oldestWriterAge.get().compareTo(seen) < 0);

@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// When each volume was last scrubbed whole, remembered in a file: a line a volume, its id and the
-/// milliseconds since 1970. When the file is lost or unreadable the times count from now.
-/// Thread-safe.
+/// Records when each volume was last fully scrubbed. The file has one line for each volume, with
+/// its id and the time in milliseconds since 1970. If the file is lost or unreadable, all times
+/// count from now. Thread-safe.
 final class ScrubTimes {
   private static final Logger LOG = LoggerFactory.getLogger(ScrubTimes.class);
 
@@ -51,11 +51,11 @@ final class ScrubTimes {
     }
   }
 
-  /// Some volumes, by the time since their last scrub, the longest first. One that is new waits
-  /// from now on.
+  /// Sorts the volumes by the time since their last scrub, longest first. A new volume counts as
+  /// scrubbed now.
   synchronized List<VolumeId> longestWaiting(Collection<VolumeId> volumes, long nowMillis) {
     for (VolumeId volume : volumes) {
-      // A time ahead of the clock would never be due.
+      // Cap the time at now, or a time in the future would keep the volume from becoming due.
       millis.merge(volume, nowMillis, Math::min);
     }
     return volumes.stream()
@@ -63,7 +63,7 @@ final class ScrubTimes {
         .toList();
   }
 
-  /// Forgets the times of all other volumes.
+  /// Forgets all volumes except the given ones.
   synchronized void retain(Collection<VolumeId> volumes) {
     millis.keySet().retainAll(Set.copyOf(volumes));
   }
@@ -77,10 +77,11 @@ final class ScrubTimes {
     millis.put(volume, nowMillis);
   }
 
-  /// Writes the file, if anything has changed. A failure is logged: only a schedule would be lost.
+  /// Writes the file if anything has changed. A failure is logged rather than thrown, because only
+  /// the schedule is at stake.
   ///
-  /// @param damaged volumes that are saved as never scrubbed. Only this process knows their damage,
-  ///   so the next one must find it again before it relies on them
+  /// @param damaged the volumes to save as never scrubbed. Only this process knows about their
+  ///   damage, so the next process must find it again before relying on them
   synchronized void save(Collection<VolumeId> damaged) {
     Map<VolumeId, Long> next = new TreeMap<>(millis);
     damaged.forEach(volume -> next.put(volume, 0L));

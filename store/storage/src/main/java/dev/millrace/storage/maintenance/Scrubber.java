@@ -26,29 +26,31 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads every chunk of the node on a schedule, verifies it, and has it repaired from another
-/// member. Each disk has a thread and a pace of its own. Thread-safe; scrubs may overlap. See
+/// Periodically reads and verifies every chunk on the node, and repairs damaged chunks from other
+/// members. Each disk has its own thread and rate limit. Thread-safe; scrubs may overlap. See
 /// decision 80.
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
   /// How often and how fast volumes are scrubbed.
   ///
-  /// @param every each volume is read once in this time
-  /// @param bytesPerSecond of a scheduled scrub on one disk, unless that is too slow for `every`.
-  ///   One that was asked for goes as fast as it can
+  /// @param every the period in which each volume is read once
+  /// @param bytesPerSecond the rate of a scheduled scrub on one disk, which is raised if it is too
+  ///   slow to finish within `every`. A scrub that a user requests runs at full speed
   public record Schedule(Duration every, long bytesPerSecond) {
-    /// The pace of a disk that stores so much. It leaves a fifth of the period for delays.
+    /// Returns the scrub rate for a disk that stores `storedBytes`. It leaves a fifth of the period
+    /// spare for delays.
     long bytesPerSecondFor(long storedBytes) {
       return Math.max(bytesPerSecond, (long) (storedBytes * 1250.0 / every.toMillis()));
     }
   }
 
-  /// While the figures of a disk stay the same and no volume is due, its volumes are looked at this
-  /// often. During a scrub, the times are saved this often.
+  /// How often a disk's volumes are rechecked while its statistics are unchanged and no volume is
+  /// due. It is also the interval at which scrub times are saved during a round.
   private static final Duration SURVEY_PAUSE = Duration.ofMinutes(10);
 
-  /// What a disk had when no volume was due, and for how long that holds.
+  /// A disk's statistics at the last round, and the period during which no new round is needed
+  /// unless they change.
   private record Survey(
       long volumes, long damagedChunks, long fromMillis, long untilMillis, boolean failed) {
     boolean holds(StoreUsage usage, long nowMillis) {
@@ -70,9 +72,7 @@ public final class Scrubber {
   private final Clock clock;
   private final ScrubTimes times;
 
-  /// A scrubber.
-  ///
-  /// @param timesFile where the times of the last scrubs are remembered
+  /// @param timesFile the file that records when each volume was last scrubbed
   public Scrubber(Disks store, ChunkRepair repair, Schedule schedule, Clock clock, Path timesFile) {
     this.store = store;
     this.repair = repair;
@@ -81,16 +81,16 @@ public final class Scrubber {
     this.times = new ScrubTimes(timesFile);
   }
 
-  /// The step of each disk, which scrubs its volumes that are due.
+  /// Returns one task for each disk, which scrubs that disk's volumes that are due.
   public Map<String, Runnable> rounds() {
     Map<String, Runnable> rounds = new HashMap<>();
     store.disks().forEach(disk -> rounds.put("disk " + disk.path(), () -> round(disk)));
     return rounds;
   }
 
-  /// Scrubs the volumes of a disk that are due, one after the other; stops when interrupted.
+  /// Scrubs a disk's volumes that are due, one at a time. Stops if the thread is interrupted.
   ///
-  /// @return how many were scrubbed
+  /// @return the number of volumes scrubbed
   int round(DiskStore disk) {
     StoreUsage usage = disk.usage();
     long begun = clock.currentMillis();
@@ -132,9 +132,11 @@ public final class Scrubber {
     return scrubbed;
   }
 
-  /// A volume that was not read whole stays due, and holds up no other.
+  /// Scrubs one volume at the scheduled rate, and returns whether the scrub completed. If it
+  /// didn't, the volume stays due, but doesn't block the others.
   private boolean scrubOnSchedule(DiskStore disk, VolumeId volume) {
-    // Real time: the pace waits, the schedule only compares.
+    // The throttle uses the system clock because it actually sleeps. The schedule only compares
+    // times.
     long bytesPerSecond = schedule.bytesPerSecondFor(disk.usage().liveBytes());
     try {
       scrub(volume, ScrubThrottle.bytesPerSecond(bytesPerSecond, Clock.system()));
@@ -154,8 +156,9 @@ public final class Scrubber {
     return volumes.stream().map(VolumeUsage::id).toList();
   }
 
-  /// Scrubs volumes in which reads have met damage, because there is often more of it. Members that
-  /// repair from each other meet each other's damage, so a volume is then skipped for a while.
+  /// Scrubs volumes in which reads have found damage, because there is often more. Each volume is
+  /// then skipped for a while, because members that repair from each other keep running into each
+  /// other's damage.
   public void check(List<VolumeId> suspect) {
     long now = clock.nanoTime();
     checkedNanos.values().removeIf(checked -> now - checked > CHECK_PAUSE.toNanos());
@@ -176,12 +179,13 @@ public final class Scrubber {
             .toList());
   }
 
-  /// Whether a volume has missed a whole scrub, so that no one should rely on it.
+  /// Whether a volume has gone unscrubbed for more than two periods, so that it shouldn't be relied
+  /// on.
   public boolean isOverdue(VolumeId volume) {
     return times.ageMillis(volume, clock.currentMillis()) / 2 > schedule.every().toMillis();
   }
 
-  /// Scrubs everything now, all disks at the same time.
+  /// Scrubs all volumes now, with the disks in parallel.
   public ScrubSummary scrubAll() {
     Executor threads = task -> Thread.ofPlatform().daemon().name("millrace-scrub").start(task);
     List<CompletableFuture<ScrubSummary>> disks =
@@ -212,7 +216,7 @@ public final class Scrubber {
       bytes += report.bytes();
       damagedCount += report.damagedCount();
       repairedCount += report.repairedCount();
-      // However long the list is, it must show that damage is left.
+      // Even if the list is full, it must include the first damage that wasn't repaired.
       boolean firstLeft = damaged.size() == repaired && report.damaged().size() > report.repaired();
       if (damaged.size() < ScrubReport.MAX_NAMED || firstLeft) {
         repaired += report.repaired();

@@ -1,9 +1,10 @@
 package dev.millrace.storage.maintenance;
 
-/// Says that no one else writes to the volumes or commits to the catalog, and that no one will
-/// until this process has ended: so garbage needs no grace, and a chunk that the catalog does not
-/// know is an orphan whatever its age.
+/// A token that asserts that no other process writes to the volumes or commits to the catalog, and
+/// that none will until this process exits. Garbage then needs no grace period, and any chunk that
+/// the catalog doesn't know is an orphan, whatever its age.
 ///
-/// Its maker answers for that. Only the embedded node can know it, when it has shut its catalog;
-/// the rules of the house keep all others from making one.
+/// The code that creates the token is responsible for this guarantee. Only the embedded node can
+/// give it, after closing its catalog to other callers, so the build's architecture rules forbid
+/// creating a token anywhere else.
 public final class SoleWriter {}

@@ -1,5 +1,10 @@
-/// What a storage node does by itself: frees garbage, sweeps orphans, scrubs, compacts. What
-/// decides is pure; one class has the threads.
+/// The background maintenance of a node's chunks.
+///
+/// Start with `Maintenance`, which schedules the tasks. `GarbageCollector` frees the chunks that
+/// the catalog lists as garbage, and `OrphanSweep` deletes chunks whose writer never committed
+/// them. Both wait before deleting, to protect readers and writers that are still running.
+/// `Scrubber` verifies all stored data, and gets replacements for damaged chunks from
+/// `MemberRepair`. Compaction is scheduled here, but implemented in `dev.millrace.volumes`.
 @NullMarked
 package dev.millrace.storage.maintenance;
 
